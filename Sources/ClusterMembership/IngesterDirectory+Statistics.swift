@@ -12,7 +12,8 @@ extension IngesterDirectory {
         await withTaskGroup(of: (String, [TenantStatistics]?).self) { group in
             for member in readers.members {
                 group.addTask {
-                    (member.instance, try? await member.client.statistics(of: tenant))
+                    let found = try? await member.client.statistics(of: tenant)
+                    return (member.instance, found)
                 }
             }
             for await (instance, found) in group {

@@ -189,7 +189,10 @@ extension TenantHead {
             let parts = search.parts(count)
             let found = try await withThrowingTaskGroup(of: (Int, [Found]?).self) { group in
                 for (number, part) in parts.enumerated() {
-                    group.addTask { (number, try await self.collect(part, slice)) }
+                    group.addTask {
+                        let collected = try await self.collect(part, slice)
+                        return (number, collected)
+                    }
                 }
                 var found = [[Found]?](repeating: nil, count: count)
                 for try await (number, part) in group { found[number] = part }

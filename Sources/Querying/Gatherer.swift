@@ -299,7 +299,8 @@ struct Gatherer: Sendable {
             for (index, member) in readers.members.enumerated() {
                 group.addTask {
                     do {
-                        return .answered(index, .success(try await ask(index, member.client)))
+                        let answer = try await ask(index, member.client)
+                        return .answered(index, .success(answer))
                     } catch {
                         return .answered(index, .failure(error))
                     }

@@ -19,7 +19,14 @@ extension Querier {
             return try await withThrowingTaskGroup(of: (Int, any SizedSource).self) { group in
                 for (index, selector) in selectors.enumerated() {
                     group.addTask {
-                        (index, try await self.gather(selector, request, gatherer, memory, check))
+                        let source = try await self.gather(
+                            selector,
+                            request,
+                            gatherer,
+                            memory,
+                            check
+                        )
+                        return (index, source)
                     }
                 }
                 var sources: [Int: any SizedSource] = [:]

@@ -1,0 +1,38 @@
+import Testing
+
+/// Code that Swift 6.3 compiles wrongly only when it optimises, so that no other test would notice.
+@Suite struct CompilerFaultTests {
+    /// A task that returns `(index, await value())` may lose the index: https://github.com/swiftlang/swift/pull/91911.
+    @Test func `no tuple is built around an await`() throws {
+        for file in try SourceTree.read().files.values.joined() {
+            let code = file.code.joined(separator: " ")
+            #expect(!Self.awaitsInTuple(code), "\(file.path): await first, then build the tuple")
+        }
+    }
+
+    @Test(arguments: [
+        ("group.addTask { (index, try await read(a, b)) }", true),
+        ("return (day, .success(await run(day)))", true),
+        ("return zip(span, try await open())", false),
+        ("let all = (try? await read(a, b)) ?? []", false),
+    ])
+    func `the check tells tuples from calls`(code: String, isFound: Bool) {
+        #expect(Self.awaitsInTuple(code) == isFound)
+    }
+
+    private static func awaitsInTuple(_ code: String) -> Bool {
+        var open: [(isCall: Bool, hasComma: Bool)] = []
+        let bytes = Array(code.utf8)
+        for index in bytes.indices.dropFirst() {
+            switch Unicode.Scalar(bytes[index]) {
+            case "(": open.append((!" (".utf8.contains(bytes[index - 1]), false))
+            case ")": _ = open.popLast()
+            case "," where !open.isEmpty: open[open.count - 1].hasComma = true
+            case "w" where bytes[(index - 1)...].starts(with: "await ".utf8):
+                if open.contains(where: { !$0.isCall && $0.hasComma }) { return true }
+            default: break
+            }
+        }
+        return false
+    }
+}
