@@ -11,17 +11,17 @@
 #pragma clang attribute push(__attribute__((target("avx2"))), apply_to = function)
 
 #define XXH_VECTOR 2  // XXH_AVX2
-#define XXH_INLINE_ALL
-#include <xxhash.h>
+#include "engram_hashing.h"
 
 // The table that XXH3 makes of a seed takes a third of the time of a hash. Most series in a row have the same seed.
 static _Thread_local struct {
+    _Alignas(64) uint8_t table[XXH3_SECRET_DEFAULT_SIZE];
     uint64_t seed;
     int is_made;
-    uint8_t table[XXH3_SECRET_DEFAULT_SIZE];
 } latest;
 
-void engram_xxh3_128_wide(const void *bytes, size_t count, uint64_t seed, uint64_t *low, uint64_t *high) {
+// Flattened, so that the size of the table is a constant and the sums stay in registers.
+__attribute__((flatten)) engram_hash128 engram_xxh3_128_wide(const void *bytes, size_t count, uint64_t seed) {
     if (latest.seed != seed || !latest.is_made) {
         XXH3_generateSecret_fromSeed(latest.table, seed);
         latest.seed = seed;
@@ -29,8 +29,11 @@ void engram_xxh3_128_wide(const void *bytes, size_t count, uint64_t seed, uint64
     }
     XXH128_hash_t hash =
         XXH3_128bits_withSecretandSeed(bytes, count, latest.table, sizeof latest.table, seed);
-    *low = hash.low64;
-    *high = hash.high64;
+    return (engram_hash128){hash.low64, hash.high64};
+}
+
+__attribute__((flatten)) uint64_t engram_xxh3_64_wide(const void *bytes, size_t count, uint64_t seed) {
+    return XXH3_64bits_withSeed(bytes, count, seed);
 }
 
 #pragma clang attribute pop

@@ -57,12 +57,12 @@ extension Distributor {
         _ preparation: inout WritePreparation
     ) throws(PushError) -> [UInt64] {
         guard scratch.series.hasAssumedLabels else { return [] }
-        preparation.fingerprint(scratch)
+        preparation.columns.fingerprints = scratch.series.receivedFingerprints
         let masks = knownMasks(preparation)
         guard masks.contains(0) else { return masks }
         do throws(WriteRequestError) {
-            let unknown = masks.indices.lazy.filter { masks[$0] == 0 }
-            let limits = requestLimits(preparation.limits)
+            let unknown = masks.indices.filter { masks[$0] == 0 }
+            let limits = requestLimits(of: preparation.tenant, preparation.limits)
             return try scratch.series.confirmLabels(ofRows: unknown, limits: limits) ? [] : masks
         } catch {
             throw PushError(error)
@@ -81,11 +81,13 @@ extension Distributor {
     }
 
     /// What a request of a tenant may have, and what of it is read.
-    func requestLimits(_ limits: WriteLimits) -> WriteRequestLimits {
+    func requestLimits(of tenant: TenantID, _ limits: WriteLimits) -> WriteRequestLimits {
         var bounds = settings.requestLimits
         if !limits.keepsExemplars { bounds.maximumExemplars = 0 }
         // Both read or change labels before the series are looked up.
-        bounds.assumesLabels = limits.highAvailability == nil && limits.relabeling == nil
+        if limits.highAvailability == nil, limits.relabeling == nil {
+            bounds.lookupSeed = TenantSeed(tenant)
+        }
         return bounds
     }
 

@@ -166,7 +166,7 @@ public final class Distributor: Sendable {
         of tenant: TenantID,
         limits: WriteLimits
     ) throws(PushError) -> ReceivedRequest {
-        let bounds = requestLimits(limits)
+        let bounds = requestLimits(of: tenant, limits)
         let size: Int
         do throws(WriteRequestError) {
             size = try reader.decompressedSize(of: body, limits: bounds)

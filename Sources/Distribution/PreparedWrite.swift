@@ -22,8 +22,8 @@ public final class PreparedWrite: Sendable {
     let time: Int64
     /// The tenant's limits, for messages.
     let limits: WriteLimits
-    /// For each row, its number in the decoded request.
-    let sourceRows: [UInt32]
+    /// For each row, its number in the decoded request; empty if that is the same.
+    private let sourceRows: [UInt32]
     let fingerprints: [Fingerprint]
     /// For each row, its entry in ``KnownSeries``.
     let masks: [UInt64]
@@ -153,9 +153,16 @@ public final class PreparedWrite: Sendable {
         }
     }
 
+    private func source(ofRow row: Int) -> Int { sourceRows.isEmpty ? row : Int(sourceRows[row]) }
+
+    /// Bytes of a row's series key, unless relabelling changes it.
+    func receivedKeySize(ofRow row: Int) -> Int {
+        Int(request.scratch.series.rows[source(ofRow: row)].keySize)
+    }
+
     /// Calls the body with the series key of a row.
     func withKey<Result>(ofRow row: Int, _ use: (UnsafeRawBufferPointer) -> Result) -> Result {
-        let source = Int(sourceRows[row])
+        let source = source(ofRow: row)
         guard !fates.isEmpty, fates[source] == .relabeled, let relabeling = limits.relabeling else {
             return request.scratch.series.withKey(ofRow: source, use)
         }

@@ -69,10 +69,15 @@ struct WritePlan {
         batch.metadata = write.metadata
         var target = Target(member: member, batch: batch, rows: nil, rowsWithKey: [])
         let slotMask: UInt64 = 1 << UInt64(destinations.slots[member])
-        if write.masks.allSatisfy({ $0 & slotMask != 0 }) {
+        if write.masks.reduce(slotMask, &) != 0 {
             target.batch.keyEnds = [UInt32](repeating: 0, count: write.rowCount)
             return target
         }
+        var keySize = 0
+        for row in 0..<write.rowCount where write.masks[row] & slotMask == 0 {
+            keySize += write.receivedKeySize(ofRow: row)
+        }
+        target.batch.keys.reserveCapacity(keySize)
         target.batch.keyEnds.reserveCapacity(write.rowCount)
         for row in 0..<write.rowCount {
             if write.masks[row] & slotMask == 0 { target.appendKey(ofRow: row, in: write) }

@@ -138,27 +138,24 @@ struct WritePreparation {
             !takesExemplars, masks.allSatisfy({ $0 != 0 }),
             !fates.contains(where: \.isDropped)
         else { return false }
-        var (earliest, latest) = (Int64.max, Int64.min)
-        for timestamp in timestamps {
-            earliest = min(earliest, timestamp)
-            latest = max(latest, timestamp)
-        }
-        guard earliest >= acceptedTimestamps.lowerBound, !isSuperseded(earliest),
-            latest <= acceptedTimestamps.upperBound
+        let accepted = acceptedTimestamps
+        guard timestamps.allSatisfy({ accepted.contains($0) }),
+            supersededTime == nil || !timestamps.contains(where: { isSuperseded($0) })
         else { return false }
-        var previous: UInt32 = 0
-        for row in rows {
-            guard row.sampleEnd > previous else { return false }
-            previous = row.sampleEnd
+        let sampleEnds = [UInt32](capacity: rows.count) { ends in
+            var previous: UInt32 = 0
+            for row in rows {
+                guard row.sampleEnd > previous else { return }
+                previous = row.sampleEnd
+                ends.append(previous)
+            }
         }
+        guard sampleEnds.count == rows.count else { return false }
         columns.masks = masks
-        columns.sourceRows = Array(0..<UInt32(rows.count))
-        columns.sampleEnds = rows.map(\.sampleEnd)
-        // Copies, because the memory of the decoded request is used again.
-        columns.timestamps = timestamps.withUnsafeBufferPointer { Array($0) }
-        columns.values = scratch.series.values.withUnsafeBufferPointer { Array($0) }
-        columns.startTimestamps =
-            scratch.series.startTimestamps.withUnsafeBufferPointer { Array($0) }
+        columns.sampleEnds = sampleEnds
+        columns.timestamps = timestamps
+        columns.values = scratch.series.values
+        columns.startTimestamps = scratch.series.startTimestamps
         return true
     }
 

@@ -18,15 +18,15 @@ public struct WriteValidation: Sendable {
         var hasMetricName = false
         var count = 0
         var size = 0
+        let isASCII = key.reduce(0, |) < 0x80
         key.withMemoryRebound(to: UInt8.self) { bytes in
             var cursor = LabelCursor(bytes)
             while let (name, value) = cursor.next() {
-                let isMetricName = Self.isMetricName(name)
-                if isMetricName { hasMetricName = true }
+                hasMetricName = hasMetricName || Self.isMetricName(name)
                 count += 1
                 size += name.count + value.count
                 if labelFault == nil {
-                    labelFault = fault(name: name, value: value, isMetricName: isMetricName)
+                    labelFault = fault(name: name, value: value, isASCII: isASCII)
                 }
             }
         }
@@ -43,7 +43,7 @@ public struct WriteValidation: Sendable {
     private func fault(
         name: UnsafeBufferPointer<UInt8>,
         value: UnsafeBufferPointer<UInt8>,
-        isMetricName: Bool
+        isASCII: Bool
     ) -> SeriesFault? {
         if name.count > limits.maxLabelNameLength {
             return .labelNameTooLong(
@@ -59,9 +59,11 @@ public struct WriteValidation: Sendable {
                 limit: limits.maxLabelValueLength
             )
         }
+        guard !isASCII else { return nil }
         if !Self.isUTF8(name) { return .labelNameInvalid(name: Self.quoted(name)) }
         guard !Self.isUTF8(value) else { return nil }
-        return isMetricName ? .metricNameInvalid : .labelValueInvalid(name: Self.quoted(name))
+        return Self.isMetricName(name)
+            ? .metricNameInvalid : .labelValueInvalid(name: Self.quoted(name))
     }
 
     private static func isMetricName(_ name: UnsafeBufferPointer<UInt8>) -> Bool {

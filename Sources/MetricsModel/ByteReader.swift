@@ -39,7 +39,15 @@ package struct ByteReader<Failure: ByteReadingError> {
 
     /// Reads a base-128 varint, least significant group first, of at most ten bytes.
     @inlinable
+    @inline(__always)
     package mutating func varint() throws(Failure) -> UInt64 {
+        guard remaining > 0, bytes[offset] < 0x80 else { return try longVarint() }
+        defer { offset &+= 1 }
+        return UInt64(bytes[offset])
+    }
+
+    @inlinable
+    mutating func longVarint() throws(Failure) -> UInt64 {
         let start = offset
         var value: UInt64 = 0
         var shift: UInt64 = 0

@@ -123,8 +123,6 @@ public struct PushAPI: Sendable {
         let size = request.headers[.contentLength].flatMap { Int($0) } ?? 0
         guard size <= maximumBodySize else { throw bodyTooLarge }
         var body = ByteBuffer()
-        // What a client announces need not come, so only the usual size is believed.
-        body.reserveCapacity(min(max(size, 0), Self.usualBodySize))
         for try await part in request.body {
             guard body.readableBytes + part.readableBytes <= maximumBodySize else {
                 throw bodyTooLarge
@@ -136,6 +134,12 @@ public struct PushAPI: Sendable {
                     retryAfterSeconds: Self.retryAfterSeconds
                 )
             }
+            if body.readableBytes == 0, part.readableBytes == size {
+                body = part
+                continue
+            }
+            // What a client announces need not come, so only the usual size is believed.
+            body.reserveCapacity(min(max(size, 0), Self.usualBodySize))
             body.writeImmutableBuffer(part)
         }
         return body

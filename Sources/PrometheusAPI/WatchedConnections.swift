@@ -19,6 +19,13 @@ struct WatchedConnections: ServerChildChannel {
     private let connections: HTTP1Channel
     private let isStopping: @Sendable () -> Bool
 
+    /// They grow until a usual write request is read at once; it then need not be copied.
+    private static let readBuffers = AdaptiveRecvByteBufferAllocator(
+        minimum: 2 << 10,
+        initial: 2 << 10,
+        maximum: 256 << 10
+    )
+
     /// - Parameter isStopping: Whether each connection has to end with its next response.
     init(_ connections: HTTP1Channel, isStopping: @escaping @Sendable () -> Bool) {
         self.connections = connections
@@ -29,6 +36,7 @@ struct WatchedConnections: ServerChildChannel {
         let client = ClientPresence()
         let (connections, isStopping) = (connections, isStopping)
         return channel.eventLoop.makeCompletedFuture {
+            try channel.syncOptions?.setOption(.recvAllocator, value: Self.readBuffers)
             // Before all other handlers, so that none of them can delay the event.
             try channel.pipeline.syncOperations.addHandler(DepartureHandler(client))
         }.flatMap {

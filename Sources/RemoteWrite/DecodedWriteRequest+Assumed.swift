@@ -1,20 +1,57 @@
+internal import MetricsModel
+
 /// Series whose labels were not looked at.
 extension DecodedWriteRequest {
-    /// Adds a series with one sample.
-    @inline(__always)
-    mutating func appendAssumed(_ labels: Range<Int>, _ timestamp: Int64, _ bits: UInt64) {
-        hasAssumedLabels = true
-        timestamps.append(timestamp)
-        values.append(Double(bitPattern: bits))
-        rows.append(
-            Row(
-                keyOffset: UInt32(truncatingIfNeeded: labels.lowerBound),
-                keySize: UInt32(truncatingIfNeeded: labels.count),
-                sampleEnd: UInt32(truncatingIfNeeded: timestamps.count),
-                histogramCount: 0,
-                isNormalised: false
-            )
+    /// The columns get room for so many series at a time.
+    private static let seriesAtATime = 256
+
+    /// Adds some of the next series, as long as they are a ``ScrapedSeries`` and within the limits.
+    ///
+    /// Labels are hashed at once: a whole body does not fit into the processor's cache.
+    ///
+    /// - Returns: Whether there was any.
+    mutating func appendAssumed(
+        _ reader: inout WireReader,
+        in body: UnsafeRawBufferPointer,
+        limits: WriteRequestLimits
+    ) -> Bool {
+        var sampleEnd = timestamps.count
+        var position = reader.position
+        let room = min(
+            Self.seriesAtATime,
+            limits.maximumSeries - rows.count,
+            limits.maximumSamples - sampleEnd
         )
+        guard let seed = limits.lookupSeed, room > 0, ScrapedSeries(at: position, in: body) != nil
+        else { return false }
+        hasAssumedLabels = true
+        completeFingerprints(seed, in: body)
+        rows.append(addingCapacity: room) { rows in
+            fingerprints.append(addingCapacity: room) { fingerprints in
+                timestamps.append(addingCapacity: room) { timestamps in
+                    values.append(addingCapacity: room) { values in
+                        while !rows.isFull, let series = ScrapedSeries(at: position, in: body) {
+                            position = series.end
+                            sampleEnd += 1
+                            rows.append(Row(labels: series.labels, sampleEnd: sampleEnd))
+                            timestamps.append(series.timestamp)
+                            values.append(series.value)
+                            let key = UnsafeRawBufferPointer(rebasing: body[series.labels])
+                            fingerprints.append(Fingerprint(seed: seed, key: key))
+                        }
+                    }
+                }
+            }
+        }
+        reader.move(to: position)
+        return true
+    }
+
+    /// Hashes the labels of the last rows, which were read field by field.
+    mutating func completeFingerprints(_ seed: TenantSeed, in body: UnsafeRawBufferPointer) {
+        for row in fingerprints.count..<rows.count {
+            fingerprints.append(withKey(ofRow: row, in: body) { Fingerprint(seed: seed, key: $0) })
+        }
     }
 
     /// Whether the label bytes of a row are labels and nothing else.
@@ -34,5 +71,17 @@ extension DecodedWriteRequest {
                 return false
             }
         }
+    }
+}
+
+extension DecodedWriteRequest.Row {
+    fileprivate init(labels: Range<Int>, sampleEnd: Int) {
+        self.init(
+            keyOffset: UInt32(truncatingIfNeeded: labels.lowerBound),
+            keySize: UInt32(truncatingIfNeeded: labels.count),
+            sampleEnd: UInt32(truncatingIfNeeded: sampleEnd),
+            histogramCount: 0,
+            isNormalised: false
+        )
     }
 }

@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// One scanned write request by columns; its memory is used again for the next request.
 ///
 /// Row `i` is one `TimeSeries` message: it has label bytes, and the position of its samples in the columns. Label bytes
@@ -49,6 +51,8 @@ public struct DecodedWriteRequest {
     public internal(set) var version = WriteVersion.one
     /// Whether some label bytes were not looked at, so that there may be other fields among them.
     var hasAssumedLabels = false
+    /// The hashes of the rows' label bytes as they were received; complete only if ``hasAssumedLabels``.
+    var fingerprints: [Fingerprint] = []
 
     var bodySize = 0
     var sideBuffer = SideBuffer()
@@ -100,7 +104,7 @@ public struct DecodedWriteRequest {
     /// Bytes held from the system.
     public var capacity: Int {
         rows.capacity * MemoryLayout<Row>.stride + timestamps.capacity * 16 + sideBuffer.capacity
-            + (histogramMessages.capacity + metadataMessages.capacity) * 16
+            + (histogramMessages.capacity + metadataMessages.capacity + fingerprints.capacity) * 16
             + exemplarMessages.capacity * MemoryLayout<ExemplarPlace>.stride + symbols.capacity
             + (startTimestamps.capacity + histogramStarts.capacity) * 8
             + (references.capacity + lastMetadata.capacity) * 4
@@ -125,6 +129,7 @@ public struct DecodedWriteRequest {
     mutating func reset(bodySize: Int, version: WriteVersion) {
         self.version = version
         hasAssumedLabels = false
+        fingerprints.removeAll(keepingCapacity: true)
         startTimestamps.removeAll(keepingCapacity: true)
         symbols.removeAll()
         references.removeAll(keepingCapacity: true)

@@ -1,3 +1,5 @@
+package import MetricsModel
+
 /// Reads remote write: a snappy block with a message of version 1.0 or 2.0.
 public struct RemoteWriteReader: WriteRequestReader {
     private let version: WriteVersion
@@ -40,6 +42,9 @@ extension DecodedSeries {
     /// Whether the labels of some series were not read; see ``confirmLabels(ofRows:limits:)``.
     package var hasAssumedLabels: Bool { columns.hasAssumedLabels }
 
+    /// The hash of each row's label bytes as they were received, if ``hasAssumedLabels``.
+    package var receivedFingerprints: [Fingerprint] { columns.fingerprints }
+
     /// Checks that the label bytes of some rows are labels and nothing else.
     ///
     /// A series whose fingerprint is known needs no check. If a row has other fields among its labels, the whole request
@@ -48,7 +53,7 @@ extension DecodedSeries {
     /// - Parameter limits: Those that the request was read with.
     /// - Returns: Whether it was read again; all rows may then be others.
     package mutating func confirmLabels(
-        ofRows rows: some Sequence<Int>,
+        ofRows rows: [Int],
         limits: WriteRequestLimits
     ) throws(WriteRequestError) -> Bool {
         let message = received.bytes
@@ -56,7 +61,7 @@ extension DecodedSeries {
             return false
         }
         var limits = limits
-        limits.assumesLabels = false
+        limits.lookupSeed = nil
         try decode(.one, limits)
         return true
     }

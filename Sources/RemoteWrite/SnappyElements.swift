@@ -1,12 +1,14 @@
 /// Decompresses the elements of a snappy block: literal bytes, and copies of earlier ones.
 ///
-/// The library of Debian takes twice as long for a write request, because it calls a function for each copy. Here a copy
-/// moves 64 bytes, whatever its length; the bytes after it are overwritten by the next element.
+/// The library of Debian takes twice as long for a write request, because it calls a function for each copy. Here an
+/// element moves 16 or 64 bytes, whatever its length; the bytes after it are overwritten by the next one.
 enum SnappyElements {
     /// How many bytes after the target may be overwritten.
     static let slack = 64
-    /// An element that is shorter than this can be read without looking for the end of the source.
-    private static let margin = 72
+    /// With so many bytes left in the source, a tag and the 64 bytes after it can be read.
+    private static let margin = 65
+    /// The length of a longer literal follows its tag.
+    private static let longestLiteral = 60
 
     /// - Parameters:
     ///   - target: Has the decompressed size, and ``slack`` bytes more.
@@ -15,135 +17,109 @@ enum SnappyElements {
         _ source: UnsafeRawBufferPointer,
         into target: UnsafeMutableRawBufferPointer
     ) -> Bool {
-        guard var from = source.baseAddress, let start = target.baseAddress else { return false }
+        guard var from = source.baseAddress, var to = target.baseAddress else { return false }
         let sourceEnd = from + source.count
-        let targetEnd = start + target.count - slack
-        var to = start
-        while sourceEnd - from >= margin, to < targetEnd {
-            let tag = UInt32(from.load(as: UInt8.self))
-            let next = from.loadUnaligned(fromByteOffset: 1, as: UInt32.self)
-            if tag & 3 == 0 {
-                from += 1
-                var length = Int(tag >> 2) &+ 1
-                if length <= 60 {
-                    move(from, to: to)
-                } else {
-                    let sizeOfLength = length &- 60
-                    guard let long = longLiteral(sizeOfLength, &from, sourceEnd, targetEnd - to)
-                    else { return false }
-                    length = long
-                    to.copyMemory(from: from, byteCount: length)
-                }
-                from += length
-                to += length
-                continue
-            }
-            var length = Int(tag >> 2) &+ 1
-            var offset = Int(next & 0xffff)
-            if tag & 3 == 1 {
-                length = Int(tag >> 2 & 7) &+ 4
-                offset = Int((tag >> 5) << 8 | (next & 0xff))
-                from += 2
-            } else if tag & 3 == 2 {
-                from += 3
-            } else {
-                offset = Int(next)
-                from += 5
-            }
-            guard offset <= to - start else { return false }
-            if offset >= 64 {
-                move(to - offset, to: to)
-            } else {
-                guard offset > 0, length <= targetEnd - to else { return false }
-                repeatBytes(length, at: to, offset)
-            }
-            to += length
-        }
-        return finish(from, sourceEnd, to, start, targetEnd)
-    }
-
-    /// Copies 64 bytes that do not overlap.
-    @inline(__always)
-    private static func move(_ source: UnsafeRawPointer, to target: UnsafeMutableRawPointer) {
-        // All are read before the first is written. Otherwise the processor would have to wait for each part.
-        let bytes = source.loadUnaligned(as: SIMD64<UInt8>.self)
-        target.storeBytes(of: bytes, as: SIMD64<UInt8>.self)
-    }
-
-    /// Copies bytes that overlap: the last `offset` bytes are repeated.
-    @inline(never)
-    private static func repeatBytes(
-        _ length: Int,
-        at target: UnsafeMutableRawPointer,
-        _ offset: Int
-    ) {
-        for place in 0..<length {
-            target.storeBytes(
-                of: target.load(fromByteOffset: place - offset, as: UInt8.self),
-                toByteOffset: place,
-                as: UInt8.self
-            )
-        }
-    }
-
-    /// Reads the length of a literal of more than 60 bytes; nil if the source or the target has less.
-    @inline(never)
-    private static func longLiteral(
-        _ lengthSize: Int,
-        _ source: inout UnsafeRawPointer,
-        _ sourceEnd: UnsafeRawPointer,
-        _ room: Int
-    ) -> Int? {
-        guard sourceEnd - source >= lengthSize else { return nil }
-        var length = 1
-        for place in 0..<lengthSize {
-            length += Int(source.load(fromByteOffset: place, as: UInt8.self)) << (8 * place)
-        }
-        source += lengthSize
-        return length <= sourceEnd - source && length <= room ? length : nil
-    }
-
-    /// Decompresses the last elements, and looks for both ends before each step.
-    @inline(never)
-    private static func finish(
-        _ source: UnsafeRawPointer,
-        _ sourceEnd: UnsafeRawPointer,
-        _ target: UnsafeMutableRawPointer,
-        _ targetStart: UnsafeMutableRawPointer,
-        _ targetEnd: UnsafeMutableRawPointer
-    ) -> Bool {
-        var (from, to) = (source, target)
-        guard to <= targetEnd else { return false }
+        let target = to..<to + target.count - slack
         while from < sourceEnd {
-            let tag = from.load(as: UInt8.self)
-            from += 1
-            if tag & 3 == 0 {
-                var length = Int(tag >> 2) + 1
-                if length > 60 {
-                    guard let long = longLiteral(length - 60, &from, sourceEnd, targetEnd - to)
-                    else { return false }
-                    length = long
+            (from, to) = usualElements(from..<sourceEnd, to, in: target)
+            guard anyElement(&from, sourceEnd, &to, in: target) else { return false }
+        }
+        return to == target.upperBound
+    }
+
+    /// Decompresses elements up to one that needs more care, or is near the end of the source.
+    ///
+    /// - Returns: The positions of that element. The one in the target may be in the slack.
+    @inline(never)
+    private static func usualElements(
+        _ source: Range<UnsafeRawPointer>,
+        _ start: UnsafeMutableRawPointer,
+        in target: Range<UnsafeMutableRawPointer>
+    ) -> (UnsafeRawPointer, UnsafeMutableRawPointer) {
+        var (from, to) = (source.lowerBound, start)
+        let last = source.upperBound - margin
+        while from <= last, to < target.upperBound {
+            let tag = Int(from.load(as: UInt8.self))
+            let next = Int(UInt16(littleEndian: (from + 1).loadUnaligned(as: UInt16.self)))
+            var length = tag >> 2 + 1
+            if _fastPath(tag & 3 == 2) {
+                guard next >= 16, next <= to - target.lowerBound else { break }
+                move(64, from: to - next, to: to)
+                from += 3
+            } else if tag & 3 == 0, length <= longestLiteral {
+                move(16, from: from + 1, to: to)
+                if length > 16 { move(48, from: from + 17, to: to + 16) }
+                from += 1 + length
+            } else {
+                let offset = (tag >> 5) << 8 | next & 0xff
+                length = (tag >> 2 & 7) + 4
+                guard tag & 3 == 1, offset >= length, offset <= to - target.lowerBound else {
+                    break
                 }
-                guard length <= sourceEnd - from, length <= targetEnd - to else { return false }
-                to.copyMemory(from: from, byteCount: length)
-                from += length
-                to += length
-                continue
+                move(16, from: to - offset, to: to)
+                from += 2
             }
-            let offsetSize = [0, 1, 2, 4][Int(tag & 3)]
-            guard sourceEnd - from >= offsetSize else { return false }
-            var offset = offsetSize == 1 ? Int(tag >> 5) << 8 : 0
-            for place in 0..<offsetSize {
-                offset |= Int(from.load(fromByteOffset: place, as: UInt8.self)) << (8 * place)
-            }
-            from += offsetSize
-            let length = offsetSize == 1 ? Int(tag >> 2 & 7) + 4 : Int(tag >> 2) + 1
-            guard offset > 0, offset <= to - targetStart, length <= targetEnd - to else {
-                return false
-            }
-            repeatBytes(length, at: to, offset)
             to += length
         }
-        return to == targetEnd
+        return (from, to)
+    }
+
+    /// Copies 16 bytes at a time, the first ones first, so that later ones may repeat them.
+    @inline(__always)
+    private static func move(_ size: Int, from: UnsafeRawPointer, to: UnsafeMutableRawPointer) {
+        for part in 0..<size / 16 {
+            let bytes = from.loadUnaligned(fromByteOffset: part * 16, as: SIMD16<UInt8>.self)
+            to.storeBytes(of: bytes, toByteOffset: part * 16, as: SIMD16<UInt8>.self)
+        }
+    }
+
+    /// Decompresses one element, without touching a byte after it.
+    ///
+    /// - Returns: Whether it is valid.
+    private static func anyElement(
+        _ from: inout UnsafeRawPointer,
+        _ sourceEnd: UnsafeRawPointer,
+        _ to: inout UnsafeMutableRawPointer,
+        in target: Range<UnsafeMutableRawPointer>
+    ) -> Bool {
+        guard let tag = number(size: 1, &from, sourceEnd) else { return false }
+        var length = tag >> 2 + 1
+        if tag & 3 == 0 {
+            if length > longestLiteral {
+                let size = length - longestLiteral
+                guard let stored = number(size: size, &from, sourceEnd) else { return false }
+                length = stored + 1
+            }
+            guard length <= sourceEnd - from, length <= target.upperBound - to else { return false }
+            to.copyMemory(from: from, byteCount: length)
+            from += length
+        } else {
+            let size = tag & 3 == 3 ? 4 : tag & 3
+            guard var offset = number(size: size, &from, sourceEnd) else { return false }
+            if size == 1 {
+                offset |= (tag >> 5) << 8
+                length = (tag >> 2 & 7) + 4
+            }
+            guard offset > 0, offset <= to - target.lowerBound, length <= target.upperBound - to
+            else { return false }
+            // Byte by byte: a copy that overlaps its origin repeats it.
+            for place in to..<to + length {
+                place.storeBytes(of: (place - offset).load(as: UInt8.self), as: UInt8.self)
+            }
+        }
+        to += length
+        return true
+    }
+
+    /// Reads a number of up to four bytes, the lowest first; nil if the source has fewer.
+    private static func number(
+        size: Int,
+        _ from: inout UnsafeRawPointer,
+        _ sourceEnd: UnsafeRawPointer
+    ) -> Int? {
+        guard sourceEnd - from >= size else { return nil }
+        defer { from += size }
+        return UnsafeRawBufferPointer(start: from, count: size).reversed()
+            .reduce(0) { $0 << 8 | Int($1) }
     }
 }

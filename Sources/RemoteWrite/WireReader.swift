@@ -1,5 +1,3 @@
-internal import CHashing
-
 /// Reads protobuf fields in place, from `position` to `end`.
 ///
 /// It reads most varints with one load of eight bytes, where `ByteReader` reads byte by byte: decoding requests takes
@@ -82,7 +80,7 @@ struct WireReader {
 
     /// Joins the groups of seven bits, up to the first byte without its top bit.
     @inline(__always)
-    private static func gather(_ word: UInt64, terminators: UInt64) -> UInt64 {
+    static func gather(_ word: UInt64, terminators: UInt64) -> UInt64 {
         let upToTerminator = terminators ^ (terminators &- 1)
         var bits = word & upToTerminator & 0x7f7f_7f7f_7f7f_7f7f
         bits = (bits & 0x007f_007f_007f_007f) | ((bits >> 1) & 0x3f80_3f80_3f80_3f80)
@@ -199,54 +197,6 @@ struct WireReader {
         guard terminators.trailingZeroBitCount >> 3 == size - 11 else { return nil }
         position = messageEnd
         return (Self.gather(word, terminators: terminators), UInt64(littleEndian: bits))
-    }
-
-    /// Reads a series in its usual form, from its length on: short fields that begin with a label, and then one sample.
-    ///
-    /// It looks only at the first byte and at the sample, which takes a fifth of the time of a look at each field.
-    ///
-    /// Returns nil and reads nothing if the series has another form.
-    @inline(__always)
-    mutating func labelsAndSample() -> (labels: Range<Int>, timestamp: UInt64, bits: UInt64)? {
-        guard end - position >= 2 else { return nil }
-        let low = nextByte
-        let high = base.load(fromByteOffset: position + 1, as: UInt8.self)
-        let start = low < 0x80 ? position + 1 : position + 2
-        let size = low < 0x80 ? Int(low) : Int(low & 0x7f) | Int(high) << 7
-        // The tag and the length of the sample, the tag and the value, the tag and six bytes of the time: those of a time
-        // between 1971 and 2109.
-        let sample = start + size - 18
-        // The border between the third and the fourth series from here, if they have about the same size.
-        let ahead = base + start + 4 * size
-        engram_prefetch(ahead - 32)
-        engram_prefetch(ahead + 32)
-        guard low < 0x80 || high < 0x80, size <= end - start, sample - start >= 2,
-            base.load(fromByteOffset: start, as: UInt8.self) == 0x0a,
-            Self.beginsSample(at: base + sample),
-            // Not the last one of several samples.
-            sample - start < 18 || !Self.beginsSample(at: base + sample - 18)
-        else { return nil }
-        let bits = base.loadUnaligned(fromByteOffset: sample + 3, as: UInt64.self)
-        let last = UInt64(
-            littleEndian: base.loadUnaligned(fromByteOffset: sample + 10, as: UInt64.self)
-        )
-        let time = last >> 16
-        let terminators = ~time & 0x8080_8080_8080
-        guard UInt8(truncatingIfNeeded: last >> 8) == 0x10, terminators == 0x8000_0000_0000 else {
-            return nil
-        }
-        position = start + size
-        return (
-            start..<sample,
-            Self.gather(time, terminators: terminators),
-            UInt64(littleEndian: bits)
-        )
-    }
-
-    /// Whether a sample field of 16 bytes begins here, with a value.
-    @inline(__always)
-    private static func beginsSample(at place: UnsafeRawPointer) -> Bool {
-        UInt32(littleEndian: place.loadUnaligned(as: UInt32.self)) & 0xff_ffff == 0x09_1012
     }
 
     /// Checks the wire type of a known field.

@@ -1,3 +1,5 @@
+package import MetricsModel
+
 /// Limits of a single write request, the same for all tenants.
 public struct WriteRequestLimits: Sendable, Equatable {
     /// Bytes of the decompressed body.
@@ -17,8 +19,10 @@ public struct WriteRequestLimits: Sendable, Equatable {
     /// Label bytes of all series, if they are assembled from symbols; a small body can have many.
     public var maximumKeyBytes = 64 << 20
 
-    /// Whether the labels of a series may stay unread until ``DecodedSeries/confirmLabels(ofRows:limits:)``.
-    package var assumesLabels = false
+    /// The tenant's seed, if the caller looks series up before it needs their labels.
+    ///
+    /// Labels may then be hashed, and stay unread until ``DecodedSeries/confirmLabels(ofRows:limits:)``.
+    package var lookupSeed: TenantSeed?
 
     public init() {}
 }

@@ -1,10 +1,12 @@
+internal import MetricsModel
+
 /// Scans the decompressed body of a remote-write 1.0 request (`prometheus.WriteRequest`) in one pass.
 ///
 /// Only samples are copied. For native histograms, exemplars and metadata the position is recorded (see
 /// ``HistogramMessage``, ``ExemplarMessage``, ``MetadataMessage``). The labels of a series are skipped as one run of
 /// bytes. If the fingerprint of the run is known, it is a canonical key, so that only the labels of unknown series have
 /// to be read, with ``DecodedWriteRequest/canonicalise(row:in:maximumLabels:)``. For the same reason the run need not even
-/// be looked at if the series has its usual form; see ``WriteRequestLimits/assumesLabels``.
+/// be looked at if the series has its usual form; see ``WriteRequestLimits/lookupSeed``.
 public enum WriteRequestScanner {
     private enum Field {
         static let timeSeries: UInt32 = 1
@@ -40,6 +42,7 @@ public enum WriteRequestScanner {
         }
         guard var reader = WireReader(body) else { return }
         while !reader.isAtEnd {
+            if request.appendAssumed(&reader, in: body, limits: limits) { continue }
             let (field, type) = try reader.tag()
             switch field {
             case Field.timeSeries:
@@ -50,12 +53,6 @@ public enum WriteRequestScanner {
                         at: reader.position
                     )
                 }
-                if limits.assumesLabels, request.timestamps.count < limits.maximumSamples,
-                    let (labels, timestamp, bits) = reader.labelsAndSample()
-                {
-                    request.appendAssumed(labels, Int64(bitPattern: timestamp), bits)
-                    continue
-                }
                 try scanSeries(&reader, in: body, limits: limits, into: &request)
             case Field.metadata:
                 try reader.expect(WireReader.WireType.lengthDelimited, found: type, field: field)
@@ -65,6 +62,9 @@ public enum WriteRequestScanner {
             default:
                 try reader.skip(type)
             }
+        }
+        if request.hasAssumedLabels, let seed = limits.lookupSeed {
+            request.completeFingerprints(seed, in: body)
         }
     }
 

@@ -35,6 +35,27 @@ import Testing
         #expect(series.allSatisfy { known.mask(of: $0, tenant: seed, salt: 9) != 0 })
     }
 
+    @Test func `series are found in any order, among unknown and similar ones`() {
+        var random = SeededGenerator(seed: 3)
+        let known = KnownSeries(maximumSeries: 100_000)
+        // The second half differs in a bit that the index does not have.
+        let series = Self.series(0..<1500)
+        let all = series + series.map { Fingerprint(high: $0.high, low: $0.low ^ 1) }
+        for number in all.indices where number % 7 != 0 {
+            known.note([all[number]], sentTo: number % 60, tenant: seed, salt: 4)
+        }
+        for order in [
+            Array(all.indices), all.indices.reversed(), all.indices.shuffled(using: &random),
+        ] {
+            var masks: [UInt64] = []
+            known.masks(of: order.map { all[$0] }, tenant: seed, salt: 4, into: &masks)
+            let expected = order.map { (number: Int) -> UInt64 in
+                number % 7 == 0 ? 0 : KnownSeries.presentMask | 1 << UInt64(number % 60)
+            }
+            #expect(masks == expected)
+        }
+    }
+
     @Test func `series that are used stay in the cache, and others are dropped`() {
         let known = KnownSeries(maximumSeries: 8 * 100)
         let used = Self.series(0..<20)

@@ -6,6 +6,7 @@ import Testing
 /// Series whose labels are read only if the caller does not know them.
 @Suite struct AssumedLabelsTests {
     private static let time: Int64 = 1_700_000_000_000
+    private static let seed = TenantSeed(.anonymous)
 
     /// What stands between the name of a series and its last sample.
     struct Fields: Sendable, CustomTestStringConvertible {
@@ -48,7 +49,10 @@ import Testing
         }
         var series = try Self.read(writer.bytes, assumesLabels: true)
         let isAssumed = series.hasAssumedLabels
-        let isReadAgain = try series.confirmLabels(ofRows: 0..<series.rows.count, limits: .init())
+        let isReadAgain = try series.confirmLabels(
+            ofRows: Array(series.rows.indices),
+            limits: .init()
+        )
         #expect((isAssumed && !isReadAgain) == fields.areLabels)
         #expect(Self.content(of: series) == (try Self.content(of: Self.read(writer.bytes))))
     }
@@ -61,9 +65,70 @@ import Testing
                 writer.message(1) { Self.addFields(to: &$0, using: &random) }
             }
             var series = try Self.read(writer.bytes, assumesLabels: true)
-            _ = try series.confirmLabels(ofRows: 0..<series.rows.count, limits: .init())
+            _ = try series.confirmLabels(ofRows: Array(series.rows.indices), limits: .init())
             #expect(Self.content(of: series) == (try Self.content(of: Self.read(writer.bytes))))
         }
+    }
+
+    @Test func `labels of a series with the value 0 are not read either`() throws {
+        let message = Self.request(count: 3) { _, series in series.zero(Self.time) }
+        let series = try Self.read(message, assumesLabels: true)
+        let isAssumed = series.hasAssumedLabels
+        #expect(isAssumed)
+        #expect(Self.content(of: series) == (try Self.content(of: Self.read(message))))
+    }
+
+    @Test func `all rows are hashed, also those that are read field by field`() throws {
+        let message = Self.request(count: 901) { number, series in
+            series.sample(Self.time, 1)
+            if number % 300 == 0 { series.sample(Self.time + 1, 2) }
+        }
+        let found = try Self.read(message, assumesLabels: true).receivedFingerprints
+        let labels: [Labels] = (0..<901).map { ["__name__": "metric_\($0)"] }
+        #expect(found == labels.map { Fingerprint(seed: Self.seed, labels: $0) })
+    }
+
+    @Test(arguments: [(series: 300, samples: 1000), (series: 1000, samples: 300)])
+    func `limits hold for series whose labels are not read`(series: Int, samples: Int) throws {
+        var limits = WriteRequestLimits()
+        (limits.maximumSeries, limits.maximumSamples) = (series, samples)
+        func read(_ count: Int) throws -> Int {
+            let message = Self.request(count: count) { _, series in series.sample(Self.time, 1) }
+            return try Self.read(message, assumesLabels: true, limits: limits).sampleCount
+        }
+        #expect(try read(300) == 300)
+        #expect(throws: WriteRequestError.self) { try read(301) }
+    }
+
+    @Test func `damaged requests are the same, whether their labels are read or not`() {
+        var random = SeededGenerator(seed: 6)
+        let whole = Self.request(count: 3) { number, series in
+            if number == 1 { series.zero(Self.time) } else { series.sample(Self.time, 1) }
+        }
+        for round in 0..<3000 {
+            var message = round % 4 == 0 ? Array(whole.prefix(1 + round / 4 % whole.count)) : whole
+            message[.random(in: message.indices, using: &random)] = .random(
+                in: 0...255,
+                using: &random
+            )
+            func content(assumesLabels: Bool) throws -> [String] {
+                var series = try Self.read(message, assumesLabels: assumesLabels)
+                _ = try series.confirmLabels(ofRows: Array(series.rows.indices), limits: .init())
+                return Self.content(of: series)
+            }
+            #expect((try? content(assumesLabels: true)) == (try? content(assumesLabels: false)))
+        }
+    }
+
+    private static func request(count: Int, samples: (Int, inout WireWriter) -> Void) -> [UInt8] {
+        var writer = WireWriter()
+        for number in 0..<count {
+            writer.message(1) { series in
+                series.label("__name__", "metric_\(number)")
+                samples(number, &series)
+            }
+        }
+        return writer.bytes
     }
 
     private static func addFields(
@@ -82,10 +147,11 @@ import Testing
 
     private static func read(
         _ message: [UInt8],
-        assumesLabels: Bool = false
+        assumesLabels: Bool = false,
+        limits: WriteRequestLimits = WriteRequestLimits()
     ) throws -> DecodedSeries {
-        var limits = WriteRequestLimits()
-        limits.assumesLabels = assumesLabels
+        var limits = limits
+        limits.lookupSeed = assumesLabels ? seed : nil
         var series = DecodedSeries()
         try SnappyBlock.compress(message).withUnsafeBytes {
             try RemoteWriteReader(.one).read($0, limits: limits, into: &series)

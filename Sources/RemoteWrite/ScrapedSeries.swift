@@ -1,0 +1,59 @@
+internal import CHashing
+
+/// A series of remote write 1.0 in the form that Prometheus sends: fields that begin with a label, and then one sample.
+///
+/// Only the first byte and the sample are looked at, which takes a fifth of the time of a look at each field.
+struct ScrapedSeries {
+    /// The offsets of all that is before the sample; there may be other fields among the labels.
+    let labels: Range<Int>
+    /// Milliseconds, between 1971 and 2109: these have six bytes.
+    let timestamp: Int64
+    let value: Double
+    /// The offset of the next field of the request.
+    let end: Int
+
+    /// Of a series in a request, and of a label in a series.
+    private static let firstFieldTag: UInt8 = 0x0a
+    /// A sample field: tag and length, the value with its tag, the time with its tag.
+    private static let sample = (size: 18, firstBytes: 0x09_1012 as UInt32)
+    /// The same with the value 0, which is left out.
+    private static let zeroSample = (size: 9, firstBytes: 0x10_0712 as UInt32)
+
+    /// Reads the field at an offset of a request; nil if it is anything else.
+    @inline(__always)
+    init?(at position: Int, in body: UnsafeRawBufferPointer) {
+        guard body.count &- position >= 3, body[position] == Self.firstFieldTag,
+            let base = body.baseAddress
+        else { return nil }
+        let (low, high) = (Int(body[position &+ 1]), Int(body[position &+ 2]))
+        let start = position &+ (low < 0x80 ? 2 : 3)
+        let size = low < 0x80 ? low : low & 0x7f | high << 7
+        end = start &+ size
+        // The border between two later series, if they have about the same size.
+        engram_prefetch(base + (start &+ 4 &* size))
+        guard size < 1 << 14, size > Self.sample.size, end <= body.count,
+            body[start] == Self.firstFieldTag,
+            let sampleSize = Self.sampleSize(endingAt: base + end, within: size),
+            // Not the last one of several samples.
+            Self.sampleSize(endingAt: base + end - sampleSize, within: size &- sampleSize) == nil
+        else { return nil }
+        let last = UInt64(littleEndian: (base + end - 8).loadUnaligned(as: UInt64.self))
+        // The tag of the time, and the highest bits of a varint of six bytes.
+        guard last & 0x8080_8080_8080_ff00 == 0x0080_8080_8080_1000 else { return nil }
+        let bits = UInt64(littleEndian: (base + end - 15).loadUnaligned(as: UInt64.self))
+        labels = start..<end &- sampleSize
+        timestamp = Int64(bitPattern: WireReader.gather(last >> 16, terminators: 1 << 47))
+        value = sampleSize == Self.sample.size ? Double(bitPattern: bits) : 0
+    }
+
+    /// The size of the sample field with which some bytes seem to end.
+    @inline(__always)
+    private static func sampleSize(endingAt end: UnsafeRawPointer, within size: Int) -> Int? {
+        func has(_ form: (size: Int, firstBytes: UInt32)) -> Bool {
+            guard size >= form.size else { return false }
+            let bytes = UInt32(littleEndian: (end - form.size).loadUnaligned(as: UInt32.self))
+            return bytes & 0xff_ffff == form.firstBytes
+        }
+        return has(sample) ? sample.size : has(zeroSample) ? zeroSample.size : nil
+    }
+}
