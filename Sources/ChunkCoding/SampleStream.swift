@@ -57,17 +57,16 @@ public enum SampleStream {
             )
             position &+= 1
         }
-        if change != 0 {
-            let below = change.trailingZeroBitCount &>> 3
-            let size = 8 &- below &- (change.leadingZeroBitCount &>> 3)
-            control |= UInt8(truncatingIfNeeded: below &<< 4 | size)
-            target.storeBytes(
-                of: (change &>> UInt64(below &<< 3)).littleEndian,
-                toByteOffset: position,
-                as: UInt64.self
-            )
-            position &+= size
-        }
+        // Without a branch for unchanged values: the processor cannot predict them.
+        let below = (change.trailingZeroBitCount &>> 3) & 7
+        let size = 8 &- below &- (change.leadingZeroBitCount &>> 3)
+        control |= UInt8(truncatingIfNeeded: below &<< 4 | size)
+        target.storeBytes(
+            of: (change &>> UInt64(truncatingIfNeeded: below &<< 3)).littleEndian,
+            toByteOffset: position,
+            as: UInt64.self
+        )
+        position &+= size
         target.storeBytes(of: control, as: UInt8.self)
         return position
     }

@@ -90,12 +90,13 @@ public struct WriteBatch: Sendable, Equatable {
     }
 
     private static func isAscending(_ ends: [UInt32], upTo last: Int) -> Bool {
-        var previous: UInt32 = 0
-        for end in ends {
-            guard end >= previous else { return false }
-            previous = end
+        guard let end = ends.last else { return last == 0 }
+        // Without branches, so that the compiler can compare several at a time.
+        var disorder: UInt32 = 0
+        ends.withUnsafeBufferPointer { ends in
+            for index in 1..<ends.count { disorder |= ends[index] < ends[index - 1] ? 1 : 0 }
         }
-        return Int(previous) == last
+        return disorder == 0 && Int(end) == last
     }
 }
 

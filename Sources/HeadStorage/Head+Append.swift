@@ -29,12 +29,44 @@ extension Head {
             let age = OutOfOrderLimit(window: lateWindow, now: now)
             return appendOutOfOrder(timestamp, value, to: series.number, age, segment: segment)
         }
+        appendNewest(timestamp, value, to: record, series.number, segment: segment)
+        return .stored
+    }
+
+    /// Appends one sample to each series, up to one that is unknown or whose sample is not its newest.
+    ///
+    /// - Parameter start: The first index in the three columns.
+    /// - Returns: The index of the first sample that was not appended.
+    package mutating func appendInOrder(
+        timestamps: [Int64],
+        values: [Double],
+        to series: [SeriesReference?],
+        from start: Int,
+        segment: UInt64
+    ) -> Int {
+        for index in start..<series.count {
+            guard let number = series[index]?.number else { return index }
+            if unvisited != nil { visitBeforeChange(number) }
+            let record = records[number]
+            guard timestamps[index] > record.pointee.newest else { return index }
+            appendNewest(timestamps[index], values[index], to: record, number, segment: segment)
+        }
+        return series.count
+    }
+
+    @inline(__always)
+    private mutating func appendNewest(
+        _ timestamp: Int64,
+        _ value: Double,
+        to record: UnsafeMutablePointer<SeriesRecord>,
+        _ number: UInt32,
+        segment: UInt64
+    ) {
         if !record.push(timestamp: timestamp, value: value, in: &chunks.arena) {
-            startChunk(timestamp, value, series.number)
+            startChunk(timestamp, value, number)
         }
         windows.note(timestamp, segment: segment, settings)
         counts.samples &+= 1
-        return .stored
     }
 
     /// Closes the open chunk, if there is one, and starts a new one.

@@ -88,12 +88,14 @@ extension Head {
             guard let base = target.baseAddress else { return }
             var writer = FieldWriter(to: base)
             header.withUnsafeBytes { writer.copy($0) }
+            var chains = ChainCopies()
             for copy in found {
                 let record = records[copy.number]
                 write(copy, isDefined: record.pointee.introducedSegment == mark, &writer)
                 writer.copy(copy.places)
-                writeSamples(copy, &writer)
+                writeSamples(copy, &writer, &chains)
             }
+            chains.finish(in: chunks.arena)
             count = writer.position - UnsafeMutableRawPointer(base)
             precondition(count <= size, "a copy of \(count) bytes in the room for \(size)")
         }
@@ -159,7 +161,11 @@ extension Head {
         writer.fixed64(record.pointee.fingerprintLow)
     }
 
-    private func writeSamples(_ copy: SeriesCopy, _ writer: inout FieldWriter) {
+    private func writeSamples(
+        _ copy: SeriesCopy,
+        _ writer: inout FieldWriter,
+        _ chains: inout ChainCopies
+    ) {
         let record = records[copy.number]
         writer.signedVarint(record.pointee.newest)
         writer.fixed64(record.pointee.newestBits)
@@ -172,7 +178,7 @@ extension Head {
             writer.varint(size)
             writer.fill(size) {
                 guard let target = $0.baseAddress else { return }
-                record.copyStream(to: target, from: chunks.arena)
+                record.copyStream(to: target, from: chunks.arena, &chains)
             }
         }
         writer.varint(copy.chunkCount + copy.others.count)

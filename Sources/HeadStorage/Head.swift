@@ -78,12 +78,15 @@ public struct Head: ~Copyable, Sendable {
         references.reserveCapacity(wanted.count)
         var next = UInt32.max
         while references.count < wanted.count {
-            if next < records.count, isLive(next, wanted[references.count]) {
-                references.append(SeriesReference(number: next))
-                next += 1
-                let ahead = next &+ 8
-                if ahead < records.count { records.prefetch(ahead) }
-                continue
+            let start = references.count
+            references.append(addingCapacity: wanted.count - start) { references in
+                for index in start..<wanted.count {
+                    guard next < records.count, isLive(next, wanted[index]) else { return }
+                    references.append(SeriesReference(number: next))
+                    next += 1
+                    let ahead = next &+ 24
+                    if ahead < records.count { records.prefetch(ahead) }
+                }
             }
             lookUpInIndex(wanted, upTo: references.count + 64, &references)
             next = references.last.flatMap(\.self).map { $0.number + 1 } ?? .max
@@ -129,18 +132,16 @@ public struct Head: ~Copyable, Sendable {
     ///
     /// - Parameter series: References of this head to series in memory; nil is skipped.
     public func prefetch(_ series: [SeriesReference?]) {
+        for case let reference? in series { records.prefetch(reference.number) }
+        prefetchFullChunks(of: series)
+    }
+
+    /// Does the same after ``lookUp(_:into:)``, which has fetched the records.
+    package func prefetchFullChunks(of series: [SeriesReference?]) {
         withUnsafeTemporaryAllocation(of: UInt32.self, capacity: series.count) { cells in
             var count = 0
-            let distance = 16
-            for case let reference? in series.prefix(distance) {
-                records.prefetch(reference.number)
-            }
-            for index in series.indices {
-                if index + distance < series.count, let ahead = series[index + distance] {
-                    records.prefetch(ahead.number)
-                }
-                guard let number = series[index]?.number else { continue }
-                let record = records[number]
+            for case let reference? in series {
+                let record = records[reference.number]
                 guard record.pointee.sampleCount >= record.pointee.sampleLimit,
                     record.pointee.spilled != CellArena.none
                 else { continue }
@@ -221,6 +222,19 @@ public struct Head: ~Copyable, Sendable {
     /// Whether a log segment contains the definition of a series.
     public func isIntroduced(_ series: SeriesReference, in segment: UInt64) -> Bool {
         records[series.number].pointee.introducedSegment == SeriesRecord.mark(ofSegment: segment)
+    }
+
+    /// Calls the body for each series that a log segment does not define yet, and records that it does.
+    package mutating func introduce(
+        _ numbers: [UInt32],
+        in segment: UInt64,
+        define: (SeriesReference, borrowing Head) -> Void
+    ) {
+        let mark = SeriesRecord.mark(ofSegment: segment)
+        for number in numbers where records[number].pointee.introducedSegment != mark {
+            records[number].pointee.introducedSegment = mark
+            define(SeriesReference(number: number), self)
+        }
     }
 
     /// Records that a log segment contains the definition of a series.
@@ -316,6 +330,7 @@ public struct Head: ~Copyable, Sendable {
 
 extension PagedTable where Element == SeriesRecord {
     /// Prefetches a record that will be used soon.
+    @inline(__always)
     func prefetch(_ number: UInt32) {
         let record = UnsafeRawPointer(self[number])
         engram_prefetch(record)

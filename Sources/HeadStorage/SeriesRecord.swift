@@ -4,8 +4,8 @@ internal import MetricsModel
 
 /// The fixed-size part of a series, in 128 bytes: two cache lines that are fetched together.
 ///
-/// The first cache line has the layout of a cell of ``CellArena``. When its bytes are used up, it is copied to
-/// a cell as it is.
+/// The tail has the size of a cell's payload, and is copied to the ``CellArena`` when it is full. Appending relies on
+/// the order of the first four fields.
 struct SeriesRecord {
     /// The last bytes of the open chunk's ``SampleStream``.
     ///
@@ -110,13 +110,17 @@ extension UnsafeMutablePointer<SeriesRecord> {
         }
         let step = Int64(bitPattern: delta) &- Int64(pointee.lastDelta)
         let change = value.bitPattern ^ pointee.newestBits
-        let size = Int(pointee.tailSize)
-        if size <= SeriesRecord.tailCapacity - SampleStream.maximumSize {
-            let added = SampleStream.write(step: step, change: change, to: tailBytes + size)
-            pointee.tailSize = UInt8(truncatingIfNeeded: size &+ added)
+        // The sample may reach beyond the tail, into the next three fields. All of them are set again below.
+        let spilled = pointee.spilled
+        var size = Int(pointee.tailSize)
+        size &+= SampleStream.write(step: step, change: change, to: tailBytes + size)
+        if size > SeriesRecord.tailCapacity {
+            spill(after: spilled, to: &arena)
+            size &-= SeriesRecord.tailCapacity
         } else {
-            pushNearEnd(step: step, change: change, in: &arena)
+            pointee.spilled = spilled
         }
+        pointee.tailSize = UInt8(truncatingIfNeeded: size)
         let shortDelta = UInt32(truncatingIfNeeded: delta)
         pointee.lastDelta = shortDelta
         pointee.windowLeft &-= shortDelta
@@ -127,27 +131,13 @@ extension UnsafeMutablePointer<SeriesRecord> {
         return true
     }
 
-    /// Adds a sample that may not fit into the tail: the rest of its bytes begins the next tail.
+    /// Copies the full tail to a new cell; the bytes beyond it begin the next tail.
     @inline(never)
-    private func pushNearEnd(step: Int64, change: UInt64, in arena: inout CellArena) {
-        withUnsafeTemporaryAllocation(byteCount: 24, alignment: 8) { scratch in
-            guard let bytes = scratch.baseAddress else { return }
-            let added = SampleStream.write(step: step, change: change, to: bytes)
-            let size = Int(pointee.tailSize)
-            let fitting = min(added, SeriesRecord.tailCapacity - size)
-            memcpy(tailBytes + size, bytes, fitting)
-            pointee.tailSize = UInt8(size + fitting)
-            guard fitting < added else { return }
-            spill(to: &arena)
-            memcpy(tailBytes, bytes + fitting, added - fitting)
-            pointee.tailSize = UInt8(added - fitting)
-        }
-    }
-
-    /// Copies the full tail and its link to a new cell.
-    private func spill(to arena: inout CellArena) {
+    private func spill(after previous: UInt32, to arena: inout CellArena) {
         let cell = arena.take()
-        memcpy(arena.address(cell), tailBytes, CellArena.cellSize)
+        memcpy(arena.address(cell), tailBytes, SeriesRecord.tailCapacity)
+        arena.setNext(cell, previous)
+        memcpy(tailBytes, tailBytes + SeriesRecord.tailCapacity, SampleStream.maximumSize)
         pointee.spilled = cell
         pointee.spilledCount += 1
     }

@@ -1,7 +1,6 @@
 internal import ClusterInterface
 internal import HeadStorage
 internal import MetricsModel
-internal import WriteAheadLog
 
 /// Appends one batch to a head: finds or creates the series of each row, appends its samples, and collects what the log
 /// and the distributor need to know.
@@ -17,11 +16,9 @@ struct BatchAppend {
     /// Rows whose series may not be created, with the reason; their exemplars are refused, too.
     private(set) var limitedRows: [UInt32: RefusalReason] = [:]
     var answer = WriteAnswer()
-    private(set) var stored = 0
     private(set) var duplicates = 0
     var ticket: LogTicket?
-    /// New samples, as (series, number of the sample in the batch).
-    private var appended: [(series: SeriesReference, sample: Int)] = []
+    private(set) var stored: NewSamples
 
     init(
         batch: WriteBatch,
@@ -37,37 +34,50 @@ struct BatchAppend {
         self.now = now
         self.lateWindow = lateWindow
         self.limits = limits
+        stored = NewSamples(of: batch)
     }
 
     mutating func run(on head: inout Head) {
-        appended.reserveCapacity(batch.sampleCount)
         // All rows together, so that the index and the records can be prefetched: six times faster than one row at a
         // time.
         var known: [SeriesReference?] = []
         head.lookUp(batch.fingerprints, into: &known)
-        head.prefetch(known)
-        let isPlain =
-            batch.startTimestamps.isEmpty && batch.histogramEnds.isEmpty
-            && batch.exemplarEnds.isEmpty
-        for row in 0..<batch.rowCount {
-            // Exemplars alone do not create a series.
-            if !isPlain, batch.lacksSamples(inRow: row) { continue }
-            guard let series = known[row] ?? create(row, in: &head) else { continue }
-            guard isPlain else {
-                appendAnyKind(ofRow: row, to: series, of: &head)
-                continue
-            }
-            for sample in batch.sampleRange(ofRow: row) {
-                let outcome = head.append(
-                    timestamp: batch.timestamps[sample],
-                    value: batch.values[sample],
-                    to: series,
-                    lateWindow: lateWindow,
-                    now: now,
+        head.prefetchFullChunks(of: known)
+        let isScrape = batch.hasOneFloatPerRow
+        var row = 0
+        while row < batch.rowCount {
+            if isScrape, known[row] != nil {
+                let end = head.appendInOrder(
+                    timestamps: batch.timestamps,
+                    values: batch.values,
+                    to: known,
+                    from: row,
                     segment: segment
                 )
-                note(outcome, series, row: row, sample: sample)
+                stored.add(row..<end, of: known)
+                row = end
+                guard row < batch.rowCount else { return }
             }
+            append(row: row, to: known[row], of: &head)
+            row += 1
+        }
+    }
+
+    private mutating func append(row: Int, to known: SeriesReference?, of head: inout Head) {
+        // Exemplars alone do not create a series.
+        if !batch.isPlain, batch.lacksSamples(inRow: row) { return }
+        guard let series = known ?? create(row, in: &head) else { return }
+        guard batch.isPlain else { return appendAnyKind(ofRow: row, to: series, of: &head) }
+        for sample in batch.sampleRange(ofRow: row) {
+            let outcome = head.append(
+                timestamp: batch.timestamps[sample],
+                value: batch.values[sample],
+                to: series,
+                lateWindow: lateWindow,
+                now: now,
+                segment: segment
+            )
+            note(outcome, series, row: row, sample: sample)
         }
     }
 
@@ -140,71 +150,12 @@ struct BatchAppend {
     ) {
         switch outcome {
         case .stored:
-            stored += 1
-            appended.append((series, sample))
+            stored.add(sample, of: series)
         case .duplicate:
             duplicates += 1
         case .refused(let refusal):
             refuse(row: row, sample: sample, RefusalReason(refusal))
         }
-    }
-
-    /// Records the times of the new samples.
-    func note(in changes: inout SampleChanges, number: UInt64) {
-        var slot = TimeRange(start: 0, end: 0)
-        for (_, sample) in appended {
-            let time =
-                sample < batch.timestamps.count
-                ? batch.timestamps[sample]
-                : batch.histograms.timestamps[sample - batch.timestamps.count]
-            if !slot.contains(time) { slot = changes.note(time, number: number) }
-        }
-    }
-
-    /// The log record of the new samples, with the keys of series that the segment has not defined yet.
-    func record(
-        of head: inout Head,
-        segment: UInt64,
-        with encoder: inout LogRecordEncoder
-    ) -> (bytes: [UInt8], definitionsSize: Int) {
-        for (series, sample) in appended {
-            if !head.isIntroduced(series, in: segment) {
-                head.markIntroduced(series, in: segment)
-                head.key(of: series).key.withUnsafeBufferPointer { key in
-                    encoder.define(
-                        series.number,
-                        fingerprint: head.fingerprint(of: series),
-                        key: key
-                    )
-                }
-            }
-            guard sample < batch.timestamps.count else {
-                addHistogram(sample - batch.timestamps.count, of: series, to: &encoder)
-                continue
-            }
-            encoder.add(
-                reference: series.number,
-                timestamp: batch.timestamps[sample],
-                value: batch.values[sample],
-                start: batch.startTimestamps.isEmpty ? 0 : batch.startTimestamps[sample]
-            )
-        }
-        let size = encoder.definitionsSize
-        return (encoder.finish(tenant: batch.tenant), size)
-    }
-
-    private func addHistogram(
-        _ index: Int,
-        of series: SeriesReference,
-        to encoder: inout LogRecordEncoder
-    ) {
-        let starts = batch.histograms.startTimestamps
-        encoder.add(
-            reference: series.number,
-            timestamp: batch.histograms.timestamps[index],
-            histogram: batch.histograms.values[index],
-            start: starts.isEmpty ? 0 : starts[index]
-        )
     }
 
     /// The series of a row that was unknown; nil if the row has no valid key, which is then part of the answer.
@@ -233,7 +184,9 @@ struct BatchAppend {
         }
         if let limited {
             refuseNew(row: row, limited)
-        } else if created == nil {
+        } else if let created {
+            stored.noteCreated(created, row: row)
+        } else {
             refuseSamples(ofRow: row, .invalidSeriesKey)
         }
         return created
@@ -259,6 +212,20 @@ struct BatchAppend {
 }
 
 extension WriteBatch {
+    /// Whether rows have nothing but floats without start timestamps.
+    var isPlain: Bool { startTimestamps.isEmpty && histogramEnds.isEmpty && exemplarEnds.isEmpty }
+
+    /// Whether each row is one plain float, as Prometheus sends them.
+    fileprivate var hasOneFloatPerRow: Bool {
+        guard isPlain, timestamps.count == rowCount else { return false }
+        // Without branches, so that the compiler can compare several rows at a time.
+        var differences: UInt32 = 0
+        for row in sampleEnds.indices {
+            differences |= sampleEnds[row] ^ UInt32(truncatingIfNeeded: row &+ 1)
+        }
+        return differences == 0
+    }
+
     /// The latest timestamp of all samples; `Int64.min` without samples.
     var newestTimestamp: Int64 {
         max(timestamps.max() ?? .min, histograms.timestamps.max() ?? .min)

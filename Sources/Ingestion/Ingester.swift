@@ -102,7 +102,7 @@ public final class Ingester: IngesterClient {
         guard batch.rowCount > 0 || !batch.metadata.isEmpty else { return WriteAnswer() }
         let append = try await append(batch)
         if let ticket = append.ticket { try await wait(for: ticket) }
-        metrics.samplesAppended.increment(by: append.stored)
+        metrics.samplesAppended.increment(by: append.stored.count)
         metrics.samplesDuplicate.increment(by: append.duplicates)
         return append.answer
     }
@@ -147,7 +147,7 @@ public final class Ingester: IngesterClient {
                 limits: seriesLimits
             )
             append.run(on: &state.head)
-            append.note(
+            append.stored.note(
                 in: &state.changes,
                 number: latestChange.add(1, ordering: .relaxed).newValue
             )
@@ -155,12 +155,12 @@ public final class Ingester: IngesterClient {
                 appendExemplars(of: &append, to: &state)
             }
             // The first copy of a duplicate may not be durable yet, so that the answer has to wait for it.
-            guard append.stored + append.duplicates > 0 else { return append }
-            state.recent.note(append.stored, newest: batch.newestTimestamp, at: append.now)
+            guard append.stored.count + append.duplicates > 0 else { return append }
+            state.recent.note(append.stored.count, newest: batch.newestTimestamp, at: append.now)
             var segment = append.segment
             var ticket: LogTicket?
             while ticket == nil {
-                let record = append.record(
+                let record = append.stored.record(
                     of: &state.head,
                     segment: segment,
                     with: &state.encoder

@@ -21,11 +21,15 @@ struct SegmentFile: ~Copyable {
 
     /// The most bytes that are reserved at a time: a restart has to read the unused ones.
     private static let largestStep = 16 << 20
-    /// How many zeros are written at a time.
+    /// How many zeros are written ahead.
     ///
     /// The first write to a reserved block changes the file system's records, and the next sync has to write these, too.
     /// It takes half as long if the block was written before.
-    private static let zeros = [UInt8](repeating: 0, count: 1 << 20)
+    private static let aheadSize = 1 << 20
+    /// The zeros of one write.
+    ///
+    /// The kernel caches a write as one unit, and each sync looks at all blocks of the units that have changed.
+    private static let zeros = [UInt8](repeating: 0, count: 64 << 10)
 
     /// Creates a segment file with reserved space.
     ///
@@ -101,11 +105,13 @@ struct SegmentFile: ~Copyable {
     /// Writes zeros after the frames, once these have reached the end of the earlier ones.
     private mutating func fillAhead() throws(FileLogError) {
         guard size > filled else { return }
-        let count = min(Self.zeros.count, capacity - size)
+        let end = min(size + Self.aheadSize, capacity)
         try Self.zeros.span.withUnsafeBytes { (zeros) throws(FileLogError) in
-            try writeAll(UnsafeRawBufferPointer(rebasing: zeros[..<count]), at: size)
+            for start in stride(from: size, to: end, by: zeros.count) {
+                try writeAll(UnsafeRawBufferPointer(rebasing: zeros.prefix(end - start)), at: start)
+            }
         }
-        filled = size + count
+        filled = end
     }
 
     func sync() throws(FileLogError) {

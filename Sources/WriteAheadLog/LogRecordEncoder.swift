@@ -59,10 +59,23 @@ public struct LogRecordEncoder: Sendable {
     ///
     /// Its series must be defined in an earlier record of the segment, or before it in this record.
     public mutating func add(reference: UInt32, timestamp: Int64, value: Double) {
-        references.add(Int64(reference))
-        timestamps.add(timestamp)
-        values.add(value)
+        references.add(CollectionOfOne(reference))
+        timestamps.add(CollectionOfOne(timestamp))
+        values.add(CollectionOfOne(value))
         sampleCount += 1
+    }
+
+    /// Does the same for columns of the same length.
+    package mutating func add(
+        references: ArraySlice<UInt32>,
+        timestamps: ArraySlice<Int64>,
+        values: ArraySlice<Double>
+    ) {
+        precondition(references.count == values.count && timestamps.count == values.count)
+        references.withUnsafeBufferPointer { self.references.add($0) }
+        timestamps.withUnsafeBufferPointer { self.timestamps.add($0) }
+        values.withUnsafeBufferPointer { self.values.add($0) }
+        sampleCount += UInt64(values.count)
     }
 
     /// Adds a float with a start timestamp.

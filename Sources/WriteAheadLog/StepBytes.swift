@@ -13,21 +13,24 @@ struct StepBytes {
     private var count: UInt64 = 0
 
     @inline(__always)
-    mutating func add(_ value: Int64) {
-        let next = value &- previous
-        previous = value
-        if next == step, count > 0 {
+    mutating func add(_ values: some Sequence<some FixedWidthInteger>) {
+        // Local copies stay in registers.
+        var (previous, count) = (previous, count)
+        for value in values {
+            let next = Int64(value) &- previous
+            previous = Int64(value)
+            if next != step {
+                endRun(of: count)
+                (step, count) = (next, 0)
+            }
             count &+= 1
-        } else {
-            endRun()
-            step = next
-            count = 1
         }
+        (self.previous, self.count) = (previous, count)
     }
 
     /// Appends the column and begins the next one.
     mutating func finish(into record: inout [UInt8]) {
-        endRun()
+        endRun(of: count)
         record.append(contentsOf: bytes[..<size])
         reset()
     }
@@ -41,7 +44,7 @@ struct StepBytes {
 
     /// Writes a run: a first byte with bit 0 if the step is repeated, the lowest six bits of the step, and bit 7 if others
     /// follow as a varint; then how often it is repeated.
-    private mutating func endRun() {
+    private mutating func endRun(of count: UInt64) {
         guard count > 0 else { return }
         if bytes.count - size < Self.maximumRunSize {
             bytes.append(contentsOf: repeatElement(0, count: max(bytes.count, 1024)))

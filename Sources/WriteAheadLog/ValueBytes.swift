@@ -16,41 +16,43 @@ struct ValueBytes {
     private var openKinds: Int?
 
     @inline(__always)
-    mutating func add(_ value: Double) {
+    mutating func add(_ values: some Collection<Double>) {
         // A byte of kinds, and eight bytes that are always written whole.
-        if bytes.count &- size < 9 { makeRoom() }
-        var position = size
-        var openKinds = openKinds
-        var previous = previous
+        while bytes.count - size < 9 * values.count { makeRoom() }
+        var (position, openKinds, previous) = (size, openKinds, previous)
         bytes.withUnsafeMutableBytes { bytes in
-            var kind: UInt8
-            var content: UInt64
-            let count: Int
-            if let integer = Int64(storable: value) {
-                content = ZigZag.encode(integer &- previous)
-                count = (71 &- content.leadingZeroBitCount) &>> 3
-                kind = UInt8(truncatingIfNeeded: count)
-                previous = integer
-            } else {
-                let unused = value.bitPattern.trailingZeroBitCount &>> 3
-                content = value.bitPattern &>> UInt64(unused &* 8)
-                count = 8 &- unused
-                kind = UInt8(truncatingIfNeeded: 7 &+ count)
+            for value in values {
+                let (kind, content, count) = Self.encode(value, &previous)
+                if let place = openKinds {
+                    bytes[place] |= kind &<< 4
+                    openKinds = nil
+                } else {
+                    bytes[position] = kind
+                    openKinds = position
+                    position &+= 1
+                }
+                bytes.storeBytes(of: content.littleEndian, toByteOffset: position, as: UInt64.self)
+                position &+= count
             }
-            if let place = openKinds {
-                bytes[place] |= kind &<< 4
-                openKinds = nil
-            } else {
-                bytes[position] = kind
-                openKinds = position
-                position &+= 1
-            }
-            bytes.storeBytes(of: content.littleEndian, toByteOffset: position, as: UInt64.self)
-            position &+= count
         }
-        size = position
-        self.openKinds = openKinds
-        self.previous = previous
+        (size, self.openKinds, self.previous) = (position, openKinds, previous)
+    }
+
+    /// - Returns: The kind, and a number of which the lowest `count` bytes are stored.
+    @inline(__always)
+    private static func encode(
+        _ value: Double,
+        _ previous: inout Int64
+    ) -> (kind: UInt8, content: UInt64, count: Int) {
+        guard let integer = Int64(storable: value) else {
+            let unused = value.bitPattern.trailingZeroBitCount &>> 3
+            let content = value.bitPattern &>> UInt64(unused &* 8)
+            return (UInt8(truncatingIfNeeded: 15 &- unused), content, 8 &- unused)
+        }
+        let content = ZigZag.encode(integer &- previous)
+        let count = (71 &- content.leadingZeroBitCount) &>> 3
+        previous = integer
+        return (UInt8(truncatingIfNeeded: count), content, count)
     }
 
     /// Appends the column and begins the next one.

@@ -1,3 +1,4 @@
+import ChunkCoding
 import MetricsModel
 import Testing
 
@@ -9,6 +10,9 @@ import Testing
         #expect(MemoryLayout<SeriesRecord>.offset(of: \.tail) == 0)
         #expect(MemoryLayout<SeriesRecord>.offset(of: \.spilled) == CellArena.payloadSize)
         #expect(MemoryLayout<SeriesRecord>.offset(of: \.newest) == CellArena.cellSize)
+        // Appending may write beyond the tail, but not as far as the fingerprint.
+        #expect(MemoryLayout<SeriesRecord>.offset(of: \.newestBits) == 72)
+        #expect(SeriesRecord.tailCapacity + SampleStream.maximumSize <= 80)
     }
 
     @Test func `a head with a few series is small`() throws {

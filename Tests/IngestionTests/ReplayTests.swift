@@ -1,5 +1,6 @@
 import ClusterInterface
 import MetricsModel
+import TestSupport
 import Testing
 import WriteAheadLog
 
@@ -20,6 +21,37 @@ import WriteAheadLog
         let fixture = Fixture(life: nil) { $0.maximumTenants = 1 }
         try replay(old.log, into: fixture)
         #expect(try await SampleSet.memory(of: fixture.ingester, tenants).count == 2)
+    }
+
+    @Test
+    func
+        `scrapes with new, repeated and late samples are stored and logged as their rows would be`()
+        async throws
+    {
+        var random = SeededGenerator(seed: 8)
+        let (whole, single) = (Fixture(), Fixture())
+        for scrape in 0..<30 {
+            let rows = (0..<40).map { _ in
+                let time = start + Int64(scrape + .random(in: 0...2, using: &random))
+                return WriteBatch.Row(
+                    labels: Fixture.labels(.random(in: 0..<50 + scrape, using: &random)),
+                    samples: [(time, Double(Int.random(in: 0...2, using: &random)) / 2)]
+                )
+            }
+            var refused: [UInt32] = []
+            for (number, row) in rows.enumerated() {
+                let answer = try await single.ingester.write(WriteBatch(tenant, [row]))
+                if !answer.refusals.isEmpty { refused.append(UInt32(number)) }
+            }
+            let answer = try await whole.ingester.write(WriteBatch(tenant, rows))
+            #expect(answer.refusals.map(\.row) == refused)
+        }
+        let replayed = Fixture(life: nil)
+        try replay(whole.log, into: replayed)
+        let expected = try await SampleSet.memory(of: single.ingester, [tenant])
+        #expect(expected.count > 600)
+        #expect(try await SampleSet.memory(of: whole.ingester, [tenant]) == expected)
+        #expect(try await SampleSet.memory(of: replayed.ingester, [tenant]) == expected)
     }
 
     @Test func `a sample whose series is not defined in its segment is left out`() async throws {

@@ -1,0 +1,125 @@
+internal import ClusterInterface
+internal import HeadStorage
+internal import MetricsModel
+internal import WriteAheadLog
+
+/// The samples of a batch that a head has stored, in that order.
+///
+/// Samples have their numbers in the batch: floats first, then histograms.
+struct NewSamples {
+    private let batch: WriteBatch
+    /// The numbers of the samples; mostly all are in one run.
+    private var runs: [Range<Int>] = []
+    /// The number of each sample's series.
+    private var series: [UInt32] = []
+    /// New series, and the rows that have their keys.
+    private var created: [(series: SeriesReference, row: Int)] = []
+
+    init(of batch: WriteBatch) {
+        self.batch = batch
+        series.reserveCapacity(batch.sampleCount)
+    }
+
+    var count: Int { series.count }
+
+    mutating func add(_ sample: Int, of series: SeriesReference) {
+        addRun(sample..<sample + 1)
+        self.series.append(series.number)
+    }
+
+    /// - Parameter series: By the number of the sample; known for all of these.
+    mutating func add(_ samples: Range<Int>, of series: [SeriesReference?]) {
+        addRun(samples)
+        self.series.append(addingCapacity: samples.count) { numbers in
+            for case let one? in series[samples] { numbers.append(one.number) }
+        }
+    }
+
+    private mutating func addRun(_ samples: Range<Int>) {
+        if let last = runs.last, last.upperBound == samples.lowerBound {
+            runs[runs.count - 1] = last.lowerBound..<samples.upperBound
+        } else if !samples.isEmpty {
+            runs.append(samples)
+        }
+    }
+
+    mutating func noteCreated(_ series: SeriesReference, row: Int) { created.append((series, row)) }
+
+    /// Records the times of the samples.
+    func note(in changes: inout SampleChanges, number: UInt64) {
+        let (floats, histograms) = (batch.timestamps, batch.histograms.timestamps)
+        var slot = TimeRange(start: 0, end: 0)
+        for run in runs {
+            for sample in run {
+                let time =
+                    sample < floats.count ? floats[sample] : histograms[sample - floats.count]
+                if !slot.contains(time) { slot = changes.note(time, number: number) }
+            }
+        }
+    }
+
+    /// The log record of the samples, with the keys of series that the segment has not defined yet.
+    func record(
+        of head: inout Head,
+        segment: UInt64,
+        with encoder: inout LogRecordEncoder
+    ) -> (bytes: [UInt8], definitionsSize: Int) {
+        define(in: segment, of: &head, with: &encoder)
+        var next = 0
+        for run in runs {
+            let references = series[next..<next + run.count]
+            next += run.count
+            if batch.isPlain {
+                encoder.add(
+                    references: references,
+                    timestamps: batch.timestamps[run],
+                    values: batch.values[run]
+                )
+            } else {
+                for (sample, series) in zip(run, references) {
+                    add(sample, of: series, to: &encoder)
+                }
+            }
+        }
+        let size = encoder.definitionsSize
+        return (encoder.finish(tenant: batch.tenant), size)
+    }
+
+    private func define(
+        in segment: UInt64,
+        of head: inout Head,
+        with encoder: inout LogRecordEncoder
+    ) {
+        var created = created[...]
+        head.introduce(series, in: segment) { series, head in
+            // The head would have to put the key together again.
+            let key =
+                created.first?.series == series
+                ? batch.keys[batch.keyRange(ofRow: created.removeFirst().row)]
+                : head.key(of: series).key[...]
+            let fingerprint = head.fingerprint(of: series)
+            key.withUnsafeBufferPointer {
+                encoder.define(series.number, fingerprint: fingerprint, key: $0)
+            }
+        }
+    }
+
+    private func add(_ sample: Int, of series: UInt32, to encoder: inout LogRecordEncoder) {
+        let histogram = sample - batch.timestamps.count
+        guard histogram >= 0 else {
+            return encoder.add(
+                reference: series,
+                timestamp: batch.timestamps[sample],
+                value: batch.values[sample],
+                start: batch.startTimestamps.isEmpty ? 0 : batch.startTimestamps[sample]
+            )
+        }
+        let starts = batch.histograms.startTimestamps
+        encoder.add(
+            reference: series,
+            timestamp: batch.histograms.timestamps[histogram],
+            histogram: batch.histograms.values[histogram],
+            start: starts.isEmpty ? 0 : starts[histogram]
+        )
+    }
+}
