@@ -1,5 +1,6 @@
 internal import CHashing
 internal import CZstd
+internal import Synchronization
 
 /// Compresses pages with zstd.
 ///
@@ -11,6 +12,12 @@ struct PageCompressor: ~Copyable, @unchecked Sendable {
     ///
     /// Every sample is compressed once with it.
     static let fastLevel = 1
+
+    private typealias Parameter = (name: ZSTD_cParameter, value: Int32)
+    /// The second one is `ZSTD_c_literalCompressionMode` with `ZSTD_ps_disable`.
+    private static let quickToRead: [Parameter] = [
+        (ZSTD_c_minMatch, 7), (ZSTD_c_experimentalParam5, 2),
+    ]
 
     private let context: OpaquePointer
     private let level: Int32
@@ -26,19 +33,31 @@ struct PageCompressor: ~Copyable, @unchecked Sendable {
     deinit { ZSTD_freeCCtx(context) }
 
     /// Returns the bytes to store for a page.
+    ///
+    /// Higher levels are for merged blocks, of which a long query reads many pages. These get only long matches and no
+    /// Huffman codes, unless that costs more than an eighth: packed numbers gain little from the rest, and it takes most
+    /// of the time to decompress them.
     func compress(_ page: [UInt8]) throws(BlockBuildError) -> [UInt8] {
+        let fast = try compress(page, [(ZSTD_c_compressionLevel, Int32(Self.fastLevel))])
+        guard level != Self.fastLevel else { return fast }
+        let thorough = [(ZSTD_c_compressionLevel, level)]
+        let quickToRead = try compress(page, thorough + Self.quickToRead)
+        guard quickToRead.count > fast.count + fast.count / 8 else { return quickToRead }
+        return try compress(page, thorough)
+    }
+
+    private func compress(
+        _ page: [UInt8],
+        _ parameters: [Parameter]
+    ) throws(BlockBuildError) -> [UInt8] {
+        ZSTD_CCtx_reset(context, ZSTD_reset_session_and_parameters)
+        // If a library refuses one, the page is valid all the same.
+        for (name, value) in parameters { ZSTD_CCtx_setParameter(context, name, value) }
         var failure: Int?
         let bound = ZSTD_compressBound(page.count)
         let stored = [UInt8](unsafeUninitializedCapacity: bound) { target, count in
             let result = page.withUnsafeBytes {
-                ZSTD_compressCCtx(
-                    context,
-                    target.baseAddress,
-                    bound,
-                    $0.baseAddress,
-                    $0.count,
-                    level
-                )
+                ZSTD_compress2(context, target.baseAddress, bound, $0.baseAddress, $0.count)
             }
             if ZSTD_isError(result) == 0 {
                 count = result
@@ -57,8 +76,15 @@ struct PageCompressor: ~Copyable, @unchecked Sendable {
 struct PageDecompressor: ~Copyable {
     private let context: OpaquePointer
 
+    /// The addresses of contexts that wait for the next page, about 100 kB each.
+    ///
+    /// A new context asks the processor for its features, which is slow in a virtual machine.
+    private static let idle = Mutex<[Int]>([])
+    private static let maximumIdleCount = 16
+
     init(for location: BlockLocation) throws(BlockFormatError) {
-        guard let context = ZSTD_createDCtx() else {
+        let used = Self.idle.withLock { $0.popLast() }.flatMap(OpaquePointer.init(bitPattern:))
+        guard let context = used ?? ZSTD_createDCtx() else {
             throw .decompressionFailed(
                 location,
                 code: Int(ZSTD_error_memory_allocation.rawValue)
@@ -67,7 +93,14 @@ struct PageDecompressor: ~Copyable {
         self.context = context
     }
 
-    deinit { ZSTD_freeDCtx(context) }
+    deinit {
+        let address = Int(bitPattern: context)
+        let surplus = Self.idle.withLock { idle in
+            idle.append(address)
+            return idle.count > Self.maximumIdleCount ? idle.removeFirst() : nil
+        }
+        if let surplus { ZSTD_freeDCtx(OpaquePointer(bitPattern: surplus)) }
+    }
 
     /// Decompresses `stored` to `size` bytes.
     ///

@@ -24,8 +24,8 @@ public struct CompactionSettings: Sendable {
     public var maximumBlockSize = 128 << 20
     /// The zstd level for pages of merged blocks.
     ///
-    /// Merged blocks are written once and kept long, so the level is higher than for flushes. Level 6 makes a day 1.7
-    /// % smaller than level 1 and takes a quarter more CPU; higher levels gain nothing.
+    /// Merged blocks are written once and kept long, so the level is higher than for flushes. Levels above 6 gain
+    /// nothing.
     public var compressionLevel = 6
     /// How long the bytes of replaced blocks can still be read.
     ///

@@ -58,7 +58,9 @@ import Testing
         #expect(try rebuild(block, level: 1).body == block.body)
     }
 
-    @Test func `a higher level makes a smaller block with the same series`() throws {
+    @Test func `a higher level keeps the series, and pays at most an eighth for quick reads`()
+        throws
+    {
         let fixture = BlockFixture.random(
             seed: 5,
             metricCount: 20,
@@ -66,9 +68,10 @@ import Testing
             sampleCount: 240
         )
         let block = try fixture.build()
-        let small = try rebuild(block, level: 9)
-        #expect(small.body.count < block.body.count)
-        #expect(try rebuild(small, level: 1).body == block.body)
+        let merged = try rebuild(block, level: 9)
+        #expect(merged.body != block.body)
+        #expect(merged.body.count <= block.body.count * 9 / 8)
+        #expect(try rebuild(merged, level: 1).body == block.body)
     }
 
     @Test func `series out of order are refused`() throws {

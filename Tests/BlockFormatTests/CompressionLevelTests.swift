@@ -50,6 +50,22 @@ import Testing
         #expect(Double(try #require(totals[9])) > 0.95 * lowest)
     }
 
+    /// Huffman codes save 7 % of random bytes that are capped at 225, and half of those capped at 100.
+    @Test(arguments: [(cap: 225, isCoded: false), (cap: 100, isCoded: true)])
+    func `merged pages have Huffman codes only if these save much`(
+        cap: Int,
+        isCoded: Bool
+    ) throws {
+        var random = SeededGenerator(seed: 2)
+        let half = (0..<20_000).map { _ in UInt8(min(cap, .random(in: 0...255, using: &random))) }
+        let stored = try PageCompressor(level: 6).compress(half + half)
+        #expect(Self.compressedSize(half + half, level: 6) < half.count)
+        #expect((isCoded ? 8000..<12_000 : 20_000..<21_000).contains(stored.count))
+        let place = BlockLocation(section: .values, page: 0)
+        let opened = try PageDecompressor(for: place).decompress(stored, size: 40_000, at: place)
+        #expect(opened == half + half)
+    }
+
     private static func compressedSize(_ page: [UInt8], level: Int32) -> Int {
         var target = [UInt8](repeating: 0, count: ZSTD_compressBound(page.count))
         return ZSTD_compress(&target, target.count, page, page.count, level)
