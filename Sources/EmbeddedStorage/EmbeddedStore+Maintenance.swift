@@ -2,8 +2,8 @@ import ClusterInterface
 import StorageSchema
 
 extension EmbeddedStore {
-    /// Pages of the file that one step gives back, 4 KiB each.
-    private static let pagesPerStep = 2048
+    /// Bytes of the file that one step gives back.
+    private static let stepSize = 8 << 20
 
     /// Removes old leases, and shrinks the file while more than a tenth of it is unused.
     ///
@@ -16,17 +16,15 @@ extension EmbeddedStore {
     /// - Returns: Whether there may be more.
     private func giveBackPages() async throws -> Bool {
         try await write(.cluster) { connection in
-            func number(_ pragma: SQLStatement) throws -> Int {
-                try connection.query(pragma) { try $0.count(0) }.first ?? 0
-            }
-            let free = try number("pragma freelist_count")
-            guard try number("pragma auto_vacuum") == 2, free > Self.pagesPerStep,
-                try free > number("pragma page_count") / 10
+            let step = Self.stepSize / (try connection.number("pragma page_size"))
+            let free = try connection.number("pragma freelist_count")
+            guard try connection.number("pragma auto_vacuum") == 2, free > step,
+                try free > connection.number("pragma page_count") / 10
             else { return false }
             try connection.execute(
-                SQLStatement(stringLiteral: "pragma incremental_vacuum(\(Self.pagesPerStep))")
+                SQLStatement(stringLiteral: "pragma incremental_vacuum(\(step))")
             )
-            return try number("pragma freelist_count") < free
+            return try connection.number("pragma freelist_count") < free
         }
     }
 }
