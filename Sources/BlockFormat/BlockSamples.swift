@@ -1,3 +1,4 @@
+internal import CHashing
 internal import ChunkCoding
 public import MetricsModel
 
@@ -126,6 +127,8 @@ public struct BlockSamples: Sendable {
         }
         var shared = shared
         shared.decode { column, count, target throws(BlockFormatError) in
+            let bytes = try timestamps.column(column)
+            guard !TimestampColumn.isEven(bytes.span) else { return }
             try decodeTimestamps(column, count: count, into: &target)
         }
         self.shared = shared
@@ -179,7 +182,9 @@ public struct BlockSamples: Sendable {
                     try decode(times, numbers, count, in: windows, into: &timestamps, &values)
                     continue
                 }
-                if !shared.append(times, count: count, to: &timestamps) {
+                if let known = shared.column(times, count: count) {
+                    timestamps.append(contentsOf: known)
+                } else {
                     try decodeTimestamps(times, count: count, into: &timestamps)
                 }
                 try decodeValues(numbers, count: count, needed, into: &values)
@@ -189,6 +194,12 @@ public struct BlockSamples: Sendable {
             values.removeLast(values.count - start.1)
             throw error
         }
+    }
+
+    /// Asks the processor for the first bytes of floats that will be decoded soon; it fetches the others by itself.
+    package func prefetch(_ floats: FloatPosition) {
+        guard let start = (try? values.column(floats.firstValues))?.baseAddress else { return }
+        for line in 0..<4 { engram_prefetch(start + 64 * line) }
     }
 
     /// Appends the samples of two columns that lie in windows.
@@ -203,19 +214,7 @@ public struct BlockSamples: Sendable {
         let capacity = min(windows.count, count)
         try withUnsafeTemporaryAllocation(of: Range<Int>.self, capacity: capacity) {
             (ranges) throws(BlockFormatError) in
-            var found = 0
-            let bytes = try timestamps.column(timeColumn)
-            do throws(ChunkError) {
-                found = try TimestampColumn.decode(
-                    bytes.span,
-                    count: count,
-                    in: windows,
-                    into: &times,
-                    found: ranges
-                )
-            } catch {
-                throw timestamps.damage(of: timeColumn, error)
-            }
+            let found = try decodeTimestamps(timeColumn, count, in: windows, into: &times, ranges)
             guard found > 0 else { return }
             let valueBytes = try values.column(valueColumn)
             do throws(ChunkError) {
@@ -228,6 +227,35 @@ public struct BlockSamples: Sendable {
             } catch {
                 throw values.damage(of: valueColumn, error)
             }
+        }
+    }
+
+    /// See ``TimestampColumn/decode(_:count:in:into:found:)``.
+    private func decodeTimestamps(
+        _ column: Int,
+        _ count: Int,
+        in windows: SampleWindows,
+        into out: inout [Int64],
+        _ found: UnsafeMutableBufferPointer<Range<Int>>
+    ) throws(BlockFormatError) -> Int {
+        if let known = shared.column(column, count: count) {
+            let number = windows.find(in: known, into: found)
+            for range in found[..<number] {
+                out.append(contentsOf: UnsafeBufferPointer(rebasing: known[range]))
+            }
+            return number
+        }
+        let bytes = try timestamps.column(column)
+        do throws(ChunkError) {
+            return try TimestampColumn.decode(
+                bytes.span,
+                count: count,
+                in: windows,
+                into: &out,
+                found: found
+            )
+        } catch {
+            throw timestamps.damage(of: column, error)
         }
     }
 
@@ -330,6 +358,10 @@ public struct BlockSamples: Sendable {
         var times: [Int64] = []
         for column in series.timestampColumns {
             let count = min(rest, BlockLayout.samplesPerColumn)
+            let bytes = try timestamps.column(column)
+            if let first = TimestampColumn.first(of: bytes.span), first >= range.start {
+                return first < range.end
+            }
             times.removeAll(keepingCapacity: true)
             try decodeTimestamps(column, count: count, into: &times)
             if times.contains(where: { range.contains($0) }) { return true }

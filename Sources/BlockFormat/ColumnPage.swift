@@ -92,12 +92,15 @@ struct ColumnPages: @unchecked Sendable {
 
     /// The first page that ends after a column.
     private func index(of column: Int) -> Int {
-        var low = 0
-        var high = places.count
-        while low < high {
-            let middle = low + (high - low) / 2
-            if places[middle].items.upperBound <= column { low = middle + 1 } else { high = middle }
+        guard !places.isEmpty else { return 0 }
+        // Without branches, which the processor could not predict: all bits if a page ends before the column.
+        func isBefore(_ page: Int) -> Int { (places[page].items.upperBound &- 1 &- column) >> 63 }
+        var (low, count) = (0, places.count)
+        while count > 1 {
+            let half = count / 2
+            low &+= half & isBefore(low &+ half)
+            count &-= half
         }
-        return low
+        return low &+ (1 & isBefore(low))
     }
 }

@@ -46,6 +46,7 @@ struct LabelColumn: Sendable {
     var valueCount: Int { values.count }
 
     /// The index of a row's value, counted from 1; 0 if the row does not have the label.
+    @inline(__always)
     func index(of row: Int) -> Int {
         switch indexes {
         case .same(let index): index

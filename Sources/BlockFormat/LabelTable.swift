@@ -149,14 +149,16 @@ final class LabelTable: Sendable {
     func fingerprints(of rows: [Int], seed: TenantSeed) -> [Fingerprint] {
         fingerprints.withLock { known in
             if known.isEmpty { known = [Fingerprint?](repeating: nil, count: rowCount) }
-            var key: [UInt8] = []
-            return rows.map { row in
-                if let fingerprint = known[row] { return fingerprint }
-                key.removeAll(keepingCapacity: true)
-                append(row, to: &key)
-                let fingerprint = key.withUnsafeBytes { Fingerprint(seed: seed, key: $0) }
-                known[row] = fingerprint
-                return fingerprint
+            if rows.contains(where: { known[$0] == nil }) {
+                var keys = RowKeys(of: self)
+                for row in rows where known[row] == nil {
+                    known[row] = keys.withKey(of: row) { Fingerprint(seed: seed, key: $0) }
+                }
+            }
+            return [Fingerprint](capacity: rows.count) { found in
+                for row in rows {
+                    if let fingerprint = known[row] { found.append(fingerprint) }
+                }
             }
         }
     }
@@ -174,31 +176,34 @@ final class LabelTable: Sendable {
         Self.append(labelNames[column.name], column.value(index), to: &key)
     }
 
-    /// The columns that a projection keeps, in the order of their labels.
-    func parts(of projection: LabelProjection) -> [KeyPart] {
-        func remains(_ name: [UInt8]) -> Bool {
-            name.withUnsafeBufferPointer { projection.remains($0) }
-        }
-        var parts: [KeyPart] = []
-        for index in columns[..<columnsBehindName].indices
-        where remains(labelNames[columns[index].name]) {
-            parts.append(.column(index))
-        }
-        if !metricName.isEmpty, remains(Self.metricLabel) { parts.append(.metricName) }
-        for index in columns[columnsBehindName...].indices
-        where remains(labelNames[columns[index].name]) {
-            parts.append(.column(index))
-        }
+    /// All labels in their order.
+    var parts: [KeyPart] {
+        var parts = columns.indices.map(KeyPart.column)
+        if !metricName.isEmpty { parts.insert(.metricName, at: columnsBehindName) }
         return parts
+    }
+
+    /// The labels that a projection keeps.
+    func parts(of projection: LabelProjection) -> [KeyPart] {
+        parts.filter { part in
+            let name =
+                if case .column(let index) = part { labelNames[columns[index].name] } else {
+                    Self.metricLabel
+                }
+            return name.withUnsafeBufferPointer { projection.remains($0) }
+        }
     }
 
     /// Appends some labels of one row to `key`.
     func append(_ row: Int, _ parts: [KeyPart], to key: inout [UInt8]) {
-        for part in parts {
-            switch part {
-            case .metricName: Self.append(Self.metricLabel, metricName[...], to: &key)
-            case .column(let index): append(row, columns[index], to: &key)
-            }
+        for part in parts { append(row, part, to: &key) }
+    }
+
+    /// Appends one label, if the row has it.
+    func append(_ row: Int, _ part: KeyPart, to key: inout [UInt8]) {
+        switch part {
+        case .metricName: Self.append(Self.metricLabel, metricName[...], to: &key)
+        case .column(let index): append(row, columns[index], to: &key)
         }
     }
 

@@ -55,7 +55,7 @@ struct SharedTimestamps: @unchecked Sendable {
     ///
     /// A column that cannot be decoded is left out; the error appears when a series is read.
     ///
-    /// - Parameter decode: Appends a column with the given number of timestamps.
+    /// - Parameter decode: Appends a column with the given number of timestamps, or nothing if it is not worth keeping.
     mutating func decode(
         _ decode: (_ column: Int, _ count: Int, _ target: inout [Int64]) throws(BlockFormatError)
             -> Void
@@ -65,24 +65,18 @@ struct SharedTimestamps: @unchecked Sendable {
             let added = Int(column.count) * MemoryLayout<Int64>.stride
             guard size + added <= Self.maximumSize else { break }
             var target: [Int64] = []
-            target.reserveCapacity(Int(column.count))
             guard (try? decode(first + index, Int(column.count), &target)) != nil else { continue }
             decoded[index] = target
-            size += added
+            if !target.isEmpty { size += added }
         }
         columns = []
         places = decoded.map { times in times.withUnsafeBufferPointer { $0 } }
     }
 
-    /// Appends a column with the given number of timestamps.
-    ///
-    /// Returns false if it is not kept.
-    func append(_ column: Int, count: Int, to timestamps: inout [Int64]) -> Bool {
+    /// A column with the given number of timestamps; nil if it is not kept.
+    func column(_ column: Int, count: Int) -> UnsafeBufferPointer<Int64>? {
         let index = column - first
-        guard index >= 0, index < places.count, places[index].count == count, count > 0 else {
-            return false
-        }
-        timestamps.append(contentsOf: places[index])
-        return true
+        guard index >= 0, index < places.count, places[index].count == count else { return nil }
+        return places[index]
     }
 }

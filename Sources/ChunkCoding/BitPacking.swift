@@ -91,42 +91,19 @@ enum BitPacking {
         width: Int,
         into out: UnsafeMutablePointer<Int64>
     ) {
-        unpack(packed, 0..<count, above: reference, width: width, into: out)
-    }
-
-    /// Does the same for the numbers with the given indexes, which are their places in `out`, too.
-    static func unpack(
-        _ packed: UnsafeRawPointer,
-        _ indexes: Range<Int>,
-        above reference: Int64,
-        width: Int,
-        into out: UnsafeMutablePointer<Int64>
-    ) {
         switch width {
         case 0:
-            (out + indexes.lowerBound).update(repeating: reference, count: indexes.count)
+            out.update(repeating: reference, count: count)
         case 64:
-            for index in indexes {
+            for index in 0..<count {
                 let word = packed.loadUnaligned(fromByteOffset: index &* 8, as: Int64.self)
                 out[index] = Int64(littleEndian: word) &+ reference
             }
         default:
             // Eight narrow numbers begin at a whole byte.
-            let first = (indexes.lowerBound &+ 7) & ~7
-            let end = indexes.upperBound & ~7
-            guard width <= 8, first < end else {
-                unpackEach(packed, indexes, above: reference, width: width, into: out)
-                return
-            }
-            unpackEach(
-                packed,
-                indexes.lowerBound..<first,
-                above: reference,
-                width: width,
-                into: out
-            )
-            unpackNarrow(packed, first..<end, above: reference, width: width, into: out)
-            unpackEach(packed, end..<indexes.upperBound, above: reference, width: width, into: out)
+            let end = width <= 8 ? count & ~7 : 0
+            unpackNarrow(packed, 0..<end, above: reference, width: width, into: out)
+            unpackEach(packed, end..<count, above: reference, width: width, into: out)
         }
     }
 

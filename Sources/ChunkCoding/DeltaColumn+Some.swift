@@ -14,21 +14,30 @@ extension DeltaColumn {
         only indexes: UnsafeBufferPointer<Range<Int>>,
         into out: UnsafeMutablePointer<Int64>
     ) throws(ChunkError) {
-        var wanted = WantedIntegers(indexes: indexes, sums: order == .first, out: out)
-        var start = 0
-        if order == .first, count > 0 {
-            wanted.takeFirst(try reader.signedVarint())
-            start = 1
-        }
         // This fits on the stack.
         try withUnsafeTemporaryAllocation(of: Int64.self, capacity: IntegerFrames.frameCount) {
             (memory) throws(ChunkError) in
             guard let memory = memory.baseAddress else { return }
-            while start < count {
-                let size = min(IntegerFrames.frameCount, count &- start)
-                let frame = try IntegerFrames.openFrame(&reader, count: size, into: memory)
-                wanted.take(from: frame, at: start..<start &+ size)
-                start &+= size
+            var wanted = WantedIntegers(indexes, areSums: order == .first, into: out)
+            if order == .first, count > 0 {
+                memory[0] = try reader.signedVarint()
+                wanted.take(from: memory, count: 1)
+            }
+            var sums = PackedSums(width: 0)
+            while wanted.start < count {
+                let size = min(IntegerFrames.frameCount, count &- wanted.start)
+                let frame = try IntegerFrames.openFrame(&reader, count: size, orDecodeInto: memory)
+                guard let (packed, reference, width) = frame else {
+                    wanted.take(from: memory, count: size)
+                    continue
+                }
+                if width != sums.width { sums = PackedSums(width: width) }
+                if order == .first { sums.addUp(packed, count: size, into: memory) }
+                wanted.take(count: size) { index in
+                    sums.number(at: index, of: packed) &+ reference
+                } sumBefore: { index in
+                    sums.sum(before: index, of: packed, memory) &+ reference &* Int64(index)
+                }
             }
         }
     }
@@ -36,59 +45,62 @@ extension DeltaColumn {
 
 /// Picks the wanted integers from one frame after the other.
 private struct WantedIntegers {
-    let indexes: UnsafeBufferPointer<Range<Int>>
+    private let indexes: UnsafeBufferPointer<Range<Int>>
     /// Whether frames contain differences.
-    let sums: Bool
-    var out: UnsafeMutablePointer<Int64>
+    private let areSums: Bool
+    private var out: UnsafeMutablePointer<Int64>
+    /// The index in the column at which the next frame begins.
+    private(set) var start = 0
     /// The number of ranges that are done.
     private var done = 0
-    /// The integer before the next difference.
-    private var value: Int64 = 0
+    /// The sum of all earlier frames.
+    private var total: Int64 = 0
 
     init(
-        indexes: UnsafeBufferPointer<Range<Int>>,
-        sums: Bool,
-        out: UnsafeMutablePointer<Int64>
+        _ indexes: UnsafeBufferPointer<Range<Int>>,
+        areSums: Bool,
+        into out: UnsafeMutablePointer<Int64>
     ) {
         self.indexes = indexes
-        self.sums = sums
+        self.areSums = areSums
         self.out = out
     }
 
-    /// The integer with index 0, which is not in a frame.
-    mutating func takeFirst(_ value: Int64) {
-        self.value = value
-        guard indexes.first?.lowerBound == 0 else { return }
-        append(value)
-        if indexes[0].upperBound == 1 { done = 1 }
+    /// Reads a frame that is unpacked.
+    @inline(__always)
+    mutating func take(from numbers: UnsafePointer<Int64>, count: Int) {
+        var (added, sum): (Int, Int64) = (0, 0)
+        take(count: count) { index in
+            numbers[index]
+        } sumBefore: { end in
+            for index in added..<end { sum &+= numbers[index] }
+            added = end
+            return sum
+        }
     }
 
-    private mutating func append(_ integer: Int64) {
-        out.pointee = integer
-        out += 1
-    }
-
-    /// - Parameter range: The indexes of the frame's integers in the column.
-    mutating func take(from frame: OpenFrame, at range: Range<Int>) {
-        var next = 0
-        while done < indexes.count, indexes[done].lowerBound < range.upperBound {
-            let first = max(indexes[done].lowerBound &- range.lowerBound, 0)
-            let end = min(indexes[done].upperBound &- range.lowerBound, range.count)
-            frame.unpack(first..<end)
-            if sums {
-                value &+= frame.sum(next..<first)
-                for index in first..<end {
-                    value &+= frame.integers[index]
-                    append(value)
+    /// Reads a frame of any form; both closures get ascending indexes in the frame.
+    @inline(__always)
+    mutating func take(count: Int, number: (Int) -> Int64, sumBefore: (Int) -> Int64) {
+        let end = start &+ count
+        while done < indexes.count, indexes[done].lowerBound < end {
+            let range = indexes[done]
+            let part = max(range.lowerBound &- start, 0)..<min(range.upperBound &- start, count)
+            if areSums {
+                var value = total &+ sumBefore(part.lowerBound)
+                for index in part {
+                    value &+= number(index)
+                    out[index &- part.lowerBound] = value
                 }
             } else {
-                for index in first..<end { append(frame.integers[index]) }
+                for index in part { out[index &- part.lowerBound] = number(index) }
             }
-            next = end
+            out += part.count
             // The rest is in the next frame.
-            guard indexes[done].upperBound <= range.upperBound else { return }
+            guard range.upperBound <= end else { break }
             done &+= 1
         }
-        if sums, done < indexes.count { value &+= frame.sum(next..<range.count) }
+        if areSums { total &+= sumBefore(count) }
+        start = end
     }
 }

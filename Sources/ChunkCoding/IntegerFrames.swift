@@ -134,27 +134,26 @@ enum IntegerFrames {
         }
     }
 
-    /// Reads the next frame so that parts of it can be left out.
+    /// Reads the next frame, and leaves it packed if ``PackedSums`` can read it.
     ///
-    /// - Parameter out: Memory for all integers of the frame.
+    /// - Returns: nil if the integers are in `out` instead.
+    @inline(__always)
     static func openFrame(
         _ reader: inout ColumnReader,
         count: Int,
-        into out: UnsafeMutablePointer<Int64>
-    ) throws(ChunkError) -> OpenFrame {
+        orDecodeInto out: UnsafeMutablePointer<Int64>
+    ) throws(ChunkError) -> (packed: UnsafeRawPointer, reference: Int64, width: Int)? {
         let header = try Header(&reader, count: count)
         let size = BitPacking.byteCount(of: count, width: header.width)
-        // See `unpack`.
-        guard header.exceptionCount == 0, reader.remaining >= size &+ 8 else {
+        // For the eight bytes, see `unpack`.
+        guard header.exceptionCount == 0, header.width <= PackedSums.widest,
+            reader.remaining >= size &+ 8, let packed = reader.rest.baseAddress
+        else {
             try decodeFrame(&reader, header, count: count, into: out)
-            return OpenFrame(packed: nil, reference: 0, width: 0, integers: out)
+            return nil
         }
-        return OpenFrame(
-            packed: UnsafeRawPointer(try reader.take(size).baseAddress),
-            reference: header.reference,
-            width: header.width,
-            integers: out
-        )
+        reader.offset &+= size
+        return (packed, header.reference, header.width)
     }
 
     /// Reads `count` (at most 128) packed numbers and adds `reference` to each.
@@ -201,6 +200,7 @@ enum IntegerFrames {
         let reference: Int64
         let exceptionCount: Int
 
+        @inline(__always)
         init(_ reader: inout ColumnReader, count: Int) throws(ChunkError) {
             let offset = reader.offset
             let header = try reader.byte()
@@ -222,33 +222,5 @@ enum IntegerFrames {
                 )
             }
         }
-    }
-}
-
-/// A frame of which only some integers are unpacked.
-struct OpenFrame {
-    /// Nil if all integers are unpacked, because there are exceptions or because the bytes end soon after the frame.
-    let packed: UnsafeRawPointer?
-    let reference: Int64
-    let width: Int
-    /// Room for all integers of the frame.
-    let integers: UnsafeMutablePointer<Int64>
-
-    /// The sum of some integers; it wraps around.
-    func sum(_ indexes: Range<Int>) -> Int64 {
-        guard !indexes.isEmpty else { return 0 }
-        guard let packed else {
-            var sum: Int64 = 0
-            for index in indexes { sum &+= integers[index] }
-            return sum
-        }
-        let sum = Int64(bitPattern: BitPacking.sum(packed, indexes, width: width))
-        return sum &+ reference &* Int64(indexes.count)
-    }
-
-    /// Puts some integers into ``integers``.
-    func unpack(_ indexes: Range<Int>) {
-        guard let packed else { return }
-        BitPacking.unpack(packed, indexes, above: reference, width: width, into: integers)
     }
 }

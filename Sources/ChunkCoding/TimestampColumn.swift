@@ -128,17 +128,26 @@ public enum TimestampColumn {
         }
         let number = windows.find(from: first, every: step, count: count, into: found)
         let kept = found[..<number].reduce(0) { $0 &+ $1.count }
-        out.append(contentsOf: repeatElement(0, count: kept))
-        out.withUnsafeMutableBufferPointer { out in
-            var next = start
+        out.append(addingCapacity: kept) { out in
             for range in found[..<number] {
-                for index in range {
-                    out[next] = first &+ Int64(index) &* step
-                    next &+= 1
-                }
+                for index in range { out.append(first &+ Int64(index) &* step) }
             }
         }
         return number
+    }
+
+    /// The first timestamp, with which all encodings begin; nil if it cannot be read.
+    package static func first(of bytes: Span<UInt8>) -> Int64? {
+        try? bytes.withUnsafeBytes { (input) throws(ChunkError) in
+            var reader = ColumnReader(input)
+            _ = try reader.encoding(version: version) as Encoding
+            return try reader.signedVarint()
+        }
+    }
+
+    /// Whether a column has evenly spaced timestamps, which are computed faster than they could be copied.
+    package static func isEven(_ bytes: Span<UInt8>) -> Bool {
+        bytes.count > 0 && bytes[0] == version &<< 4 | Encoding.even.rawValue
     }
 
     /// The first timestamp and the distance of a column of evenly spaced ones; nil for others, and for a single one.
@@ -146,9 +155,7 @@ public enum TimestampColumn {
         _ bytes: Span<UInt8>,
         count: Int
     ) throws(ChunkError) -> (first: Int64, step: Int64)? {
-        guard count > 1, bytes.count > 0, bytes[0] == version &<< 4 | Encoding.even.rawValue else {
-            return nil
-        }
+        guard count > 1, isEven(bytes) else { return nil }
         return try bytes.withUnsafeBytes { (input) throws(ChunkError) in
             var reader = ColumnReader(input)
             _ = try reader.byte()

@@ -19,6 +19,8 @@ import Testing
             var (timeBytes, valueBytes): ([UInt8], [UInt8]) = ([], [])
             TimestampColumn.encode(timestamps.span, into: &timeBytes)
             ValueColumn.encode(floats.span, into: &valueBytes)
+            let first = TimestampColumn.first(of: timeBytes.span)
+            #expect(first == timestamps[0])
             for _ in 0..<8 {
                 guard let (windows, parts) = Self.windows(around: timestamps, &random) else {
                     continue
@@ -84,23 +86,23 @@ import Testing
         return (windows, parts)
     }
 
-    @Test(arguments: [Array(0...57), [64]].flatMap(\.self))
-    func `packed numbers have the sum of the unpacked ones`(width: Int) {
+    @Test(arguments: 0...PackedSums.widest, [1, 61, 128])
+    func `packed numbers have the sums of the unpacked ones`(width: Int, count: Int) {
         var random = SeededGenerator(seed: UInt64(width))
-        let highest: UInt64 = width == 64 ? .max : (1 << UInt64(width)) - 1
-        for round in 0..<20 {
-            let numbers = (0..<128).map { _ in
-                Int64(bitPattern: round == 0 ? highest : .random(in: 0...highest, using: &random))
+        let highest: Int64 = 1 << width - 1
+        let sums = PackedSums(width: width)
+        for round in 0..<5 {
+            let numbers = (0..<count).map { _ in
+                round == 0 ? highest : .random(in: 0...highest, using: &random)
             }
             var packed: [UInt8] = []
-            BitPacking.pack(numbers, count: 128, above: 0, width: width, into: &packed)
+            BitPacking.pack(numbers, count: count, above: 0, width: width, into: &packed)
             packed += [UInt8](repeating: 0xFF, count: 8)
-            let start = Int.random(in: 0...128, using: &random)
-            let indexes = start..<Int.random(in: start...128, using: &random)
-            let sum = packed.withUnsafeBytes { bytes in
-                bytes.baseAddress.map { BitPacking.sum($0, indexes, width: width) }
-            }
-            #expect(sum == numbers[indexes].reduce(0) { $0 &+ UInt64(bitPattern: $1) })
+            var groups = [Int64](repeating: -1, count: count / 2 + 1)
+            sums.addUp(packed, count: count, into: &groups)
+            let found = (0...count).map { sums.sum(before: $0, of: packed, groups) }
+            #expect(found == (0...count).map { numbers[..<$0].reduce(0, +) })
+            #expect(numbers.indices.map { sums.number(at: $0, of: packed) } == numbers)
         }
     }
 

@@ -169,7 +169,7 @@ struct ResetCursor {
     mutating func find(in values: UnsafeBufferPointer<Double>) {
         indexes.removeAll(keepingCapacity: true)
         next = 0
-        guard values.count > 1, Self.hasDecrease(values) else { return }
+        guard values.count > 1, Self.mayDecrease(values) else { return }
         var previous = values[0]
         for index in 1..<values.count {
             let value = values[index]
@@ -179,10 +179,12 @@ struct ResetCursor {
     }
 
     /// Without branches, so that the compiler can compare several values at a time.
-    private static func hasDecrease(_ values: UnsafeBufferPointer<Double>) -> Bool {
-        var found: UInt64 = 0
-        for index in 1..<values.count { found |= values[index] < values[index - 1] ? 1 : 0 }
-        return found != 0
+    private static func mayDecrease(_ values: UnsafeBufferPointer<Double>) -> Bool {
+        var differences: UInt64 = 0
+        for index in 1..<values.count {
+            differences |= (values[index] - values[index &- 1]).bitPattern
+        }
+        return Double(bitPattern: differences).sign == .minus
     }
 
     /// Adds the values that were lost at the resets within a window, oldest first.

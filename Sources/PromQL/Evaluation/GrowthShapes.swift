@@ -202,12 +202,11 @@ final class GrowthShapes: Sendable {
 
 extension UnsafeBufferPointer<Double> {
     /// Whether there are staleness markers.
-    ///
-    /// Without branches, so that the compiler can compare several values at a time.
-    fileprivate var hasMarkers: Bool {
-        var found: UInt64 = 0
-        for value in self { found |= value.isAbsent ? 1 : 0 }
-        return found != 0
+    var hasMarkers: Bool {
+        // Without branches, so that the compiler can test several values at a time. Only finite ones give 0.
+        var differences: UInt64 = 0
+        for value in self { differences |= (value - value).bitPattern }
+        return differences != 0 && contains(where: \.isAbsent)
     }
 }
 

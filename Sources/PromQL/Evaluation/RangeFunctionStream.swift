@@ -21,6 +21,7 @@ final class RangeFunctionStream: ElementStream {
     private let shapes: GrowthShapes?
     /// Floats outside of these have no effect; nil if all may matter.
     private let windows: SampleWindows?
+    private let mayHaveNonCounters: Bool
 
     /// - Parameter memory: Counts the bytes of the shared results.
     init(
@@ -33,6 +34,7 @@ final class RangeFunctionStream: ElementStream {
         self.input = input
         self.namePolicy = namePolicy
         windows = input.windows.withGaps
+        mayHaveNonCounters = function.mayNoteNonCounters(in: input)
         shapes = GrowthShapes(
             function.computation,
             input.windows,
@@ -80,7 +82,8 @@ final class RangeFunctionStream: ElementStream {
             if memory.column.hasFloat { function.noteNonCounter(index, of: input.source, memory) }
             return
         }
-        let processed = try run(runner, memory)
+        // Windows with gaps have so many samples for each step that comparing their timestamps saves nothing.
+        let processed = try run(runner, memory, sharing: windows == nil ? shapes : nil)
         memory.countSteps(in: input.windows)
         try finish(index, processed, memory)
     }
@@ -93,7 +96,7 @@ final class RangeFunctionStream: ElementStream {
     ) throws(EvaluationError) {
         memory.samplesProcessed += processed
         if processed > 0 { try function.checkParameters(memory) }
-        if !memory.column.span.isEmpty {
+        if mayHaveNonCounters, !memory.column.span.isEmpty {
             function.noteNonCounter(index, of: input.source, memory)
         }
     }
@@ -103,7 +106,8 @@ final class RangeFunctionStream: ElementStream {
     /// Returns the number of samples in all windows.
     private func run(
         _ runner: WindowRunner,
-        _ memory: EvaluationMemory
+        _ memory: EvaluationMemory,
+        sharing shapes: GrowthShapes?
     ) throws(EvaluationError) -> Int {
         try memory.stopCheck.count(memory.samples.count)
         if let processed = shapes?.compute(memory.samples, memory) { return processed }

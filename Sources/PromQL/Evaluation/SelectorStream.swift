@@ -326,7 +326,11 @@ extension EvaluationMemory {
 extension SampleColumns {
     /// Removes the staleness markers.
     mutating func removeMarkers() {
-        if let first = values.firstIndex(where: \.isAbsent) { removeFloatMarkers(from: first) }
+        if values.withUnsafeBufferPointer(\.hasMarkers),
+            let first = values.firstIndex(where: \.isAbsent)
+        {
+            removeFloatMarkers(from: first)
+        }
         guard histograms.values.contains(where: \.isStaleMarker) else { return }
         let kept = histograms.values.indices.filter { !histograms.values[$0].isStaleMarker }
         histograms = HistogramColumns(

@@ -81,8 +81,14 @@ extension FloatSeries {
             let end = windows.end(step)
             let start = end.saturatingSubtract(windows.range)
             let bounds = windows.bounds(from: start, to: end)
+            // Mostly a window has as many samples as the one before. If they do not overlap, it begins after that.
+            let expected = upper - lower
+            if expected > 0, times[upper - 1] <= bounds.after { lower = upper }
             while lower < times.count, times[lower] <= bounds.after { lower += 1 }
-            upper = max(upper, lower)
+            if upper <= lower {
+                upper = min(lower + expected, times.count)
+                if upper > lower, times[upper - 1] > bounds.through { upper = lower }
+            }
             while upper < times.count, times[upper] <= bounds.through { upper += 1 }
             var value = Double.absent
             if upper > lower {

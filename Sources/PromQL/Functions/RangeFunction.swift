@@ -155,6 +155,15 @@ struct RangeFunction: Sendable {
         memory.annotations.add(Annotation(.possibleNonCounter(name)), at: place)
     }
 
+    /// False if ``noteNonCounter(_:of:_:)`` need not be called, because all series have the same name of a counter.
+    func mayNoteNonCounters(in input: RangeInput) -> Bool {
+        var isSuspect = true
+        if input.hasOneName, input.source.count > 0, !features.contains(.typeAndUnitLabels) {
+            input.source.withName(at: 0) { isSuspect = Self.isSuspect($0) }
+        }
+        return isSuspect
+    }
+
     /// Whether a metric's name has none of the suffixes of counters.
     private static func isSuspect(_ name: UnsafeBufferPointer<UInt8>) -> Bool {
         guard !name.isEmpty else { return false }
