@@ -30,11 +30,11 @@ extension BlockReader {
                 try check()
                 let step = Array(pages[start..<min(start + Self.pagesPerStep, pages.count)])
                 let labels = try await open(step, of: block, directory, .unbounded())
-                let found = try await inside(
-                    request.range,
+                let found = try await series(
                     selection.series(in: labels),
-                    of: block,
-                    directory
+                    of: located,
+                    inside: request.range,
+                    .unbounded()
                 )
                 var pieces = LabelColumns.pieces(of: found).map { CountedSeries($0) }
                 guard !pieces.isEmpty else { continue }
@@ -44,18 +44,5 @@ extension BlockReader {
                 for piece in pieces { try body(piece) }
             }
         }
-    }
-
-    /// Those of the series that have a sample in the range.
-    private func inside(
-        _ range: TimeRange,
-        _ series: [BlockSeries],
-        of block: BlockRecord,
-        _ directory: BlockDirectory
-    ) async throws -> [BlockSeries] {
-        if range.start <= directory.minTime, directory.maxTime < range.end { return series }
-        var times = try BlockSamples(directory: directory, timesOf: series)
-        times.supply(try await open(times.neededPages, of: block, directory, .unbounded()))
-        return try times.series(series, withSamplesIn: range)
     }
 }

@@ -40,8 +40,40 @@ struct BlockReader: Sendable {
         memory: MemoryAccount,
         check: @Sendable () throws -> Void
     ) async throws -> [StoredSelection] {
-        let found = try await find(request, memory: memory, check: check)
+        var found = try await find(request, memory: memory, check: check)
+        // A range that ends at midnight includes the first millisecond of the next block, in which few series have a sample.
+        for (index, selection) in found.enumerated()
+        where selection.block.range.start &+ 1 == request.range.end {
+            let block = selection.location
+            let series = try await series(
+                selection.series,
+                of: block,
+                inside: request.range,
+                memory
+            )
+            found[index] = StoredSelection(block: block, series: series, tables: selection.tables)
+        }
+        found.removeAll { $0.series.isEmpty }
         return try await load(found, found.map(\.series), memory: memory, check: check)
+    }
+
+    /// Those of a block's series that have a sample in a range; reads only their timestamps.
+    func series(
+        _ series: [BlockSeries],
+        of block: LocatedBlock,
+        inside range: TimeRange,
+        _ memory: MemoryAccount
+    ) async throws -> [BlockSeries] {
+        let directory = block.directory
+        if range.start <= directory.minTime, directory.maxTime < range.end { return series }
+        var times = try block.naming { () throws(BlockFormatError) in
+            try BlockSamples(directory: directory, timesOf: series)
+        }
+        let demand = PageDemand(block: block, pages: times.neededPages)
+        times.supply(try await QueryError.translating { try await open([demand], memory)[0] })
+        return try block.naming { () throws(BlockFormatError) in
+            try times.series(series, withSamplesIn: range)
+        }
     }
 
     /// The matching series of each block, oldest block first, without their samples.
@@ -196,89 +228,6 @@ struct BlockReader: Sendable {
                 }
             }
             return found.compactMap(\.self)
-        }
-    }
-}
-
-/// The matching series of one block, with the pages that hold their samples.
-///
-/// This is a class because threads that read series from a struct would retain and release each of its members again
-/// and again.
-final class StoredSelection: Sendable {
-    let location: LocatedBlock
-    let series: [BlockSeries]
-    /// The label tables of the series.
-    let tables: BlockTables
-    /// Nil before any were loaded.
-    private let samples: BlockSamples?
-    /// Where the samples of series are that have nothing but plain floats; nil for the others.
-    private let floats: [FloatPosition?]
-
-    var block: BlockRecord { location.record }
-
-    init(block: LocatedBlock, selection: BlockSelection) {
-        location = block
-        series = selection.series
-        tables = selection.tables
-        samples = nil
-        floats = []
-    }
-
-    /// Some series of a block without samples.
-    ///
-    /// - Parameter tables: The label tables of the series; empty if only their labels are needed.
-    init(block: LocatedBlock, series: [BlockSeries], tables: BlockTables) {
-        location = block
-        self.series = series
-        self.tables = tables
-        samples = nil
-        floats = []
-    }
-
-    /// The same series with samples.
-    init(_ other: StoredSelection, samples: BlockSamples) {
-        location = other.location
-        series = other.series
-        tables = other.tables
-        self.samples = samples
-        floats = series.map { $0.isPlain ? $0.floats : nil }
-    }
-
-    /// Appends the samples of a series.
-    ///
-    /// - Parameter windows: If there are any, floats outside of them may be left out.
-    /// - Throws: ``QueryError/damaged(_:)``, ``QueryError/cancelled``.
-    func decode(
-        _ index: Int,
-        _ needed: NeededValues,
-        in windows: SampleWindows? = nil,
-        isCancelled: () -> Bool = { false },
-        into columns: inout SampleColumns
-    ) throws {
-        guard let samples else {
-            preconditionFailure("the samples of series \(index) are not loaded")
-        }
-        do throws(BlockFormatError) {
-            if let floats = floats[index] {
-                try samples.decode(
-                    floats,
-                    needed: needed,
-                    in: windows,
-                    isCancelled: isCancelled,
-                    into: &columns.timestamps,
-                    &columns.values
-                )
-                return columns.fillStarts()
-            }
-            try samples.decode(
-                series[index],
-                needed: needed,
-                isCancelled: isCancelled,
-                into: &columns
-            )
-        } catch {
-            if error == .cancelled { throw QueryError.cancelled }
-            throw QueryError.damaged("block \(block.id) of tenant \(block.tenant): \(error)")
         }
     }
 }

@@ -245,9 +245,19 @@ struct GatheredSeries: SizedSource {
     }
 
     func read(_ index: Int, in windows: SampleWindows, into columns: inout SampleColumns) throws {
+        if index.isMultiple(of: Self.prefetchCount) { prefetch(from: index) }
         try read(index, .all, in: windows, into: &columns)
         // Samples in blocks were left out when they were decoded.
         if hasRecent(index) { columns.removeFloats(outside: windows) }
+    }
+
+    /// So many series are prefetched together.
+    private static let prefetchCount = 16
+
+    /// Prefetches what the first block has of the next series; a merged day has no other.
+    private func prefetch(from index: Int) {
+        let next = parts[range(of: index).lowerBound...].prefix(Self.prefetchCount)
+        stored.first?.prefetch(next.lazy.filter { $0.place == 0 }.map { Int($0.index) })
     }
 
     private func read(

@@ -2,11 +2,8 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
 
-/// Range queries are evaluated without the steps whose results are kept, and day by day.
+/// Range queries are evaluated without the steps whose results are kept.
 extension Querier {
-    /// Samples before a day that each day may need; more would be read too often.
-    private static let maximumReach: Int64 = 7_200_000
-
     /// The result of a range query.
     func runRange(
         _ request: QueryRequest,
@@ -21,28 +18,6 @@ extension Querier {
             return result
         }
         return try await runByDay(request, plan, running)
-    }
-
-    private func runByDay(
-        _ request: QueryRequest,
-        _ plan: QueryPlan,
-        _ running: RunningQuery
-    ) async throws -> QueryResult {
-        let days = StepPieces.days(start: request.start, end: request.end, step: request.step)
-        guard let days = days?.pieces.map(\.steps), let plans = try plans(for: days, request, plan),
-            zip(days, plans).allSatisfy({ day, plan in
-                let longest = day.upperBound - day.lowerBound + Self.maximumReach
-                return plan.selectors.allSatisfy { $0.range.end - $0.range.start <= longest }
-            })
-        else { return try await run(request, plan, running, since: ContinuousClock.now) }
-        var joined = JoinedResult()
-        for (day, plan) in zip(days, plans) {
-            try running.check()
-            let part = request.part(day)
-            joined.add(try await run(part, plan, running, since: ContinuousClock.now))
-            try check(joined)
-        }
-        return joined.finish()
     }
 
     /// Uses kept results, and keeps those of the other steps; nil if that is not possible for this query.
@@ -94,14 +69,14 @@ extension Querier {
         return joined.hasCertainInfos ? joined.finish() : nil
     }
 
-    private func check(_ joined: JoinedResult) throws {
+    func check(_ joined: JoinedResult) throws {
         guard joined.pointCount <= settings.maximumSamples else {
             throw QueryError.evaluation(.tooManySamples(limit: settings.maximumSamples))
         }
     }
 
     /// The plans of consecutive parts; nil if they would give another result.
-    private func plans(
+    func plans(
         for parts: [ClosedRange<Int64>],
         _ request: QueryRequest,
         _ whole: QueryPlan
@@ -150,7 +125,7 @@ extension Querier {
 }
 
 extension QueryRequest {
-    fileprivate func part(_ steps: ClosedRange<Int64>) -> QueryRequest {
+    func part(_ steps: ClosedRange<Int64>) -> QueryRequest {
         var part = self
         part.start = steps.lowerBound
         part.end = steps.upperBound

@@ -109,7 +109,8 @@ public final class Querier: Sendable {
         since start: ContinuousClock.Instant
     ) async throws -> QueryResult {
         let clock = ContinuousClock()
-        let memory = running.memory
+        // Gives back the bytes of the series at the end; the query may go on with another day.
+        let memory = MemoryAccount(name: running.memory.name, limit: .max, parent: running.memory)
         var estimates: [FetchEstimate] = []
         if request.isTraced {
             estimates = try await estimate(plan.selectors, request.tenants, running.check)

@@ -1,0 +1,76 @@
+internal import MetricsModel
+internal import PromQL
+
+/// Long range queries are evaluated day by day, so that only the blocks of a few days are in memory.
+extension Querier {
+    /// Samples before a day that each day may need; more would be read too often.
+    private static let maximumReach: Int64 = 7_200_000
+    /// Days that are in memory at the same time: one is evaluated while others wait for the store.
+    private var concurrentDays: Int { min(turns.cores, 4) }
+
+    func runByDay(
+        _ request: QueryRequest,
+        _ plan: QueryPlan,
+        _ running: RunningQuery
+    ) async throws -> QueryResult {
+        let start = ContinuousClock.now
+        let days = StepPieces.days(start: request.start, end: request.end, step: request.step)
+        guard let days = days?.pieces.map(\.steps), let plans = try plans(for: days, request, plan),
+            zip(days, plans).allSatisfy({ day, plan in
+                let longest = day.upperBound - day.lowerBound + Self.maximumReach
+                return plan.selectors.allSatisfy { $0.range.end - $0.range.start <= longest }
+            })
+        else { return try await run(request, plan, running, since: start) }
+        var result = try await join(dayCount: days.count) { day in
+            try running.check()
+            return try await self.run(request.part(days[day]), plans[day], running, since: .now)
+        }
+        result.statistics.timings.shorten(to: .now - start)
+        return result
+    }
+
+    /// - Throws: The error of the earliest day that fails.
+    private func join(
+        dayCount: Int,
+        _ run: @escaping @Sendable (_ day: Int) async throws -> QueryResult
+    ) async throws -> QueryResult {
+        try await withThrowingTaskGroup(of: (Int, Result<QueryResult, any Error>).self) { group in
+            func begin(_ day: Int) {
+                guard day < dayCount else { return }
+                group.addTask {
+                    do {
+                        let result = try await run(day)
+                        return (day, .success(result))
+                    } catch {
+                        return (day, .failure(error))
+                    }
+                }
+            }
+            for day in 0..<concurrentDays { begin(day) }
+            var joined = JoinedResult()
+            var early: [Int: Result<QueryResult, any Error>] = [:]
+            var next = 0
+            while let (day, outcome) = try await group.next() {
+                early[day] = outcome
+                while let outcome = early.removeValue(forKey: next) {
+                    joined.add(try outcome.get())
+                    try check(joined)
+                    begin(next + concurrentDays)
+                    next += 1
+                }
+            }
+            return joined.finish()
+        }
+    }
+}
+
+extension QueryTimings {
+    /// Turns the sums of days that ran at the same time into shares of the time that has passed.
+    fileprivate mutating func shorten(to elapsed: Duration) {
+        guard evalTotal > elapsed else { return }
+        let factor = elapsed / evalTotal
+        for part in [\Self.evalTotal, \.resultSort, \.queryPreparation, \.innerEval, \.execTotal] {
+            self[keyPath: part] = self[keyPath: part] * factor
+        }
+    }
+}
