@@ -23,7 +23,7 @@ SWIFT_FILES := Sources Tests Benchmarks/EngineBenchmarks Benchmarks/HotPaths Ben
 WEB_TOOLS := .build/web-tools/bin
 WEB_FILES := Sources/WebInterface/page Tests/WebInterfaceTests deno.json
 
-.PHONY: help run build build-tests test test-web web-tools nightly fuzz simulate chaos outage sanitize lint format cluster cluster-stop bench bench-secure bench-neighbour bench-flood bench-queries bench-series bench-months bench-rules bench-web docs dependencies test-dependencies
+.PHONY: help run build build-tests test test-web web-tools nightly fuzz simulate chaos outage sanitize lint format cluster cluster-stop bench bench-secure bench-neighbour bench-flood bench-ingest bench-queries bench-series bench-months bench-rules bench-web docs dependencies test-dependencies
 
 help:
 	@grep -E '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -123,9 +123,10 @@ bench-neighbour: ## small queries beside heavy ones of another tenant
 bench-flood: ## small writes beside another tenant's flood of new series
 bench-series: ## tenants with few and with millions of series
 bench-queries: ## 30 queries beside VictoriaMetrics and Prometheus; VICTORIA_METRICS=… and PROMETHEUS=… name their programs
+bench-ingest: ## writes beside the same servers
 bench-months: ## range queries over a month of 20,000 series
 bench-rules: ## 10,000 recording rules beside the writes that they read
-bench-secure bench-neighbour bench-flood bench-series bench-months bench-queries bench-rules: dependencies
+bench-secure bench-neighbour bench-flood bench-series bench-months bench-ingest bench-queries bench-rules: dependencies
 	swift build $(RELEASE) --product engram
 	Benchmarks/Serving/run $(@:bench-%=%)
 

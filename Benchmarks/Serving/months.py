@@ -3,16 +3,18 @@
     make build && Benchmarks/Serving/run months    # 20 minutes
     Benchmarks/Serving/run months --days 2
 
-A sample every 30 s for each series. The queries wait until the blocks are merged.
+A sample every 30 s for each series. The queries wait until the blocks are merged, and each answer is checked.
 """
 
 import argparse
+import json
+import math
 import statistics
 import time
 import urllib.parse
 import urllib.request
 
-from series import scrape
+from series import INTERVAL, SPEEDS, scrape
 from server import Server
 
 # Scrapes in one request.
@@ -26,7 +28,8 @@ def main() -> None:
     parser.add_argument("--days", type=int, default=30)
     parser.add_argument("--series", type=int, default=20_000)
     options = parser.parse_args()
-    end = int(time.time()) // 7200 * 7200
+    # Late in a day, when a refreshed dashboard has the most to compute.
+    end = int(time.time()) // DAY * DAY - DAY - 2 * HOUR
     start = end - options.days * DAY
     arguments = ["--limits-max-series", "0", "--compactor-interval", "10s"]
     with Server([*arguments, "--telemetry-self-monitoring-interval", "0"]) as server:
@@ -37,18 +40,34 @@ def main() -> None:
                 scrape(server, options.series, range(first, first + 2 * TOGETHER, 2), start * 1000)
         print(f"flush: {server.client().request('/ingester/flush', b''):.0f} s", flush=True)
         wait_for_merges(server)
-        for selector in ('{operation=~"operation-0[01]"}', ""):
+        for selector, operations in (('{operation=~"operation-0[01]"}', 2), ("", 20)):
+            growth = sum(number % SPEEDS + 1 for number in range(options.series) if number % 20 < operations)
             query = f"sum by (service) (rate(requests_total{selector}[5m]))"
-            fresh, *computed = (ask(server, query, start, end, nocache=1) for _ in range(4))
-            # As a dashboard that is shown again an hour later.
-            ask(server, query, start - HOUR, end - HOUR)
-            moved = ask(server, query, start, end)
-            kept = (ask(server, query, start, end) for _ in range(3))
-            print(
-                f"{query}: first {fresh:.2f} s, computed again {statistics.median(computed):.2f} s,"
-                f" moved on by an hour {moved * 1000:.0f} ms, kept {statistics.median(kept) * 1000:.0f} ms",
-                flush=True,
-            )
+            measure(server, query, start, end, rate=growth * 1000 / INTERVAL)
+
+
+def measure(server: Server, query: str, start: int, end: int, rate: float) -> None:
+    """Prints what a query takes with a step of an hour; all its values must be near the rate."""
+
+    def ask(earlier: int = 0, **more: int) -> float:
+        parameters = {"query": query, "start": start - earlier, "end": end - earlier, "step": HOUR} | more
+        client = server.client()
+        seconds = client.request("/prometheus/api/v1/query_range?" + urllib.parse.urlencode(parameters))
+        values = [float(value) for one in json.loads(client.answer)["data"]["result"] for _, value in one["values"]]
+        if sum(math.isclose(value, rate, rel_tol=0.02) for value in values) != (end - earlier - start) // HOUR:
+            raise RuntimeError(f"{query} should be about {rate} at each step: {client.answer[:300]!r}")
+        return seconds
+
+    fresh, *computed = (ask(nocache=1) for _ in range(8))
+    # As a dashboard that is shown again an hour later.
+    ask(earlier=HOUR)
+    moved = ask()
+    kept = (ask() for _ in range(3))
+    print(
+        f"{query}: first {fresh:.2f} s, computed again {statistics.median(computed):.2f} s,"
+        f" moved on by an hour {moved * 1000:.0f} ms, kept {statistics.median(kept) * 1000:.0f} ms",
+        flush=True,
+    )
 
 
 def wait_for_merges(server: Server) -> None:
@@ -58,12 +77,6 @@ def wait_for_merges(server: Server) -> None:
         time.sleep(5)
         with urllib.request.urlopen(f"http://127.0.0.1:{server.port}/metrics") as response:
             idle = idle + 1 if b"\nengram_compactor_queue_days 0\n" in response.read() else 0
-
-
-def ask(server: Server, query: str, start: int, end: int, **more: int) -> float:
-    """Seconds that the query takes with a step of an hour."""
-    parameters = {"query": query, "start": start, "end": end, "step": HOUR} | more
-    return server.client().request("/prometheus/api/v1/query_range?" + urllib.parse.urlencode(parameters))
 
 
 if __name__ == "__main__":

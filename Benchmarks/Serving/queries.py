@@ -13,22 +13,13 @@ future, as windows that have ended would be flushed.
 import argparse
 import contextlib
 import json
-import os
 import pathlib
-import shutil
-import socket
-import subprocess
 import sys
 import tempfile
 import time
 import urllib.request
-from collections.abc import Iterator
 
-from server import ROOT, Server
-
-TOOLS = ROOT.parent / "shared/bench"
-# Name, address for writes, address for queries, process.
-Peer = tuple[str, str, str, int]
+from peers import TOOLS, Peer, engram, prometheus, tool, victoria_metrics
 
 
 def main() -> None:
@@ -80,64 +71,6 @@ def print_table(results: dict[str, dict[str, float]]) -> None:
     print(f"\n{'':34}" + "".join(f"{name:>22}" for name in results))
     for name, times in rows.items():
         print(f"{name:34}" + "".join(f"{time:14.2f} ({time / times[0]:.2f})" for time in times))
-
-
-def engram(stack: contextlib.ExitStack, name: str, *arguments: str) -> Peer:
-    server = stack.enter_context(Server(["--telemetry-self-monitoring-interval", "0", *arguments]))
-    address = f"http://127.0.0.1:{server.port}"
-    return name, f"{address}/api/v1/push", f"{address}/prometheus", server.process.pid
-
-
-def tool(name: str, *arguments: object) -> None:
-    subprocess.run([sys.executable, TOOLS / f"{name}.py", *map(str, arguments)], check=True)
-
-
-def victoria_metrics() -> contextlib.AbstractContextManager[Peer] | None:
-    return peer(
-        "VICTORIA_METRICS",
-        "victoria-metrics",
-        ["-storageDataPath={directory}", "-httpListenAddr={address}", "-retentionPeriod=10y", "-loggerLevel=WARN",
-         "-search.latencyOffset=1s"],
-    )  # fmt: skip
-
-
-def prometheus() -> contextlib.AbstractContextManager[Peer] | None:
-    return peer(
-        "PROMETHEUS",
-        "prometheus",
-        ["--storage.tsdb.path={directory}/data", "--config.file={directory}/prometheus.yml", "--log.level=warn",
-         "--web.listen-address={address}", "--web.enable-remote-write-receiver"],
-    )  # fmt: skip
-
-
-def peer(variable: str, name: str, options: list[str]) -> contextlib.AbstractContextManager[Peer] | None:
-    program = os.environ.get(variable, shutil.which(name))
-    if program:
-        return running(name, program, options)
-    print(f"without {name}: name its program with {variable}=…")
-    return None
-
-
-@contextlib.contextmanager
-def running(name: str, program: str, options: list[str]) -> Iterator[Peer]:
-    """Another server in an empty directory."""
-    with tempfile.TemporaryDirectory(prefix="engram-bench-") as directory:
-        pathlib.Path(directory, "prometheus.yml").write_text("global: {}\n")
-        with socket.create_server(("127.0.0.1", 0)) as free:
-            address = f"127.0.0.1:{free.getsockname()[1]}"
-        command = [program, *(option.format(directory=directory, address=address) for option in options)]
-        process = subprocess.Popen(command)
-        try:
-            while True:
-                with contextlib.suppress(OSError), urllib.request.urlopen(f"http://{address}/-/ready"):
-                    break
-                if process.poll() is not None:
-                    raise RuntimeError(f"{program} has ended")
-                time.sleep(0.1)
-            yield name, f"http://{address}/api/v1/write", f"http://{address}", process.pid
-        finally:
-            process.terminate()
-            process.wait()
 
 
 if __name__ == "__main__":

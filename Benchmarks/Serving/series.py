@@ -25,6 +25,8 @@ PER_REQUEST = 2000
 CONNECTIONS = 2
 INTERVAL = 15_000
 WINDOW = 2 * 3_600_000
+# Counters grow by 1 to so much with each scrape, on average.
+SPEEDS = 50
 # Digits that differ between series and scrapes are written over these.
 POD, OPERATION, VALUE, TIME = b"#######", b"%%", b"=" * 8, b"~" * 6
 
@@ -135,7 +137,7 @@ def body(series: np.ndarray, scrapes: range, start: int) -> bytes:
     put(rows, POD, [digits(series // 20, len(POD))])
     put(rows, OPERATION, [digits(series % 20, len(OPERATION))])
     # Counters of whole numbers that grow at different speeds, and unevenly.
-    speed = series % 50 + 1
+    speed = series % SPEEDS + 1
     values = [
         (series * 7919 % 100_000 + scrape * speed + ((series + scrape) ** 2 * 40_503 >> 12) % speed).astype("<f8")
         for scrape in scrapes

@@ -23,6 +23,8 @@ class Client:
 
     def __init__(self, port: int, headers: Mapping[str, str], trust: ssl.SSLContext | None) -> None:
         self.headers = dict(headers)
+        # The body of the last response.
+        self.answer = b""
         self.connection = (
             http.client.HTTPSConnection("127.0.0.1", port, context=trust, timeout=600)
             if trust
@@ -34,10 +36,10 @@ class Client:
         started = time.perf_counter()
         self.connection.request("GET" if body is None else "POST", path, body, self.headers)
         response = self.connection.getresponse()
-        text = response.read()
+        self.answer = response.read()
         elapsed = time.perf_counter() - started
         if response.status >= 300:
-            raise RuntimeError(f"{path[:100]}: {response.status} {text[:300]!r}")
+            raise RuntimeError(f"{path[:100]}: {response.status} {self.answer[:300]!r}")
         return elapsed
 
 
