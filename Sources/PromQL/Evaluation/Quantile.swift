@@ -4,16 +4,16 @@ enum Quantile {
     ///
     /// NaN counts as the smallest value.
     ///
-    /// Sorts `values` in place.
+    /// Changes the order of `values`, and takes linear time for nearly all of them.
     static func value(_ quantile: Double, of values: inout [Double]) -> Double {
-        guard !values.isEmpty, !quantile.isNaN else { return .nan }
-        if quantile < 0 { return -.infinity }
-        if quantile > 1 { return .infinity }
-        values.sort(by: precedes)
+        if !values.isEmpty, isValid(quantile) {
+            let rank = Int(quantile * Double(values.count - 1))
+            if !values.withUnsafeMutableBufferPointer({ select(rank, in: $0) }) { sort(&values) }
+        }
         return value(quantile, ofSorted: values)
     }
 
-    /// The quantile of sorted values.
+    /// The quantile of values that are sorted, at least at the two places that it lies between.
     static func value(_ quantile: Double, ofSorted values: [Double]) -> Double {
         guard !values.isEmpty, !quantile.isNaN else { return .nan }
         if quantile < 0 { return -.infinity }
@@ -24,6 +24,60 @@ enum Quantile {
         let upper = min(last, lower + 1)
         let weight = rank - rank.rounded(.down)
         return values[Int(lower)] * (1 - weight) + values[Int(upper)] * weight
+    }
+
+    /// Sorts values; equal ones, such as 0 and -0, keep their order.
+    static func sort(_ values: inout [Double]) { values.sort { precedes($0, $1) } }
+
+    /// Moves the values of a rank and of the next one to the places that they have when all are sorted.
+    ///
+    /// This is Hoare's quickselect. It does not keep the order of equal values, so it leaves the lists alone in which
+    /// equal values may have different bits.
+    ///
+    /// - Returns: false if the values have to be sorted instead.
+    private static func select(_ rank: Int, in values: UnsafeMutableBufferPointer<Double>) -> Bool {
+        guard !values.contains(where: { $0.isNaN || $0.bitPattern == (-0.0).bitPattern }) else {
+            return false
+        }
+        var (low, high) = (0, values.count)
+        // Unlucky pivots must not make the time quadratic.
+        var budget = 12 * values.count
+        while high - low > 1 {
+            budget -= high - low
+            guard budget >= 0 else { return false }
+            let (first, last) = (values[low], values[high - 1])
+            let pivot = max(min(first, last), min(max(first, last), values[(low + high) / 2]))
+            let equal = partition(low..<high, of: values) { $0 < pivot }
+            if rank < equal {
+                high = equal
+            } else {
+                low = partition(equal..<high, of: values) { $0 == pivot }
+                if rank < low { break }
+            }
+        }
+        if let next = values.indices.dropFirst(rank + 1).min(by: { values[$0] < values[$1] }) {
+            values.swapAt(rank + 1, next)
+        }
+        return true
+    }
+
+    /// Moves the values that pass a test to the front of a range, and returns where the others begin.
+    ///
+    /// Has no branch on the test, which the processor could not predict.
+    @inline(__always)
+    private static func partition(
+        _ range: Range<Int>,
+        of values: UnsafeMutableBufferPointer<Double>,
+        by passes: (Double) -> Bool
+    ) -> Int {
+        var border = range.lowerBound
+        for index in range {
+            let value = values[index]
+            values[index] = values[border]
+            values[border] = value
+            border &+= passes(value) ? 1 : 0
+        }
+        return border
     }
 
     /// The sort order of values: NaN comes first.

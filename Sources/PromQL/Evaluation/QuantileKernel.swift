@@ -1,15 +1,16 @@
 /// `quantile_over_time`: keeps the samples of the window sorted by value from step to step.
 ///
 /// Samples are inserted and removed by binary search. The samples to move are contiguous in memory, so for
-/// windows of up to some ten thousand samples this is faster than sorting.
+/// windows of up to some ten thousand samples this is faster than sorting. A window that has little in common with the
+/// one before it, such as that of an instant query, is not sorted at all.
 struct QuantileKernel: WindowKernel {
     /// The quantile at each step.
     let quantiles: [Double]
     private var series: FloatSeries
-    /// Ascending, NaN first.
-    ///
-    /// Equal values, such as 0 and -0, are in order of time.
-    private var sorted: [Double] = []
+    /// The values of the window before.
+    private var values: [Double] = []
+    /// Whether they are ascending, NaN first, and equal ones such as 0 and -0 in order of time.
+    private var isSorted = false
     private var held = 0..<0
 
     init(quantiles: [Double]) {
@@ -23,32 +24,35 @@ struct QuantileKernel: WindowKernel {
     mutating func begin(_ series: FloatSeries) {
         self.series = series
         held = 0..<0
-        sorted.removeAll(keepingCapacity: true)
     }
 
     mutating func value(_ window: Window) -> Double {
         let wanted = window.indexes
         let common = wanted.clamped(to: held)
-        if common.count * 2 < wanted.count {
-            sorted.removeAll(keepingCapacity: true)
-            sorted.append(contentsOf: window.values)
-            sorted.sort(by: Quantile.precedes)
-        } else {
+        let isSliding = common.count * 2 >= wanted.count
+        if isSliding, isSorted {
             for index in held.lowerBound..<common.lowerBound { remove(series.values[index]) }
             for index in common.upperBound..<wanted.upperBound { insert(series.values[index]) }
+        } else {
+            values.removeAll(keepingCapacity: true)
+            values.append(contentsOf: window.values)
+            if isSliding { Quantile.sort(&values) }
         }
         held = wanted
-        return Quantile.value(quantiles[window.step], ofSorted: sorted)
+        isSorted = isSliding
+        let quantile = quantiles[window.step]
+        return isSorted
+            ? Quantile.value(quantile, ofSorted: values) : Quantile.value(quantile, of: &values)
     }
 
     /// Inserts a value that is newer than all others.
     private mutating func insert(_ value: Double) {
-        sorted.insert(value, at: position(where: { Quantile.precedes(value, $0) }))
+        values.insert(value, at: position(where: { Quantile.precedes(value, $0) }))
     }
 
     /// Removes a value that is older than all others.
     private mutating func remove(_ value: Double) {
-        sorted.remove(at: position(where: { !Quantile.precedes($0, value) }))
+        values.remove(at: position(where: { !Quantile.precedes($0, value) }))
     }
 
     /// The first index whose value satisfies a predicate.
@@ -56,10 +60,10 @@ struct QuantileKernel: WindowKernel {
     /// The predicate must be false before it and true from there on.
     private func position(where predicate: (Double) -> Bool) -> Int {
         var low = 0
-        var high = sorted.count
+        var high = values.count
         while low < high {
             let middle = (low + high) / 2
-            if predicate(sorted[middle]) { high = middle } else { low = middle + 1 }
+            if predicate(values[middle]) { high = middle } else { low = middle + 1 }
         }
         return low
     }
