@@ -2,7 +2,7 @@
 ///
 /// Rows are sorted by their labels, so that neighbours differ in few of them.
 struct RowKeys {
-    private let table: LabelTable
+    let table: LabelTable
     /// For each label the index of its value in the key, and its bytes there.
     private var labels: [(part: LabelTable.KeyPart, index: Int, size: Int)]
     private var key: [UInt8] = []

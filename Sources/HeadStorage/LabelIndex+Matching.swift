@@ -93,17 +93,21 @@ extension LabelIndex {
 
     /// The serials of an ascending list whose series have a pair.
     private func intersection(_ serials: [UInt32], with pair: UInt32) -> [UInt32] {
-        var common: [UInt32] = []
-        var position = 0
-        _ = serials.withUnsafeBufferPointer { serials in
-            pairs.visitSerials(with: pair) { serial in
-                while position < serials.count, serials[position] < serial { position += 1 }
-                guard position < serials.count else { return false }
-                if serials[position] == serial { common.append(serial) }
-                return true
+        serials.withUnsafeBufferPointer { serials in
+            [UInt32](unsafeUninitializedCapacity: serials.count) { common, commonCount in
+                var (position, count) = (0, 0)
+                pairs.visitSerials(with: pair) { serial in
+                    while position < serials.count, serials[position] < serial { position += 1 }
+                    guard position < serials.count else { return false }
+                    if serials[position] == serial {
+                        common[count] = serial
+                        count += 1
+                    }
+                    return true
+                }
+                commonCount = count
             }
         }
-        return common
     }
 
     /// The numbers that are in both ascending lists.

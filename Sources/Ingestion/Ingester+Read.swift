@@ -58,8 +58,11 @@ extension Ingester {
 
     public func series(_ request: SelectRequest) async throws -> [Labels] {
         guard let head = try readable(request.tenant) else { return [] }
+        // The parts are sorted at the same time; sorting all of them then only merges these runs.
         return try await head.collect(request, settings.readConcurrency) { head, search, limit in
             head.series(&search, limit: limit)
+        } finishPart: {
+            $0.sorted()
         }.sorted()
     }
 
@@ -171,10 +174,13 @@ extension TenantHead {
     }
 
     /// The results of all slices of a search; a large search runs in several tasks.
+    ///
+    /// - Parameter finishPart: Changes the results of one of these tasks, without the lock.
     func collect<Found: Sendable>(
         _ request: SelectRequest,
         _ concurrency: Int,
-        _ slice: @escaping @Sendable (borrowing Head, inout SeriesSearch, _ limit: Int) -> [Found]
+        _ slice: @escaping @Sendable (borrowing Head, inout SeriesSearch, _ limit: Int) -> [Found],
+        finishPart: @escaping @Sendable ([Found]) -> [Found] = { $0 }
     ) async throws -> [Found] {
         while true {
             let search = state.withReadLock { $0.head.search(request.matchers, request.range) }
@@ -190,7 +196,7 @@ extension TenantHead {
             let found = try await withThrowingTaskGroup(of: (Int, [Found]?).self) { group in
                 for (number, part) in parts.enumerated() {
                     group.addTask {
-                        let collected = try await self.collect(part, slice)
+                        let collected = try await self.collect(part, slice).map(finishPart)
                         return (number, collected)
                     }
                 }

@@ -5,9 +5,11 @@ internal import Glibc
 /// It ends at the first byte that does not belong to a well-formed label; ``position`` is then the offset of
 /// that byte.
 public struct LabelCursor {
-    private let bytes: UnsafeBufferPointer<UInt8>
+    @usableFromInline let bytes: UnsafeBufferPointer<UInt8>
+    @usableFromInline var start = 0
+
     /// Offset of the next label.
-    public private(set) var position = 0
+    @inlinable public var position: Int { start }
 
     public init(_ bytes: UnsafeBufferPointer<UInt8>) { self.bytes = bytes }
 
@@ -16,14 +18,37 @@ public struct LabelCursor {
     /// - Precondition: `position` is the beginning of a label, or the end.
     init(_ bytes: UnsafeBufferPointer<UInt8>, from position: Int) {
         self.bytes = bytes
-        self.position = position
+        start = position
     }
 
     /// The next label; nil at the end, or if the bytes are not a label in canonical form.
+    @inlinable
     public mutating func next() -> (
         name: UnsafeBufferPointer<UInt8>, value: UnsafeBufferPointer<UInt8>
     )? {
-        var offset = position
+        let left = bytes.count &- start
+        guard left > 0, let base = bytes.baseAddress else { return nil }
+        // Nearly all labels are so short that their three lengths have one byte each.
+        let label = base + start
+        guard left >= 6, label[0] == 0x0a, label[2] == 0x0a else { return anyLabel() }
+        let (size, nameCount) = (Int(label[1]), Int(label[3]))
+        let valueCount = size &- nameCount &- 4
+        guard size < 0x80, size &+ 2 <= left, valueCount >= 0, label[nameCount &+ 4] == 0x12,
+            Int(label[nameCount &+ 5]) == valueCount
+        else { return anyLabel() }
+        start &+= size &+ 2
+        return (
+            UnsafeBufferPointer(start: label + 4, count: nameCount),
+            UnsafeBufferPointer(start: label + nameCount + 6, count: valueCount)
+        )
+    }
+
+    /// The same for lengths of any size.
+    @usableFromInline @inline(never)
+    mutating func anyLabel() -> (
+        name: UnsafeBufferPointer<UInt8>, value: UnsafeBufferPointer<UInt8>
+    )? {
+        var offset = start
         guard let length = field(0x0a, &offset, bytes.count) else { return nil }
         let end = offset + length
         guard let nameLength = field(0x0a, &offset, end) else { return nil }
@@ -32,26 +57,14 @@ public struct LabelCursor {
         guard let valueLength = field(0x12, &offset, end), offset + valueLength == end else {
             return nil
         }
-        position = end
+        start = end
         return (name, UnsafeBufferPointer(rebasing: bytes[offset..<end]))
     }
 
     /// Reads a tag and a length.
     ///
     /// Checks that as many bytes follow before `end`.
-    @inline(__always)
     private func field(_ tag: UInt8, _ offset: inout Int, _ end: Int) -> Int? {
-        // Nearly all lengths have one byte.
-        guard end - offset >= 2, bytes[offset] == tag, bytes[offset + 1] < 0x80 else {
-            return longField(tag, &offset, end)
-        }
-        let length = Int(bytes[offset + 1])
-        offset += 2
-        return length <= end - offset ? length : nil
-    }
-
-    @inline(never)
-    private func longField(_ tag: UInt8, _ offset: inout Int, _ end: Int) -> Int? {
         guard offset < end, bytes[offset] == tag else { return nil }
         offset += 1
         var length = 0

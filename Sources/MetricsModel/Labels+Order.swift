@@ -1,38 +1,34 @@
 extension Labels: Comparable {
     /// The order of series in results: by first name, first value, second name, and so on; a prefix comes
     /// first.
-    ///
-    /// Series of one metric have most labels in common. All labels before the first byte that differs are
-    /// equal, so the comparison of names and values begins at the label with that byte.
-    public static func < (left: Labels, right: Labels) -> Bool {
-        left.key.withUnsafeBufferPointer { left in
-            right.key.withUnsafeBufferPointer { right in
-                let common = commonPrefix(left, right)
-                // Keys consist of whole labels, so a key that is a prefix of another one has fewer labels.
-                guard common < left.count, common < right.count else {
-                    return left.count < right.count
-                }
-                let start = labelStart(before: common, in: left)
-                return precedes(
-                    LabelCursor(left, from: start),
-                    LabelCursor(right, from: start)
-                )
-            }
+    public static func < (left: Labels, right: Labels) -> Bool { left.order(to: right) < 0 }
+
+    /// Negative if these labels come before the others, zero if they are equal.
+    public func order(to other: Labels) -> Int {
+        key.withUnsafeBufferPointer { left in
+            other.key.withUnsafeBufferPointer { right in SeriesKey.order(left, right) }
         }
     }
+}
 
-    /// Compares label by label.
-    private static func precedes(_ left: LabelCursor, _ right: LabelCursor) -> Bool {
-        var left = left
-        var right = right
-        while true {
-            guard let (rightName, rightValue) = right.next() else { return false }
-            guard let (leftName, leftValue) = left.next() else { return true }
-            let names = compareBytes(leftName, rightName)
-            if names != 0 { return names < 0 }
-            let values = compareBytes(leftValue, rightValue)
-            if values != 0 { return values < 0 }
-        }
+extension SeriesKey {
+    /// Compares canonical keys.
+    ///
+    /// Series of one metric have most labels in common. All labels before the first byte that differs are
+    /// equal, so only the label with that byte is compared by name and value.
+    fileprivate static func order(
+        _ left: UnsafeBufferPointer<UInt8>,
+        _ right: UnsafeBufferPointer<UInt8>
+    ) -> Int {
+        let common = commonPrefix(left, right)
+        // Keys consist of whole labels, so a key that is a prefix of another one has fewer labels.
+        guard common < left.count, common < right.count else { return left.count - right.count }
+        let start = labelStart(before: common, in: left)
+        var cursors = (LabelCursor(left, from: start), LabelCursor(right, from: start))
+        guard let (rightName, rightValue) = cursors.1.next() else { return 1 }
+        guard let (leftName, leftValue) = cursors.0.next() else { return -1 }
+        let names = compareBytes(leftName, rightName)
+        return names != 0 ? names : compareBytes(leftValue, rightValue)
     }
 
     /// The number of equal bytes at the beginning of both.
@@ -44,6 +40,12 @@ extension Labels: Comparable {
         let leftBytes = UnsafeRawBufferPointer(left)
         let rightBytes = UnsafeRawBufferPointer(right)
         var offset = 0
+        while count - offset >= 32,
+            leftBytes.loadUnaligned(fromByteOffset: offset, as: SIMD4<UInt64>.self)
+                == rightBytes.loadUnaligned(fromByteOffset: offset, as: SIMD4<UInt64>.self)
+        {
+            offset += 32
+        }
         while count - offset >= 8 {
             let leftWord = leftBytes.loadUnaligned(fromByteOffset: offset, as: UInt64.self)
             let rightWord = rightBytes.loadUnaligned(fromByteOffset: offset, as: UInt64.self)
@@ -64,7 +66,12 @@ extension Labels: Comparable {
     ) -> Int {
         var start = 0
         while true {
-            // The label's length comes after the tag.
+            // The label's length comes after the tag, and nearly always has one byte.
+            while start &+ 1 < offset, key[start &+ 1] < 0x80 {
+                let next = start &+ 2 &+ Int(key[start &+ 1])
+                guard next <= offset else { return start }
+                start = next
+            }
             var position = start + 1
             var length = 0
             var shift = 0

@@ -2,27 +2,16 @@ internal import MetricsModel
 
 /// Text that needs no escapes in JSON: ASCII without control characters, quotes, backslashes, `<`, `>` and `&`.
 enum PlainText {
-    /// Whether no byte has to be escaped or checked; tests eight bytes at a time.
+    /// Whether no byte has to be escaped or checked.
     static func isPlain(_ text: UnsafeBufferPointer<UInt8>) -> Bool {
-        let bytes = UnsafeRawBufferPointer(text)
-        var offset = 0
-        while bytes.count - offset >= 8 {
-            let word = bytes.loadUnaligned(fromByteOffset: offset, as: UInt64.self)
-            guard careful(word) == 0 else { return false }
-            offset += 8
-        }
-        guard offset < bytes.count else { return true }
-        // The last word is filled up with plain bytes.
-        var last = repeated(UInt8(ascii: " "))
-        for byte in bytes[offset...] { last = last << 8 | UInt64(byte) }
-        return careful(last) == 0
+        specialCount(UnsafeRawBufferPointer(text)) == 0
     }
 
     /// Writes plain text in quotes.
     ///
     /// - Precondition: The memory has room for the text and two bytes more.
     /// - Returns: How many bytes it took.
-    @discardableResult
+    @discardableResult @inline(__always)
     static func quote(
         _ text: UnsafeBufferPointer<UInt8>,
         to target: UnsafeMutableRawBufferPointer
@@ -39,55 +28,51 @@ enum PlainText {
     /// - Returns: How many bytes it took; 0 if a name or value is not plain or the memory is too small.
     static func write(_ labels: Labels, to target: UnsafeMutableRawBufferPointer) -> Int {
         labels.key.withUnsafeBufferPointer { key in
+            // A label has six bytes beside its name and value here, and at least as many in the key.
+            guard target.count >= key.count + 2 else { return 0 }
             var cursor = LabelCursor(key)
             var offset = 1
+            var quotes = 0
             while let (name, value) = cursor.next() {
-                let end = offset + name.count + value.count + 6
-                guard end <= target.count, isPlain(name), isPlain(value) else { return 0 }
-                offset += quote(
-                    name,
-                    to: UnsafeMutableRawBufferPointer(rebasing: target[offset...])
-                )
+                offset += quote(name, to: .init(rebasing: target[offset...]))
                 target[offset] = UInt8(ascii: ":")
                 offset += 1
-                offset += quote(
-                    value,
-                    to: UnsafeMutableRawBufferPointer(rebasing: target[offset...])
-                )
+                offset += quote(value, to: .init(rebasing: target[offset...]))
                 target[offset] = UInt8(ascii: ",")
                 offset += 1
+                quotes += 4
             }
-            guard target.count >= 2 else { return 0 }
             target[0] = UInt8(ascii: "{")
             // The bracket replaces the last comma.
             let end = max(offset - 1, 1)
             target[end] = UInt8(ascii: "}")
-            return end + 1
+            // One look at the whole object is quicker than one at each of its short texts.
+            return specialCount(.init(rebasing: target[...end])) == quotes ? end + 1 : 0
         }
     }
 
-    /// Marks the high bit of some bytes if, and only if, one of them is not plain.
-    private static func careful(_ word: UInt64) -> UInt64 {
-        // Bytes from 0x80 on have the bit, 0x7F gets it by adding one; below 0x20 and below one that equals a
-        // byte, subtracting borrows into it. A borrow reaches the next byte only from one that is marked.
-        var marks = word | ((word & ~highBits) &+ repeated(1))
-        marks |= (word &- repeated(0x20)) & ~word
-        for byte in [UInt8(ascii: "\""), UInt8(ascii: "\\"), UInt8(ascii: "&")] {
-            marks |= zeroes(word ^ repeated(byte))
+    /// The number of bytes that are not plain.
+    private static func specialCount(_ text: UnsafeRawBufferPointer) -> Int {
+        var count = 0
+        var offset = 0
+        while offset < text.count {
+            // Without branches, and with a sum that fits into a byte, the compiler tests 16 bytes at a time.
+            let end = min(offset + 224, text.count)
+            var sum: UInt8 = 0
+            for index in offset..<end { sum &+= isSpecial(text[index]) }
+            count += Int(sum)
+            offset = end
         }
-        // `<` and `>` differ in one bit.
-        marks |= zeroes((word & ~repeated(2)) ^ repeated(UInt8(ascii: "<")))
-        return marks & highBits
+        return count
     }
 
-    /// Marks the lowest byte that is 0, and maybe higher ones.
-    private static func zeroes(_ word: UInt64) -> UInt64 {
-        (word &- repeated(1)) & ~word & highBits
-    }
-
-    private static let highBits: UInt64 = 0x8080_8080_8080_8080
-
-    private static func repeated(_ byte: UInt8) -> UInt64 {
-        UInt64(byte) &* 0x0101_0101_0101_0101
+    /// 0 for a plain byte, 1 for others.
+    @inline(__always)
+    private static func isSpecial(_ byte: UInt8) -> UInt8 {
+        func bit(_ condition: Bool) -> UInt8 { condition ? 1 : 0 }
+        let isUnprintable = bit(byte &- 0x20 >= 0x7f - 0x20)
+        // `"` and `&` differ in one bit, and so do `<` and `>`.
+        return isUnprintable | bit(byte | 4 == UInt8(ascii: "&"))
+            | bit(byte | 2 == UInt8(ascii: ">")) | bit(byte == UInt8(ascii: "\\"))
     }
 }

@@ -134,6 +134,7 @@ struct BlockReader: Sendable {
             let rules = try await rules(selections.map(\.block.record))
             var known: Set<Fingerprint> = []
             var found: [Labels] = []
+            var builder = BlockSeriesLabels()
             for (block, selection) in selections {
                 let place = DeletionRules.Place.block(seen: block.record.deletionsSeen)
                 let isConcerned = rules.concern(place)
@@ -142,7 +143,7 @@ struct BlockReader: Sendable {
                     end: min(request.range.end, block.record.range.end)
                 )
                 for series in selection.series where !known.contains(series.fingerprint) {
-                    let labels = series.labels
+                    let labels = builder.labels(of: series)
                     if isConcerned, rules.hide(labels, in: place, within: range) { continue }
                     known.insert(series.fingerprint)
                     found.append(labels)

@@ -21,7 +21,7 @@ extension Querier {
             return tenants.isFederated
                 ? series.map { TenantSet.labels($0, of: tenant) } : series
         }
-        return SortedUnion.labels(found)
+        return found.count == 1 ? found[0] : SortedUnion.labels(found)
     }
 
     /// Label names of the series that match any of the selectors, sorted; without selectors, of all series.

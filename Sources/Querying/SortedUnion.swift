@@ -6,37 +6,29 @@ internal import MetricsModel
 /// Lists from other processes may be unsorted and are sorted here.
 enum SortedUnion {
     /// Compares strings by their bytes, so strings that only look the same are different.
-    static func strings(_ lists: [[String]]) -> [String] { unite(lists, order) }
+    static func strings(_ lists: [[String]]) -> [String] { unite(lists) }
 
-    static func labels(_ lists: [[Labels]]) -> [Labels] {
-        unite(lists) { $0 == $1 ? 0 : $0 < $1 ? -1 : 1 }
-    }
+    static func labels(_ lists: [[Labels]]) -> [Labels] { unite(lists) }
 
-    /// - Parameter order: Negative if the first element comes first, zero if both are equal.
-    private static func unite<Element>(
-        _ lists: [[Element]],
-        _ order: (Element, Element) -> Int
-    ) -> [Element] {
-        var lists = lists.filter { !$0.isEmpty }.map { ascending($0, order) }
+    private static func unite<Element: Ordered>(_ lists: [[Element]]) -> [Element] {
+        var lists = lists.filter { !$0.isEmpty }.map { ascending($0) }
         // Lists are merged in pairs. So each element is compared only log₂(lists) times, and equal lists quickly
         // become one.
         while lists.count > 1 {
             lists = stride(from: 0, to: lists.count, by: 2).map { index in
                 guard index + 1 < lists.count else { return lists[index] }
-                return united(lists[index], lists[index + 1], order)
+                return united(lists[index], lists[index + 1])
             }
         }
         return lists.first ?? []
     }
 
     /// Merges two sorted lists.
-    private static func united<Element>(
-        _ left: [Element],
-        _ right: [Element],
-        _ order: (Element, Element) -> Int
-    ) -> [Element] {
+    private static func united<Element: Ordered>(_ left: [Element], _ right: [Element]) -> [Element]
+    {
         var (atLeft, atRight) = (0, 0)
-        while atLeft < left.count, atLeft < right.count, order(left[atLeft], right[atLeft]) == 0 {
+        while atLeft < left.count, atLeft < right.count, left[atLeft].order(to: right[atLeft]) == 0
+        {
             atLeft += 1
         }
         if atLeft == right.count { return left }
@@ -45,7 +37,7 @@ enum SortedUnion {
         var united = Array(left[..<atLeft])
         united.reserveCapacity(max(left.count, right.count) + 16)
         while atLeft < left.count, atRight < right.count {
-            let order = order(left[atLeft], right[atRight])
+            let order = left[atLeft].order(to: right[atRight])
             united.append(order <= 0 ? left[atLeft] : right[atRight])
             if order <= 0 { atLeft += 1 }
             if order >= 0 { atRight += 1 }
@@ -56,23 +48,29 @@ enum SortedUnion {
     }
 
     /// The list sorted and without duplicates.
-    private static func ascending<Element>(
-        _ list: [Element],
-        _ order: (Element, Element) -> Int
-    ) -> [Element] {
-        guard list.indices.dropFirst().contains(where: { order(list[$0 - 1], list[$0]) >= 0 })
+    private static func ascending<Element: Ordered>(_ list: [Element]) -> [Element] {
+        guard list.indices.dropFirst().contains(where: { list[$0 - 1].order(to: list[$0]) >= 0 })
         else { return list }
         var unique: [Element] = []
-        for element in list.sorted(by: { order($0, $1) < 0 })
-        where unique.last.map({ order($0, element) < 0 }) ?? true {
+        for element in list.sorted(by: { $0.order(to: $1) < 0 })
+        where unique.last.map({ $0.order(to: element) < 0 }) ?? true {
             unique.append(element)
         }
         return unique
     }
+}
 
-    private static func order(_ left: String, _ right: String) -> Int {
-        var left = left
-        var right = right
+private protocol Ordered: Sendable {
+    /// Negative if this element comes first, zero if both are equal.
+    func order(to other: Self) -> Int
+}
+
+extension Labels: Ordered {}
+
+extension String: Ordered {
+    fileprivate func order(to other: String) -> Int {
+        var left = self
+        var right = other
         return left.withUTF8 { left in right.withUTF8 { right in compareBytes(left, right) } }
     }
 }

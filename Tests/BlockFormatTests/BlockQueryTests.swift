@@ -47,6 +47,27 @@ import Testing
         }
     }
 
+    @Test(arguments: [1, 2, 3] as [UInt64])
+    func `labels that are built from neighbours are the same in any order`(seed: UInt64) throws {
+        let block = try BlockFixture.random(
+            seed: seed,
+            metricCount: 4,
+            seriesPerMetric: 30,
+            sampleCount: 2
+        ).build()
+        var query = BlockQuery(
+            directory: try block.openDirectory(),
+            matchers: [],
+            seed: TenantSeed(.anonymous)
+        )
+        while !query.need.isEmpty { try query.supply(block.read(query.need)) }
+        var random = SeededGenerator(seed: seed)
+        let series = query.series + query.series.shuffled(using: &random)
+        var builder = BlockSeriesLabels()
+        #expect(series.count > 100)
+        #expect(series.map { builder.labels(of: $0) } == series.map(\.labels))
+    }
+
     @Test func `label names and values are those of the matching series`() throws {
         let fixture = BlockFixture.random(
             seed: 4,

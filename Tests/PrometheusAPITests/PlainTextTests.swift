@@ -33,6 +33,14 @@ import Testing
         }
     }
 
+    @Test(arguments: [1, 223, 224, 225, 256, 512])
+    func `quotes in a value are escaped, however many they are`(count: Int) {
+        var buffer = JSONBuffer(capacity: 1)
+        buffer.labels(["a": String(repeating: "\"", count: count)])
+        let escaped = String(repeating: "\\\"", count: count)
+        #expect(String(buffer: buffer.bytes) == "{\"a\":\"\(escaped)\"}")
+    }
+
     @Test func `plain and escaped labels read back the same`() {
         let long = String(repeating: "v", count: 20_000)
         for (labels, json) in [

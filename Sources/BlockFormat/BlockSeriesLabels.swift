@@ -1,0 +1,17 @@
+public import MetricsModel
+
+/// Builds the labels of many series; for neighbours in a block this is much quicker than ``BlockSeries/labels``.
+public struct BlockSeriesLabels {
+    private var keys: RowKeys?
+
+    public init() {}
+
+    public mutating func labels(of series: BlockSeries) -> Labels {
+        var keys =
+            keys.take().flatMap { $0.table === series.table ? $0 : nil }
+            ?? RowKeys(of: series.table)
+        let key = keys.withKey(of: series.tableRow) { [UInt8]($0) }
+        self.keys = keys
+        return Labels(unchecked: key)
+    }
+}
