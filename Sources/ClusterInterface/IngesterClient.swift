@@ -52,11 +52,11 @@ public protocol IngesterClient: Sendable {
     /// Series with samples in the range, each once, in columns and in pieces of bounded size; for counting.
     func countedSeries(_ request: SelectRequest) async throws -> [CountedSeries]
 
-    /// The newest sample in the range of each series, with only some of its labels.
+    /// Counts the series whose newest sample in the range is not a staleness marker.
     ///
-    /// - Parameter labels: The names of the labels to keep.
+    /// - Parameter labels: The names of the labels that they are grouped by.
     /// - Returns: nil if the ingester cannot answer that; ``select(_:)`` can.
-    func newestSamples(_ request: SelectRequest, labels: [String]) async throws -> NewestSamples?
+    func groupCounts(_ request: SelectRequest, by labels: [String]) async throws -> [GroupCount]?
 
     /// The time since which this ingester has every sample of a tenant that it accepted in memory, in milliseconds since
     /// the Unix epoch.
@@ -114,10 +114,10 @@ extension IngesterClient {
     }
 
     /// By default the ingester only knows ``select(_:)``.
-    public func newestSamples(
+    public func groupCounts(
         _ request: SelectRequest,
-        labels: [String]
-    ) async throws -> NewestSamples? { nil }
+        by labels: [String]
+    ) async throws -> [GroupCount]? { nil }
 
     /// By default the ingester can always be reached.
     public var unreachableCause: String? { nil }

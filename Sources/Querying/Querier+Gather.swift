@@ -47,8 +47,8 @@ extension Querier {
         _ check: @escaping @Sendable () throws -> Void
     ) async throws -> any SizedSource {
         guard request.isTraced else {
-            if let newest = try await newest(selector, request.tenants, gatherer, memory) {
-                return newest
+            if let groups = try await counted(selector, request.tenants, gatherer, memory) {
+                return groups
             }
             return try await gather(
                 selector.matchers,
@@ -122,18 +122,19 @@ extension Querier {
         return gathered
     }
 
-    /// The newest samples of a selector that needs no others; nil if not all of them are known from memory.
-    private func newest(
+    /// The groups of a selector that is only counted; nil if not all of its series are known from memory.
+    private func counted(
         _ selector: PlannedSelector,
         _ tenants: TenantSet,
         _ gatherer: Gatherer,
         _ memory: MemoryAccount
-    ) async throws -> NewestSeries? {
-        guard let labels = selector.newestBy, !tenants.isFederated else { return nil }
+    ) async throws -> CountedGroups? {
+        guard let labels = selector.countedBy, !tenants.isFederated else { return nil }
         let (names, matchers) = tenants.pruned(selector.matchers)
         guard let tenant = names.first else { return nil }
         let request = SelectRequest(tenant: tenant, matchers: matchers, range: selector.range)
-        return try await gatherer.newest(kept(request), labels: labels, memory: memory)
+        return try await gatherer.groupCounts(kept(request), by: labels, memory: memory)
+            .map { CountedGroups($0.map { ($0.labels, $0.count) }, of: selector) }
     }
 
     /// The request without the times that are beyond the tenant's retention.

@@ -129,7 +129,7 @@ public final class Querier: Sendable {
         if notes.lacksIngester { running.noteMissingIngester() }
         running.willRead(sources.reduce(0) { $0 + $1.size })
         try checkSize(
-            seriesCount: sources.reduce(0) { $0 + $1.count },
+            seriesCount: sources.reduce(0) { $0 + $1.seriesCount },
             sampleCount: running.samples,
             request.tenants
         )

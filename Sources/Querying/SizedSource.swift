@@ -4,4 +4,10 @@ internal import PromQL
 protocol SizedSource: SeriesSource {
     /// The approximate number of samples in all ingesters and blocks. A histogram counts as several.
     var size: Int { get }
+    /// The number of series that were read, for the tenant's limit.
+    var seriesCount: Int { get }
+}
+
+extension SizedSource {
+    var seriesCount: Int { count }
 }

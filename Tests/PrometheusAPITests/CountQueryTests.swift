@@ -3,7 +3,7 @@ import MetricsModel
 import TestSupport
 import Testing
 
-/// Counts are computed from the newest samples alone, where that is possible.
+/// Series are counted by their ingester, if that is possible.
 @Suite struct CountQueryTests {
     private static let stale = Double(bitPattern: 0x7ff0_0000_0000_0002)
 
@@ -38,6 +38,34 @@ import Testing
                     #expect(try await ask(selector) == expected, "\(clause) \(selector) at \(time)")
                 }
             }
+        }
+    }
+
+    @Test func `a count inside another expression, and its statistics, are about all series`()
+        async throws
+    {
+        let node = TestNode()
+        try await node.serve { client async throws in
+            let series = (0..<30).map { number in
+                (
+                    ["__name__": "m", "a": "\(number % 3)", "id": "\(number)"] as Labels,
+                    [(TestNode.now, 1.0)]
+                )
+            }
+            _ = try await client.push(series)
+            let now = TestNode.now / 1000
+            for (query, value) in [
+                ("count(m)", 30), ("sum(group by (a) (m))", 3), ("max(count by (a) (m))", 10),
+                ("count(m @ \(now))", 30), ("max_over_time(count(m @ \(now))[1m:1m])", 30),
+            ] {
+                let answer = try await client.post("/api/v1/query", "time=\(now)&query=\(query)")
+                #expect(answer.body.contains(",\"\(value)\"]"), "\(query): \(answer.body)")
+            }
+            let answer = try await client.post(
+                "/api/v1/query",
+                "time=\(now)&stats=1&query=count(m)"
+            )
+            #expect(answer.body.contains("\"totalQueryableSamples\":30"), "\(answer.body)")
         }
     }
 

@@ -86,6 +86,7 @@ import Testing
         try await expect(path, 200, "vector") { $0.maxFetchedSeriesPerQuery = 2 }
         let refusal = "reads 2 series, and max_fetched_series_per_query is 1"
         try await expect(path, 422, refusal) { $0.maxFetchedSeriesPerQuery = 1 }
+        try await expect("query?query=count(up)", 422, refusal) { $0.maxFetchedSeriesPerQuery = 1 }
     }
 
     @Test func `a query may not read more samples than its tenant's limit`() async throws {

@@ -13,8 +13,8 @@ extension Evaluation {
         case .average: return try folded(node, grid, AverageFold.self, .average)
         case .minimum: return try folded(node, grid, ExtremeFold<Smaller>.self, .ignore)
         case .maximum: return try folded(node, grid, ExtremeFold<Larger>.self, .ignore)
-        case .count: return try folded(node, grid, CountFold.self, .count)
-        case .group: return try folded(node, grid, CountFold.self, .count) { _ in 1 }
+        case .count: return try counts(node, grid)
+        case .group: return try counts(node, grid) { _ in 1 }
         case .standardVariance: return try folded(node, grid, VarianceFold.self, .ignore)
         case .standardDeviation:
             return try folded(node, grid, VarianceFold.self, .ignore) { $0.squareRoot() }
@@ -41,6 +41,22 @@ extension Evaluation {
         case .limitRatio: return try ratioSample(columns, parameter)
         default: preconditionFailure("\(node.operation) was folded")
         }
+    }
+
+    /// Counts the elements of each group, or adds up the counts that the source has made.
+    private func counts(
+        _ node: Aggregation,
+        _ grid: StepGrid,
+        _ finish: (Double) -> Double = { $0 }
+    ) throws(EvaluationError) -> [SeriesColumn] {
+        guard case .vectorSelector(let selector) = node.expression.withoutParentheses,
+            let index = plan.selectorIndex[selector.sourceRange],
+            plan.selectors[index].countedBy != nil, let groups = sources[index] as? CountedGroups
+        else { return try folded(node, grid, CountFold.self, .count, finish) }
+        // The statistics are about a sample of each series; the fold counts one of each group.
+        samplesProcessed += groups.seriesCount - groups.count
+        samplesRead += groups.seriesCount - groups.count
+        return try folded(node, grid, SumFold.self, .sum, finish)
     }
 
     /// Adds each element to its group as soon as it is computed, so that only groups are kept in memory.

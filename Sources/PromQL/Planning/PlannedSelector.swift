@@ -6,6 +6,8 @@ public struct PlannedSelector: Sendable, Hashable {
     public let matchers: [LabelMatcher]
     /// The time range of all samples that may be needed; empty if there are none.
     public internal(set) var range: TimeRange
-    /// If only the newest sample of each series is needed: the names of the labels that are, too; otherwise nil.
-    public internal(set) var newestBy: [String]?
+    /// If the series are only counted, at one time: the labels that they are grouped by; otherwise nil.
+    ///
+    /// Their source may then be ``CountedGroups``.
+    public internal(set) var countedBy: [String]?
 }

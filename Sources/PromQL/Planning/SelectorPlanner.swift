@@ -44,7 +44,7 @@ struct SelectorPlanner {
             }
         case .aggregation(let node):
             try visit(node.expression, over: grid)
-            noteNewest(node, over: grid)
+            noteCount(node, over: grid)
             if let parameter = node.parameter { try visit(parameter, over: grid) }
         case .binary(let node):
             try visit(node.left, over: grid)
@@ -69,17 +69,17 @@ struct SelectorPlanner {
         )
     }
 
-    /// Notes that an aggregation needs only the newest samples of its selector.
+    /// Notes that an aggregation only counts the series of its selector.
     ///
     /// Only counts: other results depend on the order of the elements, if only in the last digit or the sign of a zero.
-    private mutating func noteNewest(_ node: Aggregation, over grid: StepGrid?) {
+    private mutating func noteCount(_ node: Aggregation, over grid: StepGrid?) {
         let counts = node.operation == .count || node.operation == .group
         guard grid?.count == 1, counts, !node.isWithout,
             case .vectorSelector(let selector) = node.expression.withoutParentheses,
             selector.edges == .plain, let index = selectorIndex[selector.sourceRange],
             uses[index] == 1
         else { return }
-        selectors[index].newestBy = node.grouping
+        selectors[index].countedBy = node.grouping
     }
 
     /// The time range of the samples that a selector needs at the steps of a grid.
@@ -112,7 +112,7 @@ struct SelectorPlanner {
         let key = Self.key(matchers)
         if let index = known[key] {
             selectors[index].range = selectors[index].range.union(range)
-            selectors[index].newestBy = nil
+            selectors[index].countedBy = nil
             uses[index] += 1
             return index
         }

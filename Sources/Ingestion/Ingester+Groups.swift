@@ -1,0 +1,48 @@
+public import ClusterInterface
+internal import HeadStorage
+internal import MetricsModel
+
+extension Ingester {
+    public func groupCounts(
+        _ request: SelectRequest,
+        by labels: [String]
+    ) async throws -> [GroupCount]? {
+        guard labels.count <= SeriesGroup.maximumLabelCount else { return nil }
+        guard let head = try readable(request.tenant) else { return [] }
+        while true {
+            let (names, generation) = head.state.withReadLock {
+                ($0.head.nameNumbers(labels), $0.head.labelGeneration)
+            }
+            let slices = try await head.collect(request, settings.readConcurrency) {
+                head,
+                search,
+                limit in [head.groups(&search, limit: limit, by: names)]
+            }
+            guard slices.allSatisfy({ $0 != nil }) else { return nil }
+            let groups = Self.merged(slices.lazy.compactMap(\.self).joined())
+            let counts = head.state.withReadLock { state -> [GroupCount]? in
+                // Otherwise the labels have other numbers now.
+                guard state.head.labelGeneration == generation else { return nil }
+                return groups.map {
+                    GroupCount(labels: state.head.labels(of: $0, names), count: $0.count)
+                }
+            }
+            if let counts { return counts }
+        }
+    }
+
+    /// Each group once, in the order in which they first appear.
+    private static func merged(_ parts: some Sequence<SeriesGroup>) -> [SeriesGroup] {
+        var groups: [SeriesGroup] = []
+        var indexes: [SeriesGroup.Values: Int] = [:]
+        for part in parts {
+            if let index = indexes[part.values] {
+                groups[index].count += part.count
+            } else {
+                indexes[part.values] = groups.count
+                groups.append(part)
+            }
+        }
+        return groups
+    }
+}
