@@ -1,0 +1,55 @@
+import MetricsModel
+import RemoteWrite
+import TestSupport
+import Testing
+
+extension IntegrationTests {
+    /// Settings of queries that only a whole process applies.
+    @Suite struct QuerySettingTests {}
+}
+
+extension IntegrationTests.QuerySettingTests {
+    private static let hour: Int64 = 3_600_000
+
+    @Test(.timeLimit(.minutes(2)))
+    func `samples before a tenant's lookback are left out, and stay stored`() throws {
+        let now = Moment.now
+        let engram = try EngramProcess.single(["--limits-max-query-lookback", "2h"])
+        var body = WriteRequestEncoder()
+        body.add(["__name__": "up", "job": "old"], timestamp: now - 3 * Self.hour, value: 1)
+        body.add(["__name__": "up", "job": "new"], timestamp: now - Self.hour, value: 1)
+        #expect(try engram.send(.push(body)).status == 204)
+        func jobs(in process: EngramProcess) throws -> [String?] {
+            try process.queries().samples("up", (now - 4 * Self.hour)...now).map {
+                $0.metric["job"]
+            }
+        }
+        #expect(try jobs(in: engram) == ["new"])
+        try engram.flush()
+        #expect(try jobs(in: engram) == ["new"])
+        #expect(try engram.stop() == 0)
+        let unlimited = try EngramProcess.single(dataDirectory: engram.folder.file("data"))
+        #expect(try jobs(in: unlimited) == ["new", "old"])
+        #expect(try unlimited.stop() == 0 && !engram.isRunning)
+    }
+
+    @Test(.timeLimit(.minutes(2)))
+    func `a slow query is logged with what took the time, and with its dashboard`() throws {
+        let engram = try EngramProcess.single(["--querier-slow-query", "1ms"])
+        // A third of a million steps take longer than that on every machine.
+        let query = "sum_over_time(vector(time())[4d:1s])"
+        let request = HTTPRequest.get("/prometheus/api/v1/query", [("query", query)])
+            .with("X-Dashboard-Uid", "mesh").with("X-Panel-Id", "7")
+        #expect(try engram.send(request).status == 200)
+        try eventually(within: 30, "the line in the log") { engram.log.contains("slow query") }
+        let line = try #require(
+            engram.log.split(separator: "\n").first { $0.contains("slow query") }
+        )
+        for part in [
+            query, "tenant=anonymous", "dashboard=mesh", "panel=7", "duration=", "queued=", "cpu=",
+            "samples=",
+        ] {
+            #expect(line.contains(part), "\(line)")
+        }
+    }
+}
