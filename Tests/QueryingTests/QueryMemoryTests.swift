@@ -128,9 +128,10 @@ import Testing
             )
             var tasks: [Task<Void, any Error>] = []
             for tenant in tenants {
-                let before = querier.readyCount
+                // Of this tenant alone: its query may end one of the other tenant.
+                let before = querier.readyCount(of: tenant)
                 tasks.append(Task { _ = try await querier.query(ask(tenant)) })
-                await eventually { querier.readyCount > before }
+                await eventually { querier.readyCount(of: tenant) > before }
             }
             return (querier, tasks, workers)
         }
@@ -140,15 +141,7 @@ import Testing
         try await single[0].value
 
         let (querier, tasks, workers) = await start([a, a, b], limit: size * 29 / 10)
-        let isOver = Flag()
-        Task {
-            for task in tasks { _ = await task.result }
-            isOver.set()
-        }
-        await eventually {
-            workers.begin()
-            return isOver.isSet
-        }
+        workers.begin()
         var failures = 0
         for task in tasks.prefix(2) {
             guard case .failure(let error) = await task.result else { continue }
@@ -171,15 +164,18 @@ import Testing
 }
 
 extension Querier {
-    /// The number of queries that have their samples.
-    fileprivate var readyCount: Int { activeQueries.count { $0.samples > 0 } }
+    /// The number of a tenant's queries that have their samples.
+    fileprivate func readyCount(of tenant: TenantID) -> Int {
+        activeQueries.count { $0.samples > 0 && $0.subject.tenants.tenants == [tenant] }
+    }
 }
 
 /// Keeps work until it is told to begin.
 private final class PatientWorkers: WorkerPool {
-    private let waiting = Mutex<[@Sendable (Bool) -> Void]>([])
+    /// nil once it has begun.
+    private let waiting = Mutex<[@Sendable (Bool) -> Void]?>([])
 
-    var waitingCount: Int { waiting.withLock { $0.count } }
+    var waitingCount: Int { waiting.withLock { $0?.count ?? 0 } }
 
     func run<Value: Sendable>(
         _ work: @escaping @Sendable () throws -> Value
@@ -188,14 +184,11 @@ private final class PatientWorkers: WorkerPool {
     }
 
     func submit(_ work: @escaping @Sendable (_ mayRun: Bool) -> Void) {
-        waiting.withLock { $0.append(work) }
+        let isKept = waiting.withLock { $0?.append(work) != nil }
+        if !isKept { work(true) }
     }
 
     func begin() {
-        let all = waiting.withLock { waiting in
-            defer { waiting = [] }
-            return waiting
-        }
-        for work in all { work(true) }
+        for work in waiting.withLock({ $0.take() }) ?? [] { work(true) }
     }
 }
