@@ -1,22 +1,22 @@
-"""What a written sample costs, beside other servers.
+"""What a written sample costs and what a crash does, beside other servers.
 
     make bench-ingest VICTORIA_METRICS=…/victoria-metrics PROMETHEUS=…/prometheus
 
-The servers take turns, each time in an empty directory, so that a host whose speed changes slows all of them. The last
-table has the medians. A program that is not installed, or whose variable is empty, is left out. The data come from the
-folder shared/bench beside this repository.
+The servers take turns, each time in an empty directory, so that a host whose speed changes slows all of them. Each is
+killed after its last response, and started again. The last table has the medians. The data come from the folder
+shared/bench beside this repository.
 """
 
 import argparse
 import collections
-import contextlib
 import json
-import pathlib
 import statistics
-import sys
 import tempfile
+import time
+import urllib.parse
+import urllib.request
 
-from peers import TOOLS, Peer, engram, prometheus, tool, victoria_metrics
+from peers import Peer, engram, manifest, others, tool
 
 
 def main() -> None:
@@ -25,38 +25,48 @@ def main() -> None:
     parser.add_argument("--scrapes", type=int, default=120)
     parser.add_argument("--runs", type=int, default=5)
     options = parser.parse_args()
-    if not TOOLS.is_dir():
-        sys.exit(f"skipped: there is no {TOOLS}")
+    peers = [engram("engram"), *others()]
     runs = collections.defaultdict(list)
     with tempfile.TemporaryDirectory(prefix="engram-bench-") as directory:
         workload = f"{directory}/mesh.rw"
         tool("generate", "--series", options.series, "--scrapes", options.scrapes, "--interval", 15, "--out", workload)
-        for _ in range(options.runs):
-            with contextlib.ExitStack() as stack:
-                runs["engram"].append(measure(engram(stack, "engram"), workload))
-            for other in filter(None, (victoria_metrics(), prometheus())):
-                with other as peer:
-                    runs[peer[0]].append(measure(peer, workload))
-    print(f"\n{'':28}" + "".join(f"{name:>24}" for name in runs))
+        for peer in peers * options.runs:
+            with peer:
+                runs[peer.name].append(write(peer, workload) | crash(peer, workload))
+    print(f"\n{'':36}" + "".join(f"{name:>22}" for name in runs))
     for figure in runs["engram"][0]:
         medians = [statistics.median(run[figure] for run in server) for server in runs.values()]
-        print(f"{figure:28}" + "".join(f"{median:15.3f} ({median / medians[0]:6.2f})" for median in medians))
+        ratios = [f"({median / medians[0]:.2f})" if medians[0] else "" for median in medians]
+        print(f"{figure:36}" + "".join(f"{m:13.3f} {ratio:>8}" for m, ratio in zip(medians, ratios, strict=True)))
 
 
-def measure(peer: Peer, workload: str) -> dict[str, float]:
-    name, push, _, pid = peer
-    print(f"\n{name}:", flush=True)
-    path = pathlib.Path(f"{workload}.report")
-    tool("ingest", workload, "--url", push, "--pid", pid, "--connections", 4, "--json", path)
-    report = json.loads(path.read_text())
-    if report["accepted"] != report["samples"]:
-        sys.exit(f"{name} has refused samples")
+def write(peer: Peer, workload: str) -> dict[str, float]:
+    report = peer.ingest(workload)
     return {
         "CPU s per million samples": report["server_cpu_s_per_million"],
         "million samples/s": report["samples_per_s"] / 1e6,
         "request p50, ms": report["latency_ms"]["p50"],
         "request p99, ms": report["latency_ms"]["p99"],
         "peak memory, MB": report["rss_peak"] / 1e6,
+        "on disk, bytes a sample": report["disk_bytes_per_sample"],
+    }
+
+
+def crash(peer: Peer, workload: str) -> dict[str, float]:
+    """Kills the server, starts it again, and counts the samples of one metric."""
+    facts = manifest(workload)
+    end = facts["end_ms"] // 1000 + facts["interval"]
+    text = f"sum(count_over_time({facts['probe_metric']}[{end - facts['start_ms'] // 1000 + 60:.0f}s]))"
+    url = f"{peer.queries}/api/v1/query?" + urllib.parse.urlencode({"query": text, "time": end, "nocache": 1})
+    peer.process.kill()
+    peer.process.wait()
+    started = time.monotonic()
+    peer.start()
+    with urllib.request.urlopen(url) as response:
+        found = sum(float(one["value"][1]) for one in json.load(response)["data"]["result"])
+    return {
+        "from kill -9 to the first answer, s": time.monotonic() - started,
+        "accepted samples lost, %": 100 * (1 - found / facts["probe_samples"]),
     }
 
 

@@ -14,7 +14,7 @@ import time
 import urllib.parse
 import urllib.request
 
-from series import INTERVAL, SPEEDS, scrape
+from counters import INTERVAL, SPEEDS, scrape
 from server import Server
 
 # Scrapes in one request.

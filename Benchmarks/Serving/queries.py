@@ -2,75 +2,102 @@
 
     make bench-queries VICTORIA_METRICS=…/victoria-metrics PROMETHEUS=…/prometheus
 
-Each server gets a day of 20,000 series of a mesh, and one request at a time. The last table has medians in ms, and
-their ratio to the first server. A program that is not installed, or whose variable is empty, is left out. The data and
-the queries come from the folder shared/bench beside this repository.
+Each server gets a day of 20,000 series of a mesh, and one request at a time. The servers take turns at each query, so
+that a host whose speed changes slows all of them. The table has medians in ms, and their ratio to the first server. The
+data and the queries come from the folder shared/bench beside this repository.
 
 Engram runs twice: once after all samples were flushed to blocks, and once with all of them in memory. These lie in the
-future, as windows that have ended would be flushed.
+future, as windows that have ended would be flushed. Answers from blocks must equal those of Prometheus.
 """
 
 import argparse
 import contextlib
-import json
-import pathlib
+import statistics
 import sys
 import tempfile
 import time
 import urllib.request
+from typing import Any
 
-from peers import TOOLS, Peer, engram, prometheus, tool, victoria_metrics
+from peers import Peer, engram, library, manifest, others, tool
+
+query = library("query")
+ENGRAM = ("blocks", "memory")
+# A server with the first and the last second of its samples.
+Loaded = tuple[Peer, float, float]
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--series", type=int, default=20_000)
     parser.add_argument("--hours", type=int, default=24)
-    parser.add_argument("--repeats", type=int, default=7)
+    parser.add_argument("--turns", type=int, default=5, help="fewest turns of each server at each query")
+    parser.add_argument("--seconds", type=float, default=3, help="a quick query gets more turns, for so long")
+    parser.add_argument("--repeats", type=int, default=5, help="measured requests in a turn")
     parser.add_argument("--only", default="", help="regular expression on names of queries")
     options = parser.parse_args()
-    if not TOOLS.is_dir():
-        sys.exit(f"skipped: there is no {TOOLS}")
     tomorrow = (int(time.time()) // 86400 + 1) * 86400
-    results: dict[str, dict[str, float]] = {}
     with contextlib.ExitStack() as stack:
-        others = [stack.enter_context(peer) for peer in (victoria_metrics(), prometheus()) if peer]
-        blocks = engram(stack, "blocks")
-        results |= measure([*others, blocks], "end-now", options)
-        results |= measure([engram(stack, "memory", "--limits-creation-grace-period", "7d")], str(tomorrow), options)
-    print_table(results)
+        peers = [stack.enter_context(peer) for peer in others()]
+        blocks = stack.enter_context(engram("blocks"))
+        memory = stack.enter_context(engram("memory", "--limits-creation-grace-period=7d"))
+        servers = load([*peers, blocks], "end-now", options) + load([memory], str(tomorrow), options)
+        urllib.request.urlopen(f"{blocks.url}/ingester/flush", data=b"").close()
+        for peer in peers:
+            peer.wait_until_idle()
+        print(f"\n{'':32}" + "".join(f"{peer.name:>20}" for peer, _, _ in servers))
+        rows = [measure(one, servers, options) for one in query.load_queries(only=options.only)]
+    print_row("sum", {name: sum(row[name] for row in rows) for name in rows[0]})
 
 
-def measure(peers: list[Peer], start: str, options: argparse.Namespace) -> dict[str, dict[str, float]]:
-    """The median of each query in ms, by server."""
+def load(peers: list[Peer], start: str, options: argparse.Namespace) -> list[Loaded]:
+    """Writes the same samples to each server."""
     with tempfile.TemporaryDirectory(prefix="engram-bench-") as directory:
         workload = f"{directory}/day.rw"
         shape = ["--series", options.series, "--scrapes", options.hours * 120, "--interval", 30]
         tool("generate", *shape, "--samples-per-series", 20, "--start", start, "--out", workload)
-        for name, push, query, pid in peers:
-            print(f"\n{name}:", flush=True)
-            tool("ingest", workload, "--url", push, "--pid", pid)
-            if name == "blocks":
-                flush = urllib.request.Request(query.replace("/prometheus", "/ingester/flush"), method="POST")
-                urllib.request.urlopen(flush).close()
-        if len(peers) > 1:
-            time.sleep(30)  # They merge what they have received.
-        print(flush=True)
-        servers = [f"--peer={name}={query}" for name, _, query, _ in peers]
-        servers += [f"--pid={name}={pid}" for name, _, _, pid in peers]
-        repeats = ["--warmup", 3, "--repeats", options.repeats, "--only", options.only]
-        tool("query", "--manifest", f"{workload}.json", *repeats, "--json", f"{directory}/results", *servers)
-        answers = json.loads(pathlib.Path(directory, "results").read_text())
-    return {peer: {name: query["p50_ms"] for name, query in queries.items()} for peer, queries in answers.items()}
+        for peer in peers:
+            peer.ingest(workload)
+        facts = manifest(workload)
+    return [(peer, facts["start_ms"] / 1000, facts["end_ms"] / 1000) for peer in peers]
 
 
-def print_table(results: dict[str, dict[str, float]]) -> None:
-    first = next(iter(results.values()))
-    rows = {name: [times[name] for times in results.values()] for name in first}
-    rows["sum"] = [sum(times.values()) for times in results.values()]
-    print(f"\n{'':34}" + "".join(f"{name:>22}" for name in results))
-    for name, times in rows.items():
-        print(f"{name:34}" + "".join(f"{time:14.2f} ({time / times[0]:.2f})" for time in times))
+def measure(one: dict[str, str], servers: list[Loaded], options: argparse.Namespace) -> dict[str, float]:
+    """Prints and returns the median of a query in ms, by server."""
+    turns: dict[str, list[dict[str, Any]]] = {peer.name: [] for peer, _, _ in servers}
+    until = time.monotonic() + options.seconds
+    while len(turns["blocks"]) < options.turns or time.monotonic() < until:
+        for peer, start, end in servers:
+            turn = query.run_query(peer.queries, one, start, end, repeats=options.repeats)
+            if turn["error"] or not turn["answer"]:
+                sys.exit(f"{one['name']} in {peer.name}: {turn['error'] or 'the answer is empty'}")
+            turns[peer.name].append(turn)
+    if "prometheus" in turns:
+        answers = [turns[name][0]["answer"] for name in ("prometheus", "blocks")]
+        # Of series with equal values, topk may choose any.
+        if difference := query.difference(*(map(by_rank, answers) if "topk" in one.get("query", "") else answers)):
+            sys.exit(f"{one['name']} differs from Prometheus: {difference}")
+    medians = {name: statistics.median(turn["p50_ms"] for turn in own) for name, own in turns.items()}
+    print_row(one["name"], medians)
+    return medians
+
+
+def by_rank(answer: dict[object, dict[float, float]]) -> dict[int, dict[float, float]]:
+    """The values at each time by their rank instead of their labels."""
+    ranks: dict[int, dict[float, float]] = {}
+    for at in {at for points in answer.values() for at in points}:
+        for rank, value in enumerate(sorted(points[at] for points in answer.values() if at in points)):
+            ranks.setdefault(rank, {})[at] = value
+    return ranks
+
+
+def print_row(title: str, times: dict[str, float]) -> None:
+    """Also says where Engram takes more than a tenth and 0.2 ms longer than the fastest other server."""
+    first = next(iter(times.values()))
+    best = min((ms for name, ms in times.items() if name not in ENGRAM), default=float("inf"))
+    slow = [name for name in ENGRAM if times[name] > best * 1.1 + 0.2]
+    columns = "".join(f"{ms:12.2f} ({ms / first:5.2f})" for ms in times.values())
+    print(f"{title:32}{columns}" + (f"  slower from {' and '.join(slow)}" if slow else ""), flush=True)
 
 
 if __name__ == "__main__":

@@ -15,6 +15,9 @@ from collections.abc import Mapping, Sequence
 from cramjam import snappy
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+PROGRAM = ROOT / ".build/release/engram"
+# Seconds; the flush of ten million series takes several minutes.
+TIMEOUT = 3600
 TICKS = os.sysconf("SC_CLK_TCK")
 
 
@@ -26,9 +29,9 @@ class Client:
         # The body of the last response.
         self.answer = b""
         self.connection = (
-            http.client.HTTPSConnection("127.0.0.1", port, context=trust, timeout=600)
+            http.client.HTTPSConnection("127.0.0.1", port, context=trust, timeout=TIMEOUT)
             if trust
-            else http.client.HTTPConnection("127.0.0.1", port, timeout=600)
+            else http.client.HTTPConnection("127.0.0.1", port, timeout=TIMEOUT)
         )
 
     def request(self, path: str, body: bytes | None = None) -> float:
@@ -47,7 +50,6 @@ class Server:
     """A process of its own in an empty directory; ends with the `with` block."""
 
     def __init__(self, arguments: Sequence[str] = (), trust: ssl.SSLContext | None = None) -> None:
-        self.program = ROOT / ".build/release/engram"
         self.directory = tempfile.TemporaryDirectory(prefix="engram-bench-")
         with socket.create_server(("127.0.0.1", 0)) as free:
             self.port = free.getsockname()[1]
@@ -63,7 +65,7 @@ class Server:
     def start(self) -> None:
         """Starts the process and waits until it is ready."""
         with open(f"{self.directory.name}/log", "wb") as log:
-            self.process = subprocess.Popen([self.program, *self.arguments], stdout=log, stderr=log)
+            self.process = subprocess.Popen([PROGRAM, *self.arguments], stdout=log, stderr=log)
         while True:
             try:
                 self.client().request("/ready")
@@ -88,7 +90,7 @@ class Server:
 
     def command(self, *arguments: str) -> str:
         """The output of an operator's command for this server's store."""
-        command = [str(self.program), *arguments, *self.store]
+        command = [str(PROGRAM), *arguments, *self.store]
         return subprocess.run(command, check=True, capture_output=True, text=True).stdout.strip()
 
     def client(self, **headers: str) -> Client:
