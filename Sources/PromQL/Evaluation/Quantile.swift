@@ -4,7 +4,7 @@ enum Quantile {
     ///
     /// NaN counts as the smallest value.
     ///
-    /// Changes the order of `values`, and takes linear time for nearly all of them.
+    /// Changes the order of `values`. Usually takes linear time.
     static func value(_ quantile: Double, of values: inout [Double]) -> Double {
         if !values.isEmpty, isValid(quantile) {
             let rank = Int(quantile * Double(values.count - 1))
@@ -13,7 +13,7 @@ enum Quantile {
         return value(quantile, ofSorted: values)
     }
 
-    /// The quantile of values that are sorted, at least at the two places that it lies between.
+    /// The quantile of sorted values; reads only the two values next to it.
     static func value(_ quantile: Double, ofSorted values: [Double]) -> Double {
         guard !values.isEmpty, !quantile.isNaN else { return .nan }
         if quantile < 0 { return -.infinity }
@@ -31,8 +31,8 @@ enum Quantile {
 
     /// Moves the values of a rank and of the next one to the places that they have when all are sorted.
     ///
-    /// This is Hoare's quickselect. It does not keep the order of equal values, so it leaves the lists alone in which
-    /// equal values may have different bits.
+    /// This is Hoare's quickselect. It does not keep the order of equal values. That order matters for NaN and -0, so
+    /// lists with these are left unchanged.
     ///
     /// - Returns: false if the values have to be sorted instead.
     private static func select(_ rank: Int, in values: UnsafeMutableBufferPointer<Double>) -> Bool {
