@@ -48,7 +48,7 @@ extension IntegrationTests.AnswerMemoryTests {
 
     @Test(arguments: ["/api/v1/read", "/federate"])
     func `an answer that is ten times as large needs no more memory`(path: String) throws {
-        let engram = try EngramProcess.single()
+        let engram = try EngramProcess.measured()
         try Self.write(to: engram)
         let folder = try ScratchFolder("answers")
         let peaks = try ["tenth", "tenth|rest"].map { part in
@@ -73,7 +73,7 @@ extension IntegrationTests.AnswerMemoryTests {
             #expect(numbers[1] > count * 20_000)
             return try engram.peakSize()
         }
-        // The larger answer has 72 MB more; buffers and the allocator, which takes pages of 2 MiB, account for some of it.
-        #expect(peaks[1] - peaks[0] < 48_000_000, "\(peaks)")
+        // The larger answer has 72 MB more. Only it fills all buffers, which makes up to 6 MB.
+        #expect(peaks[1] - peaks[0] < 16_000_000, "\(peaks)")
     }
 }

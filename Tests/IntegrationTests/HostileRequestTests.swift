@@ -13,9 +13,9 @@ extension IntegrationTests.HostileRequestTests {
 
     @Test(.timeLimit(.minutes(2)))
     func `malformed bodies are refused, store nothing and cost no memory`() throws {
-        let engram = try EngramProcess.single()
+        let engram = try EngramProcess.measured()
         try #require(try engram.send(.push(request(series: "good", count: 3))).status == 204)
-        let before = try engram.residentSize()
+        let before = try engram.peakSize()
 
         var random = SeededGenerator(seed: 5)
         let good = request(series: "never", count: 50).compressed()
@@ -32,7 +32,7 @@ extension IntegrationTests.HostileRequestTests {
             for _ in 0..<3 { try expectRefusal(engram, bomb) }
         }
 
-        #expect(try engram.residentSize() < before + Self.growthBound)
+        #expect(try engram.peakSize() < before + Self.growthBound)
         #expect(engram.isRunning)
         let names = try engram.queries().instant("count by (__name__) ({__name__!=\"\"})", at: now)
         #expect(names.map(\.metric) == [["__name__": "good"]])
@@ -53,7 +53,7 @@ extension IntegrationTests.HostileRequestTests {
 
     @Test(.timeLimit(.minutes(1)))
     func `a body above the limit is answered 413, also if it only declares its size`() throws {
-        let engram = try EngramProcess.single(["--distributor-max-request-size", "1MiB"])
+        let engram = try EngramProcess.measured(["--distributor-max-request-size", "1MiB"])
         let large = [UInt8](repeating: 7, count: 3 << 20)
 
         // The server may answer and close the connection before it has read everything.
@@ -74,13 +74,13 @@ extension IntegrationTests.HostileRequestTests {
         if let answer = try? chunked.readAnswer() { #expect(answer.status == 413) }
 
         #expect(try engram.send(.push(request(series: "good", count: 1))).status == 204)
-        #expect(try engram.residentSize() < 512 << 20)
+        #expect(try engram.peakSize() < 512 << 20)
     }
 
     @Test(.timeLimit(.minutes(1)))
     func `bodies that never end do not fill the memory`() throws {
-        let engram = try EngramProcess.single()
-        let before = try engram.residentSize()
+        let engram = try EngramProcess.measured()
+        let before = try engram.peakSize()
         let port = engram.port
         let stop = StopFlag()
         // 32 times 24 MiB.
@@ -94,12 +94,8 @@ extension IntegrationTests.HostileRequestTests {
                 try eventually(within: 30, "end") { stop.isSet }
             }
         }
-        var peak = 0
-        let deadline = ContinuousClock.now + .seconds(4)
-        while ContinuousClock.now < deadline {
-            peak = max(peak, try engram.residentSize())
-            breathe(0.05)
-        }
+        breathe(4)
+        let peak = try engram.peakSize()
         stop.set()
         for writer in writers { try writer.join() }
 

@@ -50,6 +50,14 @@ final class EngramProcess {
         return process
     }
 
+    /// Like ``single(_:environment:dataDirectory:)``, for tests that measure memory.
+    ///
+    /// Its allocator gives freed memory back at once. Usually it keeps that for ten seconds, so that the peak of the same
+    /// request differs by tens of MB from run to run.
+    static func measured(_ arguments: [String] = []) throws -> EngramProcess {
+        try single(arguments, environment: ["MALLOC_CONF": "dirty_decay_ms:0,thp:default"])
+    }
+
     var isRunning: Bool { program?.isRunning ?? false }
 
     /// The end of its log output.
@@ -105,8 +113,6 @@ final class EngramProcess {
         terminate()
         return try exitStatus(within: seconds)
     }
-
-    func residentSize() throws -> Int { try running.residentSize() }
 
     func peakSize() throws -> Int { try running.peakSize() }
 

@@ -84,23 +84,18 @@ final class RunningProgram {
         return shell.terminationStatus
     }
 
-    /// Resident memory in bytes.
-    func residentSize() throws -> Int { try size("VmRSS") }
-
     /// The most resident memory in bytes since the start, or since ``resetPeakSize()``.
-    func peakSize() throws -> Int { try size("VmHWM") }
+    func peakSize() throws -> Int {
+        let status = try String(contentsOfFile: "/proc/\(processID)/status", encoding: .utf8)
+        let line = status.split(separator: "\n").first { $0.hasPrefix("VmHWM:") }
+        let kilobytes = line?.split(separator: " ").compactMap { Int($0) }.first
+        guard let kilobytes else { throw TestSupportError("no VmHWM in \(status)") }
+        return kilobytes * 1024
+    }
 
     /// See `proc_pid_clear_refs(5)`.
     func resetPeakSize() throws {
         try "5".write(toFile: "/proc/\(processID)/clear_refs", atomically: false, encoding: .utf8)
-    }
-
-    private func size(_ name: String) throws -> Int {
-        let status = try String(contentsOfFile: "/proc/\(processID)/status", encoding: .utf8)
-        let line = status.split(separator: "\n").first { $0.hasPrefix("\(name):") }
-        let kilobytes = line?.split(separator: " ").compactMap { Int($0) }.first
-        guard let kilobytes else { throw TestSupportError("no \(name) in \(status)") }
-        return kilobytes * 1024
     }
 
     /// Threads of Swift's pool block most signals, and a child inherits that.
