@@ -165,6 +165,8 @@ public enum StoreError: Error, Equatable, CustomStringConvertible {
         case .notLive(let id): "block \(id) is no longer live, or has seen other deletions since"
         case .deleted(let id, let newest):
             "block \(id) was deleted, by deletion \(newest) or an earlier one"
+        case .schemaMismatch(let found, let needed) where found > needed:
+            "the store has schema version \(found), but this version knows only \(needed); use a newer Engram"
         case .schemaMismatch(let found, let needed):
             "the store has schema version \(found), but this version needs \(needed); run 'engram migrate'"
         }

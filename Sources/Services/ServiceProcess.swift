@@ -90,6 +90,7 @@ struct ServiceProcess {
         } else {
             // A database may be unavailable for a long time. Meanwhile the process answers probes and signals.
             readiness.set(StoreService.condition, .notReady(reason: "waiting for the store"))
+            if settings.store.migrateAtStart { store.expectMigration() }
             services.append(
                 storeService(store) {
                     await stored.poll()

@@ -37,6 +37,8 @@ struct Store: Sendable {
 
     func close() async { await kind.close() }
 
+    func expectMigration() { kind.expectMigration() }
+
     /// Brings the schema up to date, or checks that it is.
     ///
     /// Waits for a database that does not answer: in a cluster, all processes start at the same time.

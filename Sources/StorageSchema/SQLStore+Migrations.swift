@@ -3,6 +3,11 @@ import SchemaMigrations
 import Synchronization
 
 extension SQLStore {
+    /// Announces a call of ``migrate()``.
+    ///
+    /// Until then, reads and writes fail as if the database were away, and do not tell operators to migrate.
+    package func expectMigration() { memory.isMigrationExpected.store(true, ordering: .relaxed) }
+
     /// Applies the missing migrations, each in its own transaction.
     ///
     /// Several processes may call this at the same time: one migrates, the others wait.
@@ -26,7 +31,14 @@ extension SQLStore {
     ///
     /// After the first success it is not checked again.
     public func requireSchema(_ connection: Connection) throws {
-        if !memory.isSchemaCurrent.load(ordering: .relaxed) { try verifySchema(connection) }
+        guard !memory.isSchemaCurrent.load(ordering: .relaxed) else { return }
+        do {
+            try verifySchema(connection)
+        } catch StoreError.schemaMismatch(let found, let needed)
+            where found < needed && memory.isMigrationExpected.load(ordering: .relaxed)
+        {
+            throw StoreError.unavailable("its schema is being migrated to version \(needed)")
+        }
     }
 
     private func verifySchema(_ connection: Connection) throws {

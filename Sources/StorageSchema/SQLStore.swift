@@ -60,6 +60,8 @@ public enum RowScope: Sendable {
 public final class StoreMemory: Sendable {
     /// Whether the schema is known to be current.
     let isSchemaCurrent = Atomic(false)
+    /// Whether this process migrates an old schema.
+    let isMigrationExpected = Atomic(false)
     let knownTokens = Mutex(KnownTokens())
 
     public init() {}

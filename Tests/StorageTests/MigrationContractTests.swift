@@ -1,6 +1,7 @@
 import ClusterInterface
 import MetricsModel
 import SchemaMigrations
+import StorageSchema
 import Testing
 
 @Suite struct MigrationContractTests {
@@ -24,6 +25,26 @@ import Testing
             #expect(try await store.members().isEmpty)
             await store.close()
         }
+    }
+
+    @Test(arguments: StoreKind.available)
+    func `a store that is about to be migrated is unavailable`(kind: StoreKind) async throws {
+        try await kind.withPlace { place in
+            let store = try place.open()
+            store.expectMigration()
+            let away = StoreError.unavailable(
+                "its schema is being migrated to version \(SchemaMigrations.postgres.count)"
+            )
+            await #expect(throws: away) { try await store.members() }
+            try await store.migrate()
+            #expect(try await store.members().isEmpty)
+            await store.close()
+        }
+    }
+
+    @Test(arguments: [(11, "run 'engram migrate'"), (13, "use a newer Engram")])
+    func `the error for another schema names what helps`(found: Int, remedy: String) {
+        #expect(StoreError.schemaMismatch(found: found, needed: 12).description.hasSuffix(remedy))
     }
 
     @Test(arguments: StoreKind.available)
