@@ -38,6 +38,11 @@ extension IntegrationTests.CommandTests {
         #expect(end.text.contains("global variable malloc_conf): \"thp:always"), "\(end)")
     }
 
+    @Test func `a thread of jemalloc gives freed memory back while the server is idle`() throws {
+        let engram = try EngramProcess.single()
+        #expect(try engram.threadNames().contains("jemalloc_bg_thd"))
+    }
+
     @Test func `converted files of Cortex are a valid configuration`() throws {
         let folder = try ScratchFolder("convert")
         let command =

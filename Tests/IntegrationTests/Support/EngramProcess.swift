@@ -118,6 +118,8 @@ final class EngramProcess {
 
     func resetPeakSize() throws { try running.resetPeakSize() }
 
+    func threadNames() throws -> [String] { try running.threadNames() }
+
     private var running: RunningProgram {
         get throws {
             guard let program else { throw TestSupportError("it was never started") }

@@ -98,6 +98,14 @@ final class RunningProgram {
         try "5".write(toFile: "/proc/\(processID)/clear_refs", atomically: false, encoding: .utf8)
     }
 
+    func threadNames() throws -> [String] {
+        let threads = "/proc/\(processID)/task"
+        // A thread may end meanwhile.
+        return try FileManager.default.contentsOfDirectory(atPath: threads)
+            .compactMap { try? String(contentsOfFile: "\(threads)/\($0)/comm", encoding: .utf8) }
+            .map { $0.trimmingCharacters(in: .newlines) }
+    }
+
     /// Threads of Swift's pool block most signals, and a child inherits that.
     private static func runWithAllSignals(_ process: Process) throws {
         var none = sigset_t()
