@@ -3,9 +3,10 @@ import SchemaMigrations
 import Synchronization
 
 extension SQLStore {
-    /// Announces a call of ``migrate()``.
+    /// Notes that this process will call ``migrate()``.
     ///
-    /// Until then, reads and writes fail as if the database were away, and do not tell operators to migrate.
+    /// While the schema is old, reads and writes then fail with ``StoreError/unavailable(_:)``. The usual error would
+    /// tell operators to migrate it themselves.
     package func expectMigration() { memory.isMigrationExpected.store(true, ordering: .relaxed) }
 
     /// Applies the missing migrations, each in its own transaction.

@@ -73,7 +73,7 @@ extension IntegrationTests.AnswerMemoryTests {
             #expect(numbers[1] > count * 20_000)
             return try engram.peakSize()
         }
-        // The larger answer has 72 MB more. Only it fills all buffers, which makes up to 6 MB.
+        // The larger answer has 72 MB more. Its buffers take up to 6 MB more.
         #expect(peaks[1] - peaks[0] < 16_000_000, "\(peaks)")
     }
 }

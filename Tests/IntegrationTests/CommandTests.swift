@@ -38,9 +38,16 @@ extension IntegrationTests.CommandTests {
         #expect(end.text.contains("global variable malloc_conf): \"thp:always"), "\(end)")
     }
 
-    @Test func `a thread of jemalloc gives freed memory back while the server is idle`() throws {
+    @Test func `the background thread of jemalloc runs`() throws {
         let engram = try EngramProcess.single()
         #expect(try engram.threadNames().contains("jemalloc_bg_thd"))
+    }
+
+    @Test(.enabled(if: ThrowawayPostgres.unavailableReason == nil))
+    func `a server that migrates at its start does not ask for engram migrate`() throws {
+        let url = try ThrowawayPostgres.shared.get().freshDatabase()
+        let engram = try EngramProcess.single(["--store-url", url])
+        #expect(!engram.log.contains("engram migrate"), "\(engram.log)")
     }
 
     @Test func `converted files of Cortex are a valid configuration`() throws {

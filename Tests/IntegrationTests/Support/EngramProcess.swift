@@ -52,8 +52,8 @@ final class EngramProcess {
 
     /// Like ``single(_:environment:dataDirectory:)``, for tests that measure memory.
     ///
-    /// Its allocator gives freed memory back at once. Usually it keeps that for ten seconds, so that the peak of the same
-    /// request differs by tens of MB from run to run.
+    /// Its allocator gives freed memory back at once. By default it waits ten seconds, and the peak of the same request
+    /// then differs by tens of MB from run to run.
     static func measured(_ arguments: [String] = []) throws -> EngramProcess {
         try single(arguments, environment: ["MALLOC_CONF": "dirty_decay_ms:0,thp:default"])
     }
