@@ -1,0 +1,43 @@
+/// A user's text that is equal to another, hashed and ordered by its UTF-8 bytes.
+///
+/// `String` treats "é" and "e" with a combining accent as equal. In Prometheus' data model they are different names, so
+/// every key of a dictionary, a set or a cache that holds a user's text has this type. `ArchitectureTests` checks it.
+public struct ByteString: Sendable, Hashable, Comparable {
+    public let string: String
+
+    public init(_ string: String) { self.string = string }
+
+    public static func == (left: ByteString, right: ByteString) -> Bool {
+        left.string.utf8.count == right.string.utf8.count && left.compare(to: right) == 0
+    }
+
+    public static func < (left: ByteString, right: ByteString) -> Bool {
+        left.compare(to: right) < 0
+    }
+
+    public func hash(into hasher: inout Hasher) {
+        var string = string
+        string.withUTF8 { hasher.combine(bytes: UnsafeRawBufferPointer($0)) }
+        // UTF-8 never has this byte, so ("ab", "c") and ("a", "bc") get different hashes.
+        hasher.combine(UInt8.max)
+    }
+
+    private func compare(to other: ByteString) -> Int {
+        var (left, right) = (string, other.string)
+        return left.withUTF8 { left in right.withUTF8 { Int(compareBytes(left, $0)) } }
+    }
+}
+
+extension ByteString: ExpressibleByStringLiteral, CustomStringConvertible {
+    public init(stringLiteral string: String) { self.string = string }
+
+    public var description: String { string }
+}
+
+extension Dictionary where Key == ByteString {
+    /// The value for the bytes of a text.
+    public subscript(bytesOf text: String) -> Value? {
+        get { self[ByteString(text)] }
+        set { self[ByteString(text)] = newValue }
+    }
+}
