@@ -26,6 +26,7 @@ public enum SchemaMigrations {
             Files._011_departure_times_sqlite_sql
         ),
         ("rules", Files._012_rules_postgres_sql, Files._012_rules_sqlite_sql),
+        ("losses", Files._013_losses_postgres_sql, Files._013_losses_sqlite_sql),
     ]
 
     public static let postgres = steps.enumerated().map { index, step in

@@ -11,7 +11,7 @@ import Synchronization
 ///
 /// Every call throws ``StoreError``.
 public protocol SQLStore: BlockMaintenance, BlockCatalog, RingStore, DistributorStore, LeaseStore,
-    DeletionStore, HATrackerStore, OverridesStore, AccessTokenStore, RuleStore
+    DeletionStore, HATrackerStore, OverridesStore, AccessTokenStore, RuleStore, DataLossStore
 {
     associatedtype Connection: SQLConnection
 

@@ -1,0 +1,64 @@
+public import MetricsModel
+
+/// Acknowledged samples that may be gone for good.
+public struct DataLoss: Sendable, Hashable {
+    /// Why samples are gone; raw values are stored, and are labels of metrics.
+    public struct Cause: RawRepresentable, Sendable, Hashable {
+        public let rawValue: String
+
+        /// Later versions may store causes that this one does not know.
+        public init(rawValue: String) { self.rawValue = rawValue }
+
+        /// As many logs as a write needs were lost or damaged before their samples were in blocks.
+        public static let logsLost = Cause(rawValue: "logs_lost")
+        /// An operator removed ingesters from the ring before their samples were in blocks.
+        public static let ingestersRemoved = Cause(rawValue: "ingesters_removed")
+        /// The database lost blocks that no ingester could store again.
+        public static let databaseWentBack = Cause(rawValue: "database_went_back")
+
+        /// The cause as a clause.
+        public var text: String {
+            switch self {
+            case .logsLost: "the logs that held them were lost or damaged"
+            case .ingestersRemoved: "the ingesters that held them were removed from the ring"
+            case .databaseWentBack: "the database went back to an earlier state"
+            default: rawValue
+            }
+        }
+    }
+
+    /// Nil if any tenant may be affected.
+    public var tenant: TenantID?
+    /// The times of the samples.
+    public var range: TimeRange
+    public var cause: Cause
+    /// The number by which operators acknowledge it; 0 until it is recorded.
+    public var number: Int64 = 0
+    /// Whether an operator has taken note of it, so that it is not reported any more.
+    public var isAcknowledged = false
+
+    public init(tenant: TenantID?, range: TimeRange, cause: Cause) {
+        self.tenant = tenant
+        self.range = range
+        self.cause = cause
+    }
+
+    /// Whether a query of a tenant and a time range may lack samples because of it.
+    public func affects(_ tenant: TenantID, in range: TimeRange) -> Bool {
+        (self.tenant ?? tenant) == tenant && self.range.overlaps(range)
+    }
+}
+
+/// The record of lost samples.
+///
+/// Every call throws ``StoreError``.
+public protocol DataLossStore: Sendable {
+    /// Records a loss; the call may be repeated.
+    ///
+    /// Nothing happens if the range is empty, or if a loss of the same tenant and cause includes it. An unacknowledged
+    /// one that overlaps or touches it is widened.
+    func record(_ loss: DataLoss) async throws
+
+    /// The losses that no operator has acknowledged, by number.
+    func unacknowledgedLosses() async throws -> [DataLoss]
+}
