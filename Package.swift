@@ -200,8 +200,8 @@ let package = Package(
         .target(
             name: "Diagnosis",
             dependencies: [
-                "ClusterInterface", "HashRing", "MetricsModel", "QueryClient", "ServiceSupport",
-                "StorageSchema",
+                "ClusterInterface", "HashRing", "MetricsModel", "QueryClient", "Querying",
+                "ServiceSupport", "StorageSchema",
             ],
             swiftSettings: strict
         ),

@@ -1,3 +1,4 @@
+public import HashRing
 public import MetricsModel
 
 /// Acknowledged samples that may be gone for good.
@@ -43,6 +44,11 @@ public struct DataLoss: Sendable, Hashable {
         self.cause = cause
     }
 
+    /// The loss by the removal of dead ingesters.
+    public init(removing gap: LogGap, at wallClock: Int64) {
+        self.init(tenant: nil, range: gap.times(at: wallClock, margin: 0), cause: .ingestersRemoved)
+    }
+
     /// Whether a query of a tenant and a time range may lack samples because of it.
     public func affects(_ tenant: TenantID, in range: TimeRange) -> Bool {
         (self.tenant ?? tenant) == tenant && self.range.overlaps(range)
@@ -61,4 +67,16 @@ public protocol DataLossStore: Sendable {
 
     /// The losses that no operator has acknowledged, by number.
     func unacknowledgedLosses() async throws -> [DataLoss]
+}
+
+extension LogGap {
+    /// The gap in milliseconds since the Unix epoch, widened to whole seconds.
+    ///
+    /// - Parameter margin: Added at both ends, because a sample's time differs a little from the time of its arrival.
+    public func times(at wallClock: Int64, margin: Int64) -> TimeRange {
+        TimeRange(
+            start: max(0, wallClock - startAge - margin) / 1000 * 1000,
+            end: (wallClock - endAge + margin) / 1000 * 1000 + 1000
+        )
+    }
 }

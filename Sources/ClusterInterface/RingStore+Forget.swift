@@ -1,4 +1,4 @@
-internal import HashRing
+public import HashRing
 
 extension RingStore {
     /// Removes a dead ingester from the ring.
@@ -14,6 +14,22 @@ extension RingStore {
         replicationFactor: Int,
         force: Bool
     ) async throws -> String? {
+        try await forget(
+            instance,
+            heartbeatTimeout: heartbeatTimeout,
+            replicationFactor: replicationFactor,
+            force: force
+        ) { _ in }
+    }
+
+    /// The same, with a call before the removal if all acknowledged copies of some samples may be gone afterwards.
+    public func forget(
+        _ instance: String,
+        heartbeatTimeout: Int64,
+        replicationFactor: Int,
+        force: Bool,
+        onLoss: (LogGap) async throws -> Void
+    ) async throws -> String? {
         let members = try await members()
         guard let member = members.first(where: { $0.instance == instance }) else {
             throw ForgetRefusal.unknown(instance)
@@ -25,6 +41,9 @@ extension RingStore {
         let reason = dead.reasonToKeep(member, among: members, deadFor: member.heartbeatAge)
         if let reason, !force || member.heartbeatAge <= heartbeatTimeout {
             throw ForgetRefusal.kept(instance, reason: reason)
+        }
+        if reason != nil, let lost = dead.loss(byRemoving: member, among: members) {
+            try await onLoss(lost)
         }
         try await unregister(member)
         return reason

@@ -11,7 +11,7 @@ public protocol RingStore: Sendable {
     /// - Returns: The row as it is now, with the epoch that this process has to use from now on.
     func register(_ member: RingMember) async throws -> RingMember
 
-    /// Records a heartbeat, and sets state, tokens and deletions seen, if the row still has the same epoch.
+    /// Records a heartbeat, and sets state, tokens, gap and deletions seen, if the row still has the same epoch.
     ///
     /// Tokens are chosen once in an epoch: they change only while the member is ``MemberState/pending``.
     ///

@@ -12,6 +12,7 @@ public final class MemberLifecycle: Sendable {
     private let membership: RingMembership
     private let participant: any RingParticipant
     private let control: MemberControl
+    private let gaps: LogGapWatch
     private let store: any RingStore
     private let clock: any ProcessClock
     private let tick: Duration
@@ -20,12 +21,15 @@ public final class MemberLifecycle: Sendable {
 
     /// The wait between two attempts to flush everything.
     private static let flushPause = Duration.seconds(1)
+    /// How often an ingester that leaves waits this long for its gap to be closed.
+    private static let gapPauses = 60
 
     /// - Parameter tick: How often to check for requests of an operator and for a full disk.
     public init(
         _ membership: RingMembership,
         of participant: any RingParticipant,
         control: MemberControl,
+        gaps: LogGapWatch,
         store: any RingStore,
         clock: any ProcessClock,
         tick: Duration = .milliseconds(250)
@@ -33,10 +37,13 @@ public final class MemberLifecycle: Sendable {
         self.membership = membership
         self.participant = participant
         self.control = control
+        self.gaps = gaps
         self.store = store
         self.clock = clock
         self.tick = tick
         (signals, feed) = AsyncStream.makeStream()
+        // Before any tick or request to stop.
+        feed.yield(.event(.started))
     }
 
     /// Makes the ingester store everything and leave the ring.
@@ -66,7 +73,7 @@ public final class MemberLifecycle: Sendable {
                 while (try? await clock.sleep(tick)) != nil { feed.yield(.tick) }
                 feed.finish()
             }
-            feed.yield(.event(.started))
+            group.addTask { [self] in await gaps.run(for: participant) }
             var membership = membership
             var takesReads = false
             for await signal in signals {
@@ -76,14 +83,18 @@ public final class MemberLifecycle: Sendable {
                         case .serve(let reads, let writes):
                             // Done here and not in a task: when the next effect starts a flush, writes must already be
                             // refused.
-                            participant.serve(reads: reads, writes: writes)
+                            participant.serve(reads: reads, writes: writes, phase: membership.phase)
                             takesReads = reads
                         case .setDeletionsSeen(let number): participant.setDeletionsSeen(number)
                         case .register, .heartbeat, .unregister: storeFeed.yield(effect)
                         case .replayLog: group.addTask { [self] in await replayLog() }
-                        case .flushEverything: group.addTask { [self] in await flushEverything() }
+                        case .flushEverything:
+                            let isLeaving = membership.phase == .flushing
+                            group.addTask { [self] in await flushEverything(isLeaving: isLeaving) }
                         case .stop(let reason):
-                            control.noteEnd(hasLeft: reason == .left && takesReads)
+                            control.noteEnd(
+                                hasLeft: reason == .left && takesReads && gaps.gap == nil
+                            )
                             return reason
                         }
                     }
@@ -117,8 +128,11 @@ public final class MemberLifecycle: Sendable {
     /// Tries until everything is stored.
     ///
     /// If the task is cancelled before, the rest stays in the log.
-    private func flushEverything() async {
+    private func flushEverything(isLeaving: Bool) async {
         while !(await participant.flushAll()) {
+            guard (try? await clock.sleep(Self.flushPause)) != nil else { return }
+        }
+        for _ in 0..<Self.gapPauses where isLeaving && gaps.gap != nil {
             guard (try? await clock.sleep(Self.flushPause)) != nil else { return }
         }
         feed.yield(.event(.flushed))
@@ -129,15 +143,19 @@ public final class MemberLifecycle: Sendable {
         switch call {
         case .register(let member):
             return await outcome(for: member) {
-                .registered(try await store.register(member), others: try await store.members())
+                let row = try await gaps.register(member, in: store)
+                return .registered(row, others: try await store.members())
             }
         case .heartbeat(var member):
             member.unstoredAge = participant.unstoredAge
+            member.gap = gaps.gap
             return await outcome(for: member) { [member] in
                 try await store.heartbeat(member)
                 return .heartbeatStored
             }
         case .unregister(let member):
+            // With a gap the row stays, so that queries count the member as missing.
+            guard gaps.gap == nil else { return .unregistered }
             return await outcome(for: member) {
                 try await store.unregister(member)
                 return .unregistered

@@ -111,6 +111,9 @@ public struct ObservedRing: Sendable {
         )
     }
 
+    /// Whether copies in one zone count as one.
+    var countsByZone: Bool { zones.countsByZone }
+
     /// The share of all series that each member has, among those that accept writes.
     public var share: RingShare {
         let writers = zip(ring.members, ring.isHealthy).filter(\.1).map(\.0)
@@ -125,7 +128,7 @@ public struct ObservedRing: Sendable {
     private static func areAlike(_ one: HashRing, _ other: HashRing) -> Bool {
         one.isHealthy == other.isHealthy && one.members.count == other.members.count
             && zip(one.members, other.members).allSatisfy { one, other in
-                one.instance == other.instance && one.address == other.address
+                IngesterIdentity(one) == IngesterIdentity(other) && one.address == other.address
                     && one.zone == other.zone && one.state == other.state
                     && one.tokens == other.tokens
             }

@@ -9,7 +9,9 @@ public protocol RingParticipant: Sendable {
     var cannotWrite: Bool { get }
 
     /// Sets which requests are accepted from now on.
-    func serve(reads: Bool, writes: Bool)
+    ///
+    /// - Parameter phase: The reason, for operators.
+    func serve(reads: Bool, writes: Bool, phase: RingMembership.Phase)
 
     /// See ``RingMembership/Effect/setDeletionsSeen(_:)``.
     func setDeletionsSeen(_ number: Int64?)

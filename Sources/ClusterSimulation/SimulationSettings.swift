@@ -70,7 +70,7 @@ public struct FaultKinds: OptionSet, Sendable, CustomStringConvertible {
     public static let zoneLoss = FaultKinds(rawValue: 1 << 9)
     /// Disks are full for a while.
     public static let fullDisks = FaultKinds(rawValue: 1 << 10)
-    /// The log of one ingester is damaged, or its disk is lost; once in a run.
+    /// The log of one ingester is damaged; once in a run.
     ///
     /// Such a run has no other fault that loses copies of samples: samples survive the loss of one copy only.
     public static let damage = FaultKinds(rawValue: 1 << 11)
@@ -78,7 +78,12 @@ public struct FaultKinds: OptionSet, Sendable, CustomStringConvertible {
     /// A tenant has a shard of the ingesters, whose size changes.
     public static let shards = FaultKinds(rawValue: 1 << 12)
 
-    public static let all = FaultKinds(rawValue: 1 << 13 - 1)
+    /// Ingesters start at the addresses of dead ones.
+    public static let addresses = FaultKinds(rawValue: 1 << 13)
+    /// Ingesters come back with empty disks, also several at once.
+    public static let lostDisks = FaultKinds(rawValue: 1 << 14)
+
+    public static let all = FaultKinds(rawValue: 1 << names.count - 1)
 
     /// Parses the names of faults, separated by commas; `none` means no faults.
     ///
@@ -93,7 +98,8 @@ public struct FaultKinds: OptionSet, Sendable, CustomStringConvertible {
 
     public static let names = [
         "loss", "delay", "repetition", "partitions", "crashes", "clock-skew", "outages",
-        "slowness", "scaling", "zone-loss", "full-disks", "damage", "shards",
+        "slowness", "scaling", "zone-loss", "full-disks", "damage", "shards", "addresses",
+        "lost-disks",
     ]
 
     public var description: String {

@@ -36,13 +36,25 @@ enum IngesterMethod: String, CaseIterable {
 
     var path: String { Self.service + rawValue }
 
+    /// Whether a query relies on the answer to have all samples that the ingester took.
+    var readsSamples: Bool {
+        switch self {
+        case .select, .streamSeries, .series, .labelNames, .labelValues, .exemplars, .countedSeries,
+            .changes:
+            true
+        case .write, .metadata, .storeSamples, .statistics, .wholeSince: false
+        }
+    }
+
     /// The tenant of a read, for proxies between client and server; if present, it must equal the tenant of the
     /// message.
     static let tenantHeader = "x-scope-orgid"
 
     /// The headers of a read.
-    static func headers(of tenant: TenantID) -> HPACKHeaders {
-        var headers = ProtocolVersion.headers
+    ///
+    /// - Parameter common: The headers of all calls.
+    static func headers(of tenant: TenantID, beside common: HPACKHeaders) -> HPACKHeaders {
+        var headers = common
         headers.add(name: tenantHeader, value: tenant.name)
         return headers
     }

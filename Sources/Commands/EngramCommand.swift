@@ -7,7 +7,8 @@ public struct EngramCommand: AsyncParsableCommand {
         subcommands: [
             ServeCommand.self, QueryCommand.self, CompareCommand.self, BlocksCommand.self,
             TenantsCommand.self,
-            TokensCommand.self, DoctorCommand.self, RingCommand.self, CompactCommand.self,
+            TokensCommand.self, DoctorCommand.self, RingCommand.self, LossesCommand.self,
+            CompactCommand.self,
             MigrateCommand.self, CapacityCommand.self, ConvertCommand.self, RulesCommand.self,
             TestPromQLCommand.self, ParseCommand.self, VersionCommand.self,
         ],

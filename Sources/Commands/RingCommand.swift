@@ -4,8 +4,10 @@ internal import ClusterInterface
 internal import Glibc
 internal import HashRing
 internal import MetricsModel
+internal import Querying
 internal import ServiceSupport
 internal import Services
+internal import StorageSchema
 
 /// `engram ring`.
 struct RingCommand: AsyncParsableCommand {
@@ -95,7 +97,7 @@ struct RingCommand: AsyncParsableCommand {
         if action == "simulate" { return simulate() }
         try await StoreAccess.open(flags.arguments) { access in
             if action == "forget", let instance {
-                return try await forget(instance, access.store)
+                return try await forget(instance, access)
             }
             let members = try await access.store.members()
             switch (action, tenant) {
@@ -128,15 +130,15 @@ struct RingCommand: AsyncParsableCommand {
         print("tenant \"\(tenant)\": shard size \(size)" + (size == 0 ? ", all ingesters" : ""))
     }
 
-    private func forget(_ instance: String, _ store: any RingStore) async throws {
+    private func forget(_ instance: String, _ access: StoreAccess) async throws {
         let missing: String?
         do {
-            missing = try await store.forget(
+            missing = try await access.store.forget(
                 instance,
                 heartbeatTimeout: heartbeatTimeout,
                 replicationFactor: replicationFactor ?? 1,
                 force: force
-            )
+            ) { try await record($0, access) }
         } catch let refusal as ForgetRefusal {
             throw CommandFailure(refusal.description)
         }
@@ -150,13 +152,28 @@ struct RingCommand: AsyncParsableCommand {
         let dead = members.filter { $0.heartbeatAge > heartbeatTimeout }
         if !force, let living = members.first(where: { $0.heartbeatAge <= heartbeatTimeout }) {
             throw CommandFailure(
-                "\(living.instance) is running. If this database was restored from a backup, --force removes "
-                    + "the ingesters that do not run; otherwise use engram ring forget"
+                "\(living.instance) may be running: its last heartbeat is \(living.heartbeatAge / 1000) s old. "
+                    + "If it does not run, wait until that is \(heartbeatTimeout / 1000) s. If it does, and this "
+                    + "database was restored from a backup, --force removes the other ingesters that do not run"
             )
         }
         try await access.skipKnownNumbers()
+        let rule = DeadMembers(
+            heartbeatTimeout: heartbeatTimeout,
+            quorum: Quorum(replicationFactor: copies)
+        )
+        let lost = dead.compactMap { rule.loss(byRemoving: $0, among: members) }
+        if let start = lost.map(\.startAge).max(), let end = lost.map(\.endAge).min() {
+            try await record(LogGap(startAge: start, endAge: end), access)
+        }
         for member in dead { try await access.store.unregister(member) }
         print("the database is ready for a cluster; ingesters removed from the ring: \(dead.count)")
+    }
+
+    private func record(_ lost: LogGap, _ access: StoreAccess) async throws {
+        let loss = DataLoss(removing: lost, at: try await access.database.wallClock())
+        try await access.database.record(loss)
+        print("\(loss.sentence); see engram losses")
     }
 
     private func simulate() {

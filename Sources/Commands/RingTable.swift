@@ -40,6 +40,11 @@ struct RingTable {
                 "\(Self.text(member.heartbeatAge)) ago",
                 member.unstoredAge.map { "since \(Self.text($0))" } ?? "not known",
             ])
+            if member.gap != nil {
+                notes.append(
+                    "\(member.instance) has a new or damaged log, and counts as missing until the others have flushed"
+                )
+            }
             guard isDead else { continue }
             let reason = dead.reasonToKeep(member, among: members, deadFor: member.heartbeatAge)
             notes.append(

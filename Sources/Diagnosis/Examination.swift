@@ -38,11 +38,14 @@ public struct Examination: Sendable {
             try await store.check()
             let members = try await store.members()
             let backlog = try await store.backlog()
+            let lost =
+                LossChecks.problems(try await store.unacknowledgedLosses())
+                + LossChecks.problems(gapsOf: members)
             let processes =
                 members.isEmpty
                 ? await examineSingle(isFile: server == nil) : try await examine(members)
             return Diagnosis(
-                (server.map(StoreChecks.problems) ?? []) + processes.problems
+                (server.map(StoreChecks.problems) ?? []) + lost + processes.problems
                     + StoreChecks.problems(backlog),
                 of: processes.scope
             )

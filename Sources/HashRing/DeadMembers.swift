@@ -66,6 +66,9 @@ public struct DeadMembers: Sendable {
         let others = members.filter { $0.instance != member.instance && $0.mayHoldSamples }
         guard !others.isEmpty else { return "no other ingester is on the ring" }
         for other in others {
+            if let gap = other.gap, gap.startAge >= deadFor - Self.margin {
+                return "\(other.instance) has lost samples that only this ingester may still have"
+            }
             guard let age = other.unstoredAge else {
                 return "\(other.instance) has not reported yet what it has stored"
             }
@@ -75,5 +78,21 @@ public struct DeadMembers: Sendable {
             }
         }
         return nil
+    }
+
+    /// The time of which all acknowledged copies of a sample may be gone if a dead member is removed; nil if there is none.
+    ///
+    /// Other dead members may never return. A dead member counts until now, because it may have taken writes without
+    /// heartbeats.
+    public func loss(byRemoving member: RingMember, among members: [RingMember]) -> LogGap? {
+        guard member.mayHoldSamples else { return nil }
+        let holders = members.filter(\.mayHoldSamples)
+        let gaps = holders.compactMap { other in
+            (isDead(other) ? other.gapWithoutLog : other.gap).map { (other, $0) }
+        }
+        let byZone = HashRing(members: holders) { _ in true }.hasZones(
+            for: quorum.replicationFactor
+        )
+        return member.gapWithoutLog.lostPart(among: gaps, quorum: quorum, byZone: byZone)
     }
 }

@@ -48,6 +48,14 @@ public struct RingMember: Sendable, Equatable {
     ///
     /// The store tells the member, and the member repeats it until it has flushed the samples that it came back with.
     public var deletionsSeen: Int64?
+    /// The random name of the cluster, which the store fills in.
+    public var cluster = ""
+    /// The random name of the member's log; empty if an earlier version has registered.
+    public var logID = ""
+    /// What the member took and its log has lost; nil if other members have stored their copies.
+    public var gap: LogGap?
+    /// Age of the row, in milliseconds; nil if it is not known.
+    public var registeredAge: Int64?
 
     /// Whether the member may hold samples, so that a complete answer needs it.
     ///
@@ -78,12 +86,14 @@ public struct RingMember: Sendable, Equatable {
         self.deletionsSeen = deletionsSeen
     }
 
-    /// Whether the two members give the same ring: everything but ages and deletions is equal.
+    /// Whether the two members give the same ring: everything but ages, gaps and deletions is equal.
     public func isPlaced(as other: RingMember) -> Bool {
         var other = other
         other.heartbeatAge = heartbeatAge
         other.unstoredAge = unstoredAge
         other.deletionsSeen = deletionsSeen
+        other.gap = gap
+        other.registeredAge = registeredAge
         return self == other
     }
 }

@@ -16,7 +16,7 @@ public enum LocalDirectory {
         }
     }
 
-    private static func sync(_ path: String) throws(FileLogError) {
+    static func sync(_ path: String) throws(FileLogError) {
         let handle = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
         // A process may create a directory where it may not list others.
         guard handle >= 0 else { return }

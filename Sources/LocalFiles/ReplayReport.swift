@@ -20,6 +20,9 @@ public struct ReplayReport: Sendable, Equatable {
     /// Numbers of missing segments between existing ones.
     public var missing: [Range<UInt64>] = []
 
+    /// Whether acknowledged samples may have been skipped.
+    public var isDamaged: Bool { !damaged.isEmpty || !unreadable.isEmpty || !missing.isEmpty }
+
     public init() {}
 
     /// The report of one segment.

@@ -212,7 +212,7 @@ public struct QueryAPI: Sendable {
         return ListJSON.write(
             found,
             limit: limit,
-            warnings: partial?.warnings ?? [],
+            warnings: try await warnings(partial, context, parameters),
             size: { $0.key.count + 2 },
             element: { $0.labels($1) }
         )
@@ -229,7 +229,8 @@ public struct QueryAPI: Sendable {
             in: try range(parameters, context),
             partial: partial
         )
-        return ListJSON.write(found, limit: try parameters.limit(), warnings: partial?.warnings)
+        let warnings = try await warnings(partial, context, parameters)
+        return ListJSON.write(found, limit: try parameters.limit(), warnings: warnings)
     }
 
     @Sendable func labelValues(
@@ -249,7 +250,19 @@ public struct QueryAPI: Sendable {
             in: try range(parameters, context),
             partial: partial
         )
-        return ListJSON.write(found, limit: try parameters.limit(), warnings: partial?.warnings)
+        let warnings = try await warnings(partial, context, parameters)
+        return ListJSON.write(found, limit: try parameters.limit(), warnings: warnings)
+    }
+
+    /// What a list of series or labels may lack.
+    private func warnings(
+        _ partial: PartialAnswer?,
+        _ context: APIContext,
+        _ parameters: QueryParameterReader
+    ) async throws -> [String] {
+        let read = try range(parameters, context)
+        let lost = await querier.lossWarnings(for: try context.tenants, in: [read])
+        return (partial?.warnings ?? []) + lost
     }
 }
 

@@ -96,8 +96,13 @@ public final class Querier: Sendable {
             let plan = try self.plan(request)
             try self.applyRules(to: request, plan, running)
             self.recordUse(of: plan.selectors.map(\.matchers), running.subject)
-            if request.step > 0 { return try await self.runRange(request, plan, running) }
-            return try await self.run(request, plan, running, since: start)
+            var result =
+                request.step > 0
+                ? try await self.runRange(request, plan, running)
+                : try await self.run(request, plan, running, since: start)
+            let read = plan.selectors.map(\.range)
+            result.warnings += await self.lossWarnings(for: request.tenants, in: read)
+            return result
         }
     }
 

@@ -41,6 +41,8 @@ public struct QueryingSettings: Sendable {
     public var limits = LimitsTable()
     /// Older samples are left out of answers, even if their blocks still exist.
     public var retention = Retention.forever
+    /// The losses of samples that answers warn of; nil if none are recorded.
+    public var losses: LossCopy?
 
     /// Milliseconds since the Unix epoch, for rules about the age of samples.
     public var now: @Sendable () -> Int64 = { 0 }

@@ -1,26 +1,42 @@
 internal import ClusterMembership
 internal import HashRing
 internal import Ingestion
+internal import LocalFiles
 internal import Logging
+internal import PromQL
 internal import ServiceSupport
 
 /// An ingester as its ring membership sees it; reports problems in logs and in `/ready`.
 struct IngesterMember: RingParticipant {
     let node: IngesterNode
+    let gaps: LogGapWatch
     let readiness: Readiness
     let logger: Logger
+
+    private static let reportInterval = Duration.seconds(10)
 
     var unstoredAge: Int64? { node.ingester.unstoredAge }
 
     var cannotWrite: Bool { node.ingester.logFailure != nil }
 
-    func serve(reads: Bool, writes: Bool) {
-        let life = MemberLife(takesReads: reads, takesWrites: writes)
+    func serve(reads: Bool, writes: Bool, phase: RingMembership.Phase) {
+        let life =
+            phase == .flushing ? .leaving : MemberLife(takesReads: reads, takesWrites: writes)
         node.ingester.setLife(life)
+        // Before it has registered, it answers reads without being read-only.
+        let reason = phase == .starting && reads ? MemberLife.starting.name : life.name
         readiness.set(
             RingMemberService.condition,
-            life == .active ? .ready : .notReady(reason: life.name)
+            life == .active ? .ready : .notReady(reason: reason)
         )
+        if life == .leaving {
+            logger.info("leaving the ring after a flush of everything", metadata: unstored)
+        }
+    }
+
+    private var unstored: Logger.Metadata {
+        guard let since = node.ingester.unstoredSince else { return ["unstored": "nothing"] }
+        return ["unstored_since": "\(CalendarDate.text(milliseconds: since))"]
     }
 
     func setDeletionsSeen(_ number: Int64?) {
@@ -37,7 +53,7 @@ struct IngesterMember: RingParticipant {
 
     func replayLog() async -> Bool {
         do {
-            try await node.replay()
+            if try await node.replay().isDamaged { gaps.noteDamage() }
             return true
         } catch is CancellationError {
             // The process is to stop. The rest of the log is read at the next start.
@@ -52,13 +68,23 @@ struct IngesterMember: RingParticipant {
     }
 
     func flushAll() async -> Bool {
+        async let _ = reportWaiting()
         let report = await node.ingester.flushAll()
         guard !report.failures.isEmpty else { return true }
         logger.warning(
             "not everything is flushed, trying again",
-            metadata: ["tenants": "\(report.failures.count)"]
+            metadata: [
+                "tenants": "\(report.failures.count)", "error": "\(report.failures[0].cause)",
+            ]
         )
         return false
+    }
+
+    /// Says that a flush takes long, until the task is cancelled.
+    private func reportWaiting() async {
+        while (try? await Task.sleep(for: Self.reportInterval)) != nil {
+            logger.info("waiting for the store to take the blocks", metadata: unstored)
+        }
     }
 
     func noteFailure(_ error: any Error, meaning event: RingMembership.Event) {

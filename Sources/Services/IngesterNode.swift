@@ -8,6 +8,7 @@ internal import ServiceSupport
 /// An ingester and its write-ahead log, set up by the configuration.
 struct IngesterNode: Sendable {
     let ingester: Ingester
+    let identity: LogIdentityFile
     private let log: FileLog
     /// The first segment that this process writes; those before it are replayed.
     private let firstSegment: UInt64
@@ -44,13 +45,18 @@ struct IngesterNode: Sendable {
         if let known = past.take(before: firstSegment) { ingester.setPast(known) }
         self.workers = workers
         self.logger = logger
-        if try !log.segments(in: 0..<firstSegment).numbers.isEmpty { ingester.beginReplay() }
+        let hasSegments = try !log.segments(in: 0..<firstSegment).numbers.isEmpty
+        identity = try LogIdentityFile(
+            directory: settings.data.directory + "/wal",
+            hasSegments: hasSegments
+        )
+        if hasSegments { ingester.beginReplay() }
     }
 
     /// Rebuilds the memory from the log that the last process left: one thread reads, the others append.
     ///
     /// Writes can arrive at the same time; they are replayed last.
-    func replay() async throws {
+    func replay() async throws -> ReplayReport {
         let began = ContinuousClock.now
         do {
             var report = ReplayReport()
@@ -59,6 +65,7 @@ struct IngesterNode: Sendable {
                 report.add(try await read($0, after: restored))
             }
             finish(report, lasting: ContinuousClock.now - began)
+            return report
         } catch {
             ingester.abandonReplay(String(describing: error))
             throw error

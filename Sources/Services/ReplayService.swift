@@ -1,4 +1,5 @@
 internal import Ingestion
+internal import LocalFiles
 internal import ServiceLifecycle
 internal import ServiceSupport
 
@@ -7,17 +8,23 @@ internal import ServiceSupport
 /// The process accepts writes during the replay, and reads after it.
 struct ReplayService: Service {
     let node: IngesterNode
+    let record: SingleLogRecord
     let readiness: Readiness
 
     func run() async throws {
+        let isDamaged: Bool
         do {
             // If the process stops first, the rest of the log is replayed at the next start.
-            try await cancelWhenGracefulShutdown { try await node.replay() }
+            isDamaged = try await cancelWhenGracefulShutdown { try await node.replay().isDamaged }
         } catch is CancellationError {
             return
         }
+        // If the store can be written, already the first query gets the warning of a loss.
+        let isBegun = await record.begin(isDamaged: isDamaged)
         node.ingester.setLife(.active)
         readiness.set(RingMemberService.condition, .ready)
-        try? await gracefulShutdown()
+        await cancelWhenGracefulShutdown {
+            await record.keepUpToDate(isBegun: isBegun, isDamaged: isDamaged)
+        }
     }
 }

@@ -11,6 +11,7 @@ internal import ServiceSupport
 struct RingMemberService: Service {
     let lifecycle: MemberLifecycle
     let control: MemberControl
+    let gaps: LogGapWatch
     let node: IngesterNode
     let readiness: Readiness
     let logger: Logger
@@ -32,6 +33,11 @@ struct RingMemberService: Service {
         // Otherwise the log was not read to its end, and there is more to store.
         guard node.ingester.life.takesReads else { return }
         node.rememberStored()
+        guard gaps.gap == nil else {
+            return logger.warning(
+                "this ingester stays on the ring as missing: others have not stored the samples that its log has lost"
+            )
+        }
         guard control.wantsStop else { return }
         // The operator ends the process. If it ended by itself, a supervisor would start it again.
         readiness.set(

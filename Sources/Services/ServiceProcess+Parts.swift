@@ -122,7 +122,7 @@ extension ServiceProcess {
         let shards = tenantShards
         let client: @Sendable (RingMember) -> any IngesterClient = { member in
             do {
-                return try pool.client(for: member.address)
+                return try pool.client(for: IngesterClientPool.Target(member))
             } catch {
                 return UnreachableIngester(reason: "\(error)")
             }
@@ -146,7 +146,7 @@ extension ServiceProcess {
         watch.observe { event in
             report.note(event)
             guard case .read(let observed, let movesSeries) = event else { return }
-            pool.retain(only: Set(observed.members.map(\.address)))
+            pool.retain(only: Set(observed.members.map(IngesterClientPool.Target.init)))
             if movesSeries { targets.replace(WriteTargets(ring: observed.ring, client: client)) }
             states.record(observed.shownMembers)
             if let protection { readiness.set(RPCSecurity.condition, protection(observed.members)) }
@@ -167,13 +167,13 @@ extension ServiceProcess {
         let copies = settings.ring.replicationFactor
         return RingAPI(
             members: { watch.members },
-            forget: {
+            forget: { instance, force in
                 try await ring.forget(
-                    $0,
+                    instance,
                     heartbeatTimeout: timeout,
                     replicationFactor: copies,
-                    force: $1
-                )
+                    force: force
+                ) { try await ring.record(DataLoss(removing: $0, at: WallClock.milliseconds())) }
             },
             now: WallClock.milliseconds
         )
@@ -197,10 +197,12 @@ extension ServiceProcess {
     func queryAPI(
         _ directory: any IngesterDirectory,
         _ store: Store,
+        _ losses: LossCopy,
         _ deletionCopy: DeletionCopy? = nil
     ) throws -> QueryAPI {
         var querying = settings.querying
         querying.limits = limits.table
+        querying.losses = losses
         querying.executors = threads.executorBesideOthers
         querying.now = WallClock.milliseconds
         querying.retention = Retention(now: WallClock.milliseconds) { [limits] in
@@ -225,6 +227,30 @@ extension ServiceProcess {
             version: BuildInformation.version,
             spoolDirectory: settings.data.directory,
             now: WallClock.milliseconds
+        )
+    }
+
+    /// The losses of samples that queries warn of.
+    func lossWatch(_ store: Store) -> LossWatch {
+        let interval = settings.ring.pollInterval
+        // Ingesters that have recorded a loss wait for two intervals before they answer again.
+        let copy = LossCopy(store: store.kind, maximumAge: (interval * 1.5).milliseconds) {
+            SystemClock().uptime
+        }
+        return LossWatch(copy: copy, interval: interval, logger: logger)
+    }
+
+    func gapWatch(of node: IngesterNode, _ store: Store) -> LogGapWatch {
+        LogGapWatch(
+            instance: settings.ring.instanceID,
+            logID: node.identity.id,
+            isLogComplete: node.identity.wasComplete,
+            settings: membership,
+            writeTimeout: settings.write.timeout,
+            limits: limits.table,
+            losses: store.kind,
+            clock: SystemClock(),
+            onEvent: LogGapReport(file: node.identity, logger: logger).note
         )
     }
 
@@ -327,5 +353,11 @@ extension ServiceProcess {
         case .header: .header
         case .token: .token(TokenAuthentication(accessTokens, mesh: settings.auth.mesh))
         }
+    }
+}
+
+extension IngesterClientPool.Target {
+    fileprivate init(_ member: RingMember) {
+        self.init(member.address, identity: IngesterIdentity(member))
     }
 }

@@ -129,7 +129,8 @@ struct ServiceProcess {
         parts.haTracker = HATrackerAPI(distributor: distributor, now: WallClock.milliseconds)
         parts.limits = limitsAPI
         parts.overrides = overridesAPI(store, stored)
-        let query = try queryAPI(local, store)
+        let losses = lossWatch(store)
+        let query = try queryAPI(local, store, losses.copy)
         parts.query = query
         parts.deletions = DeletionAPI(query, store: store.kind)
         let writer = TenantWriter(
@@ -151,7 +152,7 @@ struct ServiceProcess {
         let compaction = compaction(store, local)
         parts.compactor = CompactorAPI { compaction.compactor.status }
         RingMetrics().record(members)
-        var services = first + [compaction, tracking, addMetrics(of: distributor)]
+        var services = first + [losses, compaction, tracking, addMetrics(of: distributor)]
         services.append(
             FlushService(
                 ingester: node.ingester,
@@ -173,13 +174,20 @@ struct ServiceProcess {
             )
         }
         services += server(parts, announcing: true)
-        services.append(ReplayService(node: node, readiness: readiness))
+        let record = SingleLogRecord(
+            node: node,
+            store: store.kind,
+            losses: losses.copy,
+            logger: logger
+        )
+        services.append(ReplayService(node: node, record: record, readiness: readiness))
         services += rules
         let code = await ServiceRunner.run(
             services,
             logger: logger,
             shutdownBound: shutdownBound
         )
+        await record.note(isClosed: true)
         node.close()
         return code
     }
@@ -236,13 +244,16 @@ struct ServiceProcess {
                 shards.writers(of: $0, on: $1)
             }
         }
+        let gaps = gapWatch(of: node, store)
         watch.observe { event in
             report.note(event)
             guard case .read(let observed, _) = event else { return }
             node.ingester.setRingShare(observed.share)
+            gaps.take(observed)
         }
         let rpc = try IngesterServer(
             ingester: node.ingester,
+            admission: gaps,
             executors: threads.executorBesideOthers,
             address: settings.rpc.listen.description,
             settings: transport
@@ -268,14 +279,16 @@ struct ServiceProcess {
                 // A new seed for each start: ingesters that join at the same time must not choose the same tokens.
                 tokenSeed: .random(in: .min ... .max)
             ),
-            of: IngesterMember(node: node, readiness: readiness, logger: logger),
+            of: IngesterMember(node: node, gaps: gaps, readiness: readiness, logger: logger),
             control: control,
+            gaps: gaps,
             store: store.kind,
             clock: SystemClock()
         )
         let life = RingMemberService(
             lifecycle: lifecycle,
             control: control,
+            gaps: gaps,
             node: node,
             readiness: readiness,
             logger: logger
@@ -322,6 +335,8 @@ struct ServiceProcess {
             operations: operations("Engram querier")
         )
         parts.ring = ringAPI(watch, store)
+        let losses = lossWatch(store)
+        services.append(losses)
         var rules: [any Service] = []
         let answers = roles.contains(QuerierSettings.queryRole)
         let evaluates = roles.contains(QuerierSettings.rulesRole)
@@ -329,7 +344,7 @@ struct ServiceProcess {
             readiness.follow(IngesterReach.condition) { IngesterReach.ofReads(watch.readers()) }
             let copy = DeletionCopy()
             services.append(DeletionCopyService(copy: copy, store: store, logger: logger))
-            let query = try queryAPI(watch, store, copy)
+            let query = try queryAPI(watch, store, losses.copy, copy)
             let storedRules = storedRules(store)
             var ruler: Ruler?
             if evaluates {

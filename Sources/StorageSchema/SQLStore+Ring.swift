@@ -19,20 +19,22 @@ extension SQLStore {
             let rows = try connection.query(
                 """
                 insert into ring_members (instance, address, http_address, zone, state, tokens,
-                    epoch, deletions_seen, heartbeat_at, registered_at)
+                    epoch, deletions_seen, heartbeat_at, registered_at, log_id, gap_start, gap_end)
                 values (\(member.instance), \(member.address), \(member.httpAddress),
                     \(member.zone), \(member.state.rawValue), \(.tokens(member.tokens)),
-                    \(epochs[0]), \(deletionsSeen), \(.now), \(.now))
+                    \(epochs[0]), \(deletionsSeen), \(.now), \(.now), \(member.logID),
+                    \(.ago(milliseconds: member.gap?.startAge)), \(.ago(milliseconds: member.gap?.endAge)))
                 on conflict (instance) do update set address = excluded.address,
                     http_address = excluded.http_address, zone = excluded.zone, \(newTokens)
                     state = excluded.state, epoch = excluded.epoch,
-                    heartbeat_at = excluded.heartbeat_at, stored_through = null
+                    heartbeat_at = excluded.heartbeat_at, stored_through = null,
+                    log_id = excluded.log_id, gap_start = excluded.gap_start, gap_end = excluded.gap_end
                 returning \(RingMember.columns), tokens, deletions_seen
                 """
             ) { row in
                 var member = try RingMember(row)
-                member.tokens = try row.tokens(8)
-                member.deletionsSeen = try row.optionalInteger(9)
+                member.tokens = try row.tokens(13)
+                member.deletionsSeen = try row.optionalInteger(14)
                 return member
             }
             return rows[0]
@@ -50,7 +52,9 @@ extension SQLStore {
                 """
                 update ring_members set state = \(member.state.rawValue), \(tokens)
                     heartbeat_at = \(.now), deletions_seen = \(member.deletionsSeen),
-                    stored_through = \(.ago(milliseconds: member.unstoredAge))
+                    stored_through = \(.ago(milliseconds: member.unstoredAge)),
+                    gap_start = \(.ago(milliseconds: member.gap?.startAge)),
+                    gap_end = \(.ago(milliseconds: member.gap?.endAge))
                 where instance = \(member.instance) and epoch = \(member.epoch)
                 """
             )
@@ -200,7 +204,8 @@ extension RingMember {
     /// All columns except tokens and deletions.
     fileprivate static let columns: SQLStatement = """
         instance, address, http_address, zone, state, epoch, \(.age(of: "heartbeat_at")),
-        \(.age(of: "stored_through"))
+        \(.age(of: "stored_through")), (select id from cluster), coalesce(log_id, ''),
+        \(.age(of: "registered_at")), \(.age(of: "gap_start")), \(.age(of: "gap_end"))
         """
 
     fileprivate init(_ row: any SQLRow) throws {
@@ -220,5 +225,11 @@ extension RingMember {
             heartbeatAge: try row.age(6),
             unstoredAge: try row.optionalInteger(7).map { max(0, $0) }
         )
+        cluster = try row.text(8)
+        logID = try row.text(9)
+        registeredAge = try row.age(10)
+        if try row.optionalInteger(11) != nil {
+            gap = LogGap(startAge: try row.age(11), endAge: try row.age(12))
+        }
     }
 }

@@ -41,7 +41,8 @@ import Testing
             "QueryClient": ["AccessControl"],
             "CapacityPlanning": ["HashRing"],
             "Diagnosis": model.union([
-                "ClusterInterface", "HashRing", "QueryClient", "ServiceSupport", "StorageSchema",
+                "ClusterInterface", "HashRing", "QueryClient", "Querying", "ServiceSupport",
+                "StorageSchema",
             ]),
             "StorageSchema": core.union(["ClusterInterface", "SchemaMigrations"]),
             "PostgresStorage": core.union([
@@ -72,6 +73,7 @@ import Testing
             "Commands": core.union([
                 "AccessControl", "ClusterInterface", "Compaction", "PrometheusAPI",
                 "BlockInspection", "CapacityPlanning", "Diagnosis", "QueryClient", "QueryScripts",
+                "Querying",
                 "RuleScripts", "Ruling", "ServiceSupport", "Services",
             ]),
             "engram": ["Commands"],

@@ -117,7 +117,7 @@ struct SmallCluster: Sendable {
                     settings: settings
                 )
                 group.addTask { try await server.run() }
-                clients.append(try pool.client(for: try await server.listeningAddress))
+                clients.append(try pool.client(for: .init(try await server.listeningAddress)))
             }
             group.addTask { await pool.run() }
             try await body(clients)

@@ -24,7 +24,7 @@ import Testing
         var unstoredAge: Int64? { 7 }
         var cannotWrite: Bool { false }
 
-        func serve(reads: Bool, writes: Bool) {
+        func serve(reads: Bool, writes: Bool, phase: RingMembership.Phase) {
             log.withLock { $0.append("serve \(reads) \(writes)") }
             if reads, writes { onServing() }
         }
@@ -53,12 +53,16 @@ import Testing
     private let store = MemoryRing()
     private let control = MemberControl(isReadOnly: false) { _ in }
 
-    private func lifecycle(_ participant: Participant) -> MemberLifecycle {
+    private func lifecycle(
+        _ participant: Participant,
+        isLogComplete: Bool = true
+    ) -> MemberLifecycle {
         let member = RingMember(instance: "a", address: "a:1", state: .pending, tokens: [])
         return MemberLifecycle(
             RingMembership(member: member, tokenCount: 4, tokenSeed: 1),
             of: participant,
             control: control,
+            gaps: .forTests(clock: TestClock(), isLogComplete: isLogComplete),
             store: store,
             clock: TestClock()
         )
@@ -77,6 +81,23 @@ import Testing
         #expect(store.calls.contains("heartbeat LEAVING"))
         let log = participant.log.withLock { $0 }
         #expect(log.suffix(4) == ["serve true false", "flush", "flush", "flush"])
+    }
+
+    @Test func `a request to stop may come before the start`() async throws {
+        let lifecycle = lifecycle(Participant {})
+        lifecycle.stop()
+        #expect(try await lifecycle.run() == .left)
+    }
+
+    @Test func `an ingester whose lost samples nobody has stored stays on the ring when it stops`()
+        async throws
+    {
+        store.set(RingMember(instance: "a", address: "a:1", state: .active, tokens: [1]))
+        let control = control
+        let participant = Participant { Task { await control.leave() } }
+        #expect(try await lifecycle(participant, isLogComplete: false).run() == .left)
+        #expect(await !control.leave())
+        #expect(store.rows.map { $0.gap != nil } == [true])
     }
 
     @Test func `an ingester that has lost its identity ends at once`() async throws {

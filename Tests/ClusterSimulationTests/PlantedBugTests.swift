@@ -27,6 +27,9 @@ import Testing
         Case(bug: .readsBeforeReplay, faults: [.crashes]),
         Case(bug: .formerShardsForgotten, faults: [.shards], seeds: 15...60),
         Case(bug: .flushedSamplesForgotten, faults: [.outages]),
+        Case(bug: .calleeNotChecked, faults: [.addresses]),
+        Case(bug: .newDiskVouches, faults: [.lostDisks]),
+        Case(bug: .lossNotSaid, faults: [.lostDisks]),
     ]
 
     @Test func `there is a case for every bug that can be planted`() {

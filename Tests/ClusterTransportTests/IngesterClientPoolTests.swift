@@ -13,19 +13,19 @@ import Testing
         try await Loopback.withServer(answers) { _, first in
             try await Loopback.withServer(FakeIngester()) { _, second in
                 try await withPool { pool in
-                    let client = try pool.client(for: first)
-                    #expect(client === (try pool.client(for: first)))
-                    let other = try pool.client(for: second)
+                    let client = try pool.client(for: .init(first))
+                    #expect(client === (try pool.client(for: .init(first))))
+                    let other = try pool.client(for: .init(second))
                     try await #expect(client.write(batch).unknownRows == [1])
                     try await #expect(other.write(batch).unknownRows == [])
 
-                    pool.retain(only: [second])
+                    pool.retain(only: [.init(second)])
                     await #expect(throws: TransportError.stopped(peer: first)) {
                         try await client.write(batch)
                     }
                     try await #expect(other.write(batch).unknownRows == [])
 
-                    let again = try pool.client(for: first)
+                    let again = try pool.client(for: .init(first))
                     #expect(again !== client)
                     try await #expect(again.write(batch).unknownRows == [1])
                 }
@@ -36,7 +36,7 @@ import Testing
     @Test func `an address that is none is refused`() async throws {
         try await withPool { pool in
             #expect(throws: TransportError.invalidAddress("nonsense")) {
-                try pool.client(for: "nonsense")
+                try pool.client(for: .init("nonsense"))
             }
         }
     }
@@ -46,7 +46,7 @@ import Testing
         pool.shutdown()
         await pool.run()
         #expect(throws: TransportError.stopped(peer: "127.0.0.1:1")) {
-            try pool.client(for: "127.0.0.1:1")
+            try pool.client(for: .init("127.0.0.1:1"))
         }
     }
 

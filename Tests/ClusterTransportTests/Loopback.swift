@@ -23,11 +23,17 @@ enum Loopback {
     /// Runs a server while the body runs, then kills it as a crash would.
     static func withServer(
         _ ingester: any IngesterClient,
+        admission: (any CallAdmission)? = nil,
         address: String = "127.0.0.1:0",
         settings: TransportSettings = settings,
         _ body: (_ server: IngesterServer, _ address: String) async throws -> Void
     ) async throws {
-        let server = try IngesterServer(ingester: ingester, address: address, settings: settings)
+        let server = try IngesterServer(
+            ingester: ingester,
+            admission: admission,
+            address: address,
+            settings: settings
+        )
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await server.run() }
             try await body(server, try await server.listeningAddress)
@@ -38,10 +44,16 @@ enum Loopback {
     /// Runs a client while the body runs.
     static func withClient(
         of address: String,
+        identity: IngesterIdentity? = nil,
         settings: TransportSettings = settings,
         _ body: (RemoteIngesterClient) async throws -> Void
     ) async throws {
-        let client = try RemoteIngesterClient(address: address, settings: settings, logger: logger)
+        let client = try RemoteIngesterClient(
+            address: address,
+            identity: identity,
+            settings: settings,
+            logger: logger
+        )
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { await client.run() }
             try await body(client)

@@ -52,7 +52,7 @@ extension IntegrationTests.ClusterFaultTests {
         let victim = cluster.ingesters[1]
         try load.run {
             victim.killNow()
-            try FileManager.default.removeItem(atPath: victim.folder.file("data"))
+            try victim.loseDisk()
             breathe(0.3)
         }
         try victim.start()

@@ -48,8 +48,9 @@ struct SchemaTests {
                 """
             )
             #expect(
-                clusterTables == "access_token_changes access_tokens distributors ring_epochs "
-                    + "ring_members schema_migrations"
+                clusterTables
+                    == "access_token_changes access_tokens cluster data_losses distributors "
+                    + "ring_epochs ring_members schema_migrations"
             )
         }
     }

@@ -22,6 +22,8 @@ import Testing
             var member = member
             member.heartbeatAge = 0
             member.unstoredAge = nil
+            member.registeredAge = nil
+            member.cluster = ""
             return member
         }
     }

@@ -28,6 +28,20 @@ groups:
           summary: "{{ $labels.instance }} cannot write its log and refuses writes"
           runbook_url: docs/alerts.md#engramlogfailed
 
+      - alert: EngramDataLost
+        expr: max(engram_data_losses) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "Samples may be lost for good; engram losses lists {{ $value }} that nobody has acknowledged"
+          runbook_url: docs/alerts.md#engramdatalost
+
+      - alert: EngramLogReplaced
+        expr: engram_ingester_log_gap > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has an empty or damaged log, and counts as missing"
+          runbook_url: docs/alerts.md#engramlogreplaced
+
       - alert: EngramSamplesNotStored
         # Windows of two hours are stored some minutes after their end.
         expr: time() - engram_ingester_oldest_unstored_timestamp_seconds > 4 * 3600

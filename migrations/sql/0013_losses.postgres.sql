@@ -7,7 +7,9 @@ create table cluster (
     -- The identity of the log of a single `engram`, which has no row in the ring. Null: there was none.
     log_id text,
     -- All that it took before this time is in blocks; milliseconds since the Unix epoch.
-    log_stored_through bigint
+    log_stored_through bigint,
+    -- When it stopped. Null: it runs, or was killed.
+    log_closed_at bigint
 );
 insert into cluster (id) values (md5(random()::text || clock_timestamp()::text));
 

@@ -7,7 +7,9 @@ create table cluster (
     -- The identity of the log of a single `engram`, which has no row in the ring. Null: there was none.
     log_id text,
     -- All that it took before this time is in blocks.
-    log_stored_through integer
+    log_stored_through integer,
+    -- When it stopped. Null: it runs, or was killed.
+    log_closed_at integer
 ) strict, without rowid;
 insert into cluster (id) values (lower(hex(randomblob(16))));
 

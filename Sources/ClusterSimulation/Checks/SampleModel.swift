@@ -71,6 +71,8 @@ struct SampleModel {
         var deletionsKnownAt: Int64
         /// Whether acknowledged samples may be missing.
         var mayLack: Bool
+        /// The times of which the answer says that samples may be lost.
+        var lost: [Range<Int64>] = []
     }
 
     /// What is wrong with an answer; nil if nothing is.
@@ -103,7 +105,8 @@ struct SampleModel {
         let lacking = sent.keys.filter { timestamp in
             guard question.times.contains(timestamp), !found.contains(timestamp),
                 let sample = sent[timestamp], let acknowledgedAt = sample.acknowledgedAt,
-                acknowledgedAt <= question.start
+                acknowledgedAt <= question.start,
+                !question.lost.contains(where: { $0.contains(timestamp) })
             else { return false }
             return (sample.deletionAskedAt ?? .max) > question.end
         }.sorted()

@@ -17,7 +17,7 @@ extension SimulatedCluster {
         guard failures.isEmpty else { return }
         storeEverything()
         guard failures.isEmpty else { return }
-        hasLostWitness = false
+        hasUnseenDamage = false
         askAll("after all windows were stored")
         guard failures.isEmpty else { return }
         mergeDays()

@@ -19,6 +19,8 @@ final class Client: @unchecked Sendable {
     static let seriesCount = 4
     /// The series that gets old samples.
     private static let lateSeries = 3
+    /// Milliseconds.
+    private static let longestLateness: Int64 = 400_000
 
     private struct Sample {
         var series: Int
@@ -116,7 +118,7 @@ final class Client: @unchecked Sendable {
         }
         if simulator.chance.happens(200) {
             // Uses each timestamp once, because a second value for it would be refused.
-            let past = now - simulator.chance.number(in: 1...400_000)
+            let past = now - simulator.chance.number(in: 1...Self.longestLateness)
             if model.series[Self.lateSeries][past] == nil {
                 nextValue += 1
                 samples.append(Sample(series: Self.lateSeries, timestamp: past, value: nextValue))
@@ -166,8 +168,8 @@ final class Client: @unchecked Sendable {
                 within: .seconds(60)
             ) { try await $0.query(request) }
             cluster.figures.queriesAnswered += 1
-            // The only warning in a simulation says that the database did not answer.
-            let isFromMemory = !result.warnings.isEmpty
+            let isFromMemory = result.warnings.contains { !$0.hasPrefix("data loss") }
+            let isLossSaid = result.warnings.contains { $0.hasPrefix("data loss") }
             if isFromMemory { cluster.figures.answersWithoutDatabase += 1 }
             process.note(
                 "query through \(target.name) is answered\(isFromMemory ? " from memory" : "")"
@@ -177,7 +179,8 @@ final class Client: @unchecked Sendable {
                 start: start,
                 end: simulator.now,
                 deletionsKnownAt: isFromMemory ? deletionsReadAt : start,
-                mayLack: cluster.hasLostWitness
+                mayLack: cluster.hasUnseenDamage,
+                lost: isLossSaid ? lostTimes : []
             )
             await check(result, by: target.name, question)
             return true
@@ -186,6 +189,12 @@ final class Client: @unchecked Sendable {
             process.note("query through \(target.name) failed: \(error)")
             return false
         }
+    }
+
+    /// The times of samples that were received within the recorded losses.
+    private var lostTimes: [Range<Int64>] {
+        cluster.database.losses.filter { $0.affects(tenant, in: .all) }
+            .map { $0.range.start - Self.longestLateness..<$0.range.end }
     }
 
     private func check(

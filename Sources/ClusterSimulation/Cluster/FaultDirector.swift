@@ -3,9 +3,9 @@
 /// Faults stay within what the design promises to survive; see docs/decisions/simulation.md.
 /// Sendable because only the thread of the simulation uses it; see ``Simulator``.
 final class FaultDirector: @unchecked Sendable {
-    private let cluster: SimulatedCluster
-    private var simulator: Simulator { cluster.simulator }
-    private var isActive = false
+    let cluster: SimulatedCluster
+    var simulator: Simulator { cluster.simulator }
+    private(set) var isActive = false
     private var hasDamaged = false
     /// Repairs that are still to be made.
     private var repairs: [Int: () -> Void] = [:]
@@ -28,8 +28,8 @@ final class FaultDirector: @unchecked Sendable {
         isActive = false
         simulator.trace.note("all faults are repaired", at: simulator.now)
         cluster.network.faults = MessageFaults()
-        for number in repairs.keys.sorted() { repairs[number]?() }
-        repairs = [:]
+        // A repair may be the next step of a fault, and add another repair.
+        while let number = repairs.keys.min() { repairs.removeValue(forKey: number)?() }
         for machine in cluster.machines where !machine.isRunning && !machine.hasLeft {
             machine.start()
         }
@@ -48,6 +48,7 @@ final class FaultDirector: @unchecked Sendable {
             (.partitions, partition), (.crashes, crash), (.clockSkew, setClock),
             (.outages, outage), (.slowness, slowDown), (.scaling, scale), (.zoneLoss, loseZone),
             (.fullDisks, fillDisk), (.damage, damage), (.shards, resizeShard),
+            (.addresses, reuseAddress), (.lostDisks, loseDisk),
         ]
         let possible = kinds.filter { cluster.faults.contains($0.0) }
         guard let (_, action) = simulator.chance.pick(possible) else { return }
@@ -56,14 +57,14 @@ final class FaultDirector: @unchecked Sendable {
     }
 
     /// Makes a repair after a while, at the latest when everything is repaired.
-    private func later(_ pause: Duration, _ repair: @escaping () -> Void) {
+    func later(_ pause: Duration, _ repair: @escaping () -> Void) {
         let number = nextRepair
         nextRepair += 1
         repairs[number] = repair
         simulator.after(pause) { [self] in repairs.removeValue(forKey: number)?() }
     }
 
-    private var running: [IngesterMachine] { cluster.machines.filter(\.isRunning) }
+    var running: [IngesterMachine] { cluster.machines.filter(\.isRunning) }
 
     // MARK: Faults
 
@@ -79,7 +80,7 @@ final class FaultDirector: @unchecked Sendable {
         crash(machine, for: simulator.chance.happens(250) ? 60...400 : 1...40)
     }
 
-    private func crash(_ machine: IngesterMachine, for seconds: ClosedRange<Int64>) {
+    func crash(_ machine: IngesterMachine, for seconds: ClosedRange<Int64>) {
         cluster.figures.crashes += 1
         machine.crash()
         later(simulator.chance.seconds(seconds)) { machine.start() }
@@ -203,15 +204,10 @@ final class FaultDirector: @unchecked Sendable {
     private func damage() {
         guard !hasDamaged, let machine = simulator.chance.pick(running) else { return }
         hasDamaged = true
-        cluster.hasLostWitness = true
+        cluster.hasUnseenDamage = true
         machine.crash()
-        if simulator.chance.happens(300) {
-            machine.disk.replace()
-            simulator.trace.note("\(machine.name): disk is lost", at: simulator.now)
-        } else {
-            let count = machine.disk.corrupt(&simulator.chance)
-            simulator.trace.note("\(machine.name): \(count) bytes damaged", at: simulator.now)
-        }
+        let count = machine.disk.corrupt(&simulator.chance)
+        simulator.trace.note("\(machine.name): \(count) bytes damaged", at: simulator.now)
         later(simulator.chance.seconds(1...30)) { machine.start() }
     }
 }

@@ -13,7 +13,9 @@ final class IngesterMachine: @unchecked Sendable {
     let name: String
     let zone: String
     let disk = SimulatedDisk()
-    let endpoint: Endpoint<Ingester>
+    /// Changes only while no process runs.
+    var address: String
+    let endpoint: Endpoint<ServedIngester>
     private let cluster: SimulatedCluster
     private var simulator: Simulator { cluster.simulator }
     private(set) var process: SimulatedProcess?
@@ -28,6 +30,7 @@ final class IngesterMachine: @unchecked Sendable {
     init(_ name: String, zone: String, clockError: Int64, in cluster: SimulatedCluster) {
         self.name = name
         self.zone = zone
+        address = name
         self.clockError = clockError
         self.cluster = cluster
         endpoint = Endpoint(name)
@@ -81,12 +84,17 @@ final class IngesterMachine: @unchecked Sendable {
         self.ingester = ingester
         self.control = control
         hasLeft = false
-        endpoint.serve(ingester, in: process)
+        let gaps = gapWatch(of: process, store, limits.table)
+        ring.observe { if case .read(let observed, _) = $0 { gaps.take(observed) } }
+        endpoint.serve(
+            ServedIngester(ingester: ingester, admission: gaps, plantedBug: settings.plantedBug),
+            in: process
+        )
         process.note("starts" + (hasLog ? ", with a log" : ""))
         let membership = RingMembership(
             member: RingMember(
                 instance: name,
-                address: name,
+                address: address,
                 zone: zone,
                 state: .pending,
                 tokens: []
@@ -100,11 +108,15 @@ final class IngesterMachine: @unchecked Sendable {
             disk: disk,
             firstSegment: firstSegment,
             readsBeforeReplay: settings.plantedBug == .readsBeforeReplay
-        )
+        ) { [cluster] in
+            gaps.noteDamage()
+            cluster.hasUnseenDamage = false
+        }
         let lifecycle = MemberLifecycle(
             membership,
             of: participant,
             control: control,
+            gaps: gaps,
             store: store,
             clock: process,
             tick: .seconds(1)
@@ -112,7 +124,7 @@ final class IngesterMachine: @unchecked Sendable {
         process.spawn { [self] in
             guard let reason = try? await lifecycle.run(), process.isAlive else { return }
             process.note("ends: \(reason)")
-            hasLeft = reason == .left && control.wantsStop
+            hasLeft = reason == .left && control.wantsStop && gaps.gap == nil
             end()
         }
         process.repeatedly(every: 9000...11_000) { await Self.flushDue(ingester, process) }
@@ -120,6 +132,32 @@ final class IngesterMachine: @unchecked Sendable {
         process.repeatedly(every: 5000...5000) {
             guard ingester.logFailure != nil else { return }
             if case .recovered = await ingester.recoverLog() { process.note("log recovered") }
+        }
+    }
+
+    private func gapWatch(
+        of process: SimulatedProcess,
+        _ store: DatabaseClient,
+        _ limits: LimitsTable
+    ) -> LogGapWatch {
+        let identity = disk.identity ?? ("\(name)-\(simulator.now)", false)
+        disk.identity = identity
+        return LogGapWatch(
+            instance: name,
+            logID: identity.id,
+            isLogComplete: identity.isComplete,
+            settings: cluster.settings.membership,
+            writeTimeout: RemoteIngester.writeTimeout,
+            limits: limits,
+            losses: store,
+            clock: process
+        ) { [disk] event in
+            guard process.isAlive else { return }
+            switch event {
+            case .logChanged(let isComplete): disk.identity?.isComplete = isComplete
+            case .gapOpened, .gapClosed, .lossRecorded: process.note("\(event)")
+            case .lossNotRecorded: break
+            }
         }
     }
 

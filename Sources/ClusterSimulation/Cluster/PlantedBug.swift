@@ -18,4 +18,10 @@ public enum PlantedBug: String, Sendable, CaseIterable {
     case formerShardsForgotten
     /// While the database is away, ingesters claim to have all samples in memory, even flushed ones.
     case flushedSamplesForgotten
+    /// An ingester answers calls that are for the one that had its address.
+    case calleeNotChecked
+    /// An ingester with an empty disk answers for the time before.
+    case newDiskVouches
+    /// Answers do not say that samples are lost for good.
+    case lossNotSaid
 }

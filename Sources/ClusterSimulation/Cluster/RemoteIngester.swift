@@ -6,30 +6,36 @@ internal import Synchronization
 /// An ingester as other processes reach it, over the simulated network.
 struct RemoteIngester: IngesterClient {
     let process: SimulatedProcess
-    let endpoint: Endpoint<Ingester>
+    let identity: IngesterIdentity
+    /// Returns whatever has the ingester's address now.
+    let resolve: @Sendable () -> Endpoint<ServedIngester>
     let network: SimulatedNetwork
 
     /// See ``PlantedBug/flushedSamplesForgotten``.
     var claimsEverything = false
 
-    private static let writeTimeout = Duration.seconds(5)
+    static let writeTimeout = Duration.seconds(5)
     private static let readTimeout = Duration.seconds(20)
     /// Flushing a tenant takes as long as the database does.
     private static let storeTimeout = Duration.seconds(60)
 
     private func call<Answer: Sendable>(
         within timeout: Duration = readTimeout,
+        isWrite: Bool = false,
+        read: SelectRequest? = nil,
         _ body: @escaping @Sendable (Ingester) async throws -> Answer
     ) async throws -> Answer {
-        try await network.call(from: process, to: endpoint, within: timeout, body)
+        try await network.call(from: process, to: resolve(), within: timeout) {
+            try await body(try $0.admitting(identity, isWrite: isWrite, read: read))
+        }
     }
 
     func write(_ batch: WriteBatch) async throws -> WriteAnswer {
-        try await call(within: Self.writeTimeout) { try await $0.write(batch) }
+        try await call(within: Self.writeTimeout, isWrite: true) { try await $0.write(batch) }
     }
 
     func select(_ request: SelectRequest) async throws -> [SelectedSeries] {
-        try await call { try await $0.select(request) }
+        try await call(read: request) { try await $0.select(request) }
     }
 
     /// Streams the answer.
@@ -39,7 +45,7 @@ struct RemoteIngester: IngesterClient {
         _ request: SelectRequest,
         _ take: @escaping @Sendable (PackedSeries) async throws -> Void
     ) async throws {
-        let pieces = try await call { [network] ingester in
+        let pieces = try await call(read: request) { [network] ingester in
             let pieces = Mutex<[PackedSeries]>([])
             try await ingester.streamSeries(request) { piece in
                 pieces.withLock { $0.append(piece) }
@@ -50,7 +56,7 @@ struct RemoteIngester: IngesterClient {
         for piece in pieces {
             try await network.pause()
             guard process.isAlive else { throw CancellationError() }
-            guard !network.isLost(from: endpoint.name, to: process.name) else {
+            guard !network.isLost(from: resolve().name, to: process.name) else {
                 throw NetworkError.timedOut
             }
             try await take(piece)
@@ -58,19 +64,19 @@ struct RemoteIngester: IngesterClient {
     }
 
     func series(_ request: SelectRequest) async throws -> [Labels] {
-        try await call { try await $0.series(request) }
+        try await call(read: request) { try await $0.series(request) }
     }
 
     func labelNames(_ request: SelectRequest) async throws -> [String] {
-        try await call { try await $0.labelNames(request) }
+        try await call(read: request) { try await $0.labelNames(request) }
     }
 
     func labelValues(_ name: String, _ request: SelectRequest) async throws -> [String] {
-        try await call { try await $0.labelValues(name, request) }
+        try await call(read: request) { try await $0.labelValues(name, request) }
     }
 
     func exemplars(_ request: SelectRequest) async throws -> [SelectedExemplars] {
-        try await call { try await $0.exemplars(request) }
+        try await call(read: request) { try await $0.exemplars(request) }
     }
 
     func metadata(_ request: MetadataRequest) async throws -> [SeenMetadata] {
@@ -87,10 +93,11 @@ struct RemoteIngester: IngesterClient {
     }
 
     func changes(of tenant: TenantID, in range: TimeRange) async throws -> [SampleChange] {
-        try await call { try await $0.changes(of: tenant, in: range) }
+        let request = SelectRequest(tenant: tenant, matchers: [], range: range)
+        return try await call(read: request) { try await $0.changes(of: tenant, in: range) }
     }
 
     func countedSeries(_ request: SelectRequest) async throws -> [CountedSeries] {
-        try await call { try await $0.countedSeries(request) }
+        try await call(read: request) { try await $0.countedSeries(request) }
     }
 }

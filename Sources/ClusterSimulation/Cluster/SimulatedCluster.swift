@@ -30,8 +30,10 @@ public final class SimulatedCluster: @unchecked Sendable {
     private(set) var failures: [String] = []
     /// Whether clients are active and faults occur.
     var isStorm = false
-    /// Whether one ingester has lost acknowledged samples that are in no block yet.
-    var hasLostWitness = false
+    /// Whether one ingester may have lost acknowledged samples and cannot know it.
+    ///
+    /// A damaged last record of a segment looks like a write that was not finished.
+    var hasUnseenDamage = false
 
     /// Midnight is in the middle of a run, so that a day is merged.
     private static let day: Int64 = 20_000 * 86_400_000
@@ -69,9 +71,11 @@ public final class SimulatedCluster: @unchecked Sendable {
             drawn.insert(FaultKinds(rawValue: 1 << bit))
         }
         drawn.formIntersection(kinds)
-        // If a disk is lost, no other fault may lose samples.
+        // If a log is damaged, no other fault may lose samples.
         if drawn.contains(.damage) {
-            drawn.subtract([.partitions, .crashes, .zoneLoss, .fullDisks, .scaling])
+            drawn.subtract([
+                .partitions, .crashes, .zoneLoss, .fullDisks, .scaling, .addresses, .lostDisks,
+            ])
         }
         return drawn
     }
@@ -184,8 +188,11 @@ public final class SimulatedCluster: @unchecked Sendable {
         { [self] member in
             RemoteIngester(
                 process: process,
-                endpoint: machines.first { $0.name == member.address }?.endpoint
-                    ?? Endpoint(member.address),
+                identity: IngesterIdentity(member),
+                resolve: { [self] in
+                    machines.first { $0.address == member.address }?.endpoint
+                        ?? Endpoint(member.address)
+                },
                 network: network,
                 claimsEverything: settings.plantedBug == .flushedSamplesForgotten
             )
@@ -261,6 +268,10 @@ public final class SimulatedCluster: @unchecked Sendable {
         var settings = QueryingSettings()
         // The querier measures its time limit in real time, so it must never be reached.
         settings.timeout = 3_600_000
+        if self.settings.plantedBug != .lossNotSaid {
+            let age = self.settings.membership.pollInterval.microseconds * 3 / 2000
+            settings.losses = LossCopy(store: store, maximumAge: age) { process.uptime }
+        }
         let querier = Querier(
             settings: settings,
             directory: directory,

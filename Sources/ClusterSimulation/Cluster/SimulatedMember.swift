@@ -13,12 +13,13 @@ struct SimulatedMember: RingParticipant {
     let firstSegment: UInt64
     /// See ``PlantedBug/readsBeforeReplay``.
     let readsBeforeReplay: Bool
+    let onDamage: @Sendable () -> Void
 
     var unstoredAge: Int64? { ingester.unstoredAge }
 
     var cannotWrite: Bool { ingester.logFailure != nil }
 
-    func serve(reads: Bool, writes: Bool) {
+    func serve(reads: Bool, writes: Bool, phase: RingMembership.Phase) {
         let life = MemberLife(takesReads: reads, takesWrites: writes)
         ingester.setLife(life)
         process.note("is \(life.name)")
@@ -44,6 +45,7 @@ struct SimulatedMember: RingParticipant {
             }
             guard isRead != nil, process.isAlive else { return false }
         }
+        if damaged > 0 { onDamage() }
         ingester.finishReplay(ReplayOutcome())
         process.note("replayed \(records) records of its log, \(damaged) parts were damaged")
         return true

@@ -5,7 +5,7 @@ internal import MetricsModel
 /// The connection of one process to the database.
 ///
 /// Each call is one transaction. If the answer is lost, the caller cannot know whether it was committed.
-struct DatabaseClient: BlockMaintenance, LeaseStore, DeletionStore, RingStore {
+struct DatabaseClient: BlockMaintenance, LeaseStore, DeletionStore, RingStore, DataLossStore {
     let process: SimulatedProcess
     let database: SimulatedDatabase
     let network: SimulatedNetwork
@@ -217,6 +217,12 @@ struct DatabaseClient: BlockMaintenance, LeaseStore, DeletionStore, RingStore {
 
     /// The size of each tenant's shard.
     func shardSizes() async throws -> [TenantID: Int] { try await perform { $0.shardSizes } }
+
+    // MARK: DataLossStore
+
+    func record(_ loss: DataLoss) async throws { try await perform { $0.losses.append(loss) } }
+
+    func unacknowledgedLosses() async throws -> [DataLoss] { try await perform { $0.losses } }
 
     // MARK: RingStore
 

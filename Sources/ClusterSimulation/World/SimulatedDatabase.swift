@@ -35,6 +35,7 @@ final class SimulatedDatabase: @unchecked Sendable {
         var member: RingMember
         var heartbeatAt: Int64
         var storedThrough: Int64?
+        var registeredAt: Int64
     }
 
     let endpoint = Endpoint<SimulatedDatabase>("database")
@@ -52,6 +53,8 @@ final class SimulatedDatabase: @unchecked Sendable {
     var shardSizes: [TenantID: Int] = [:]
     var leases: [String: LeaseRow] = [:]
     var leaseEpoch: Int64 = 0
+    /// None is ever acknowledged.
+    var losses: [DataLoss] = []
     private let simulator: Simulator
 
     init(_ simulator: Simulator) {
@@ -326,7 +329,12 @@ final class SimulatedDatabase: @unchecked Sendable {
         {
             member.deletionsSeen = seen
         }
-        members[member.instance] = MemberRow(member: member, heartbeatAt: now)
+        member.cluster = "simulated"
+        members[member.instance] = MemberRow(
+            member: member,
+            heartbeatAt: now,
+            registeredAt: members[member.instance]?.registeredAt ?? now
+        )
         return member
     }
 
@@ -338,6 +346,7 @@ final class SimulatedDatabase: @unchecked Sendable {
         members[member.instance]?.member.state = member.state
         members[member.instance]?.member.tokens = member.tokens
         members[member.instance]?.member.deletionsSeen = member.deletionsSeen
+        members[member.instance]?.member.gap = member.gap
         members[member.instance]?.heartbeatAt = now
         members[member.instance]?.storedThrough = member.unstoredAge.map { now - $0 }
     }
@@ -358,8 +367,12 @@ final class SimulatedDatabase: @unchecked Sendable {
     func allMembers() -> [RingMember] {
         members.values.map { row in
             var member = row.member
-            member.heartbeatAge = max(0, now - row.heartbeatAt)
+            let silence = max(0, now - row.heartbeatAt)
+            member.heartbeatAge = silence
             member.unstoredAge = row.storedThrough.map { max(0, now - $0) }
+            member.registeredAge = max(0, now - row.registeredAt)
+            member.gap?.startAge += silence
+            member.gap?.endAge += silence
             return member
         }.sorted { $0.instance < $1.instance }
     }

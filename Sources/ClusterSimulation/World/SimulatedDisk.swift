@@ -23,6 +23,8 @@ final class SimulatedDisk: @unchecked Sendable {
     private(set) var newestNumber: UInt64 = 0
     /// Whether writes fail.
     var isFull = false
+    /// As `LogIdentityFile`; nil on a new disk.
+    var identity: (id: String, isComplete: Bool)?
 
     var numbers: [UInt64] { segments.keys.sorted() }
 
@@ -94,5 +96,8 @@ final class SimulatedDisk: @unchecked Sendable {
     }
 
     /// Replaces the disk by an empty one.
-    func replace() { remove(numbers) }
+    func replace() {
+        remove(numbers)
+        identity = nil
+    }
 }

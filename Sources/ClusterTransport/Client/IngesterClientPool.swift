@@ -1,7 +1,8 @@
+public import ClusterInterface
 public import Logging
 internal import Synchronization
 
-/// The clients of all ingesters that this process calls, one for each address.
+/// The clients of all ingesters that this process calls, one for each address and identity.
 public final class IngesterClientPool: Sendable {
     private let settings: TransportSettings
     private let logger: Logger
@@ -10,8 +11,20 @@ public final class IngesterClientPool: Sendable {
     private let started: AsyncStream<RemoteIngesterClient>
     private let start: AsyncStream<RemoteIngesterClient>.Continuation
 
+    /// An ingester at an address.
+    public struct Target: Sendable, Hashable {
+        let address: String
+        let identity: IngesterIdentity?
+
+        /// - Parameter identity: Nil for whichever ingester has the address.
+        public init(_ address: String, identity: IngesterIdentity? = nil) {
+            self.address = address
+            self.identity = identity
+        }
+    }
+
     private struct State {
-        var clients: [String: RemoteIngesterClient] = [:]
+        var clients: [Target: RemoteIngesterClient] = [:]
         var isStopped = false
     }
 
@@ -21,29 +34,30 @@ public final class IngesterClientPool: Sendable {
         (started, start) = AsyncStream.makeStream()
     }
 
-    /// The client of an address; a new client starts to connect at once.
+    /// The client of an ingester; a new client starts to connect at once.
     ///
     /// - Throws: ``TransportError/invalidAddress(_:)``, or ``TransportError/stopped(peer:)`` after ``shutdown()``.
-    public func client(for address: String) throws(TransportError) -> RemoteIngesterClient {
+    public func client(for target: Target) throws(TransportError) -> RemoteIngesterClient {
         try state.withLock { state throws(TransportError) in
-            if let client = state.clients[address] { return client }
-            guard !state.isStopped else { throw .stopped(peer: address) }
+            if let client = state.clients[target] { return client }
+            guard !state.isStopped else { throw .stopped(peer: target.address) }
             let client = try RemoteIngesterClient(
-                address: address,
+                address: target.address,
+                identity: target.identity,
                 settings: settings,
                 logger: logger
             )
-            state.clients[address] = client
+            state.clients[target] = client
             start.yield(client)
             return client
         }
     }
 
-    /// Closes the clients of all other addresses; their pending calls can still finish.
-    public func retain(only addresses: Set<String>) {
+    /// Closes the clients of all other ingesters; their pending calls can still finish.
+    public func retain(only targets: Set<Target>) {
         let removed = state.withLock { state in
-            let removed = state.clients.filter { !addresses.contains($0.key) }
-            for address in removed.keys { state.clients[address] = nil }
+            let removed = state.clients.filter { !targets.contains($0.key) }
+            for target in removed.keys { state.clients[target] = nil }
             return removed.values
         }
         for client in removed { client.shutdown() }

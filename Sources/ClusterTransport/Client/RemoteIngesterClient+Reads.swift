@@ -51,7 +51,7 @@ extension RemoteIngesterClient {
         guard payload.size <= settings.maximumMessageSize else {
             throw TransportError.tooLarge(peer: address, limit: settings.maximumMessageSize)
         }
-        let headers = IngesterMethod.headers(of: message.request.tenant)
+        let headers = IngesterMethod.headers(of: message.request.tenant, beside: headers)
         let timeout = settings.readTimeout
         do {
             return try await first(

@@ -1,6 +1,7 @@
 public import ClusterInterface
 public import Logging
 public import MetricsModel
+internal import NIOHPACK
 internal import Synchronization
 
 /// An ingester in another process.
@@ -14,18 +15,25 @@ public final class RemoteIngesterClient: IngesterClient {
 
     let client: CallClient
     let settings: TransportSettings
+    /// The headers of all calls.
+    let headers: HPACKHeaders
     private let pushes: PushQueue
     private let logger: Logger
     private let toldMismatch = Mutex(false)
 
+    /// - Parameter identity: The ingester that has to answer; nil for whichever has the address.
     /// - Throws: ``TransportError/invalidAddress(_:)``, ``TransportError/unprotected(peer:)``.
     public init(
         address: String,
+        identity: IngesterIdentity? = nil,
         settings: TransportSettings = .init(),
         logger: Logger
     ) throws(TransportError) {
         self.address = address
         self.settings = settings
+        var headers = ProtocolVersion.headers
+        if let identity { headers.add(contentsOf: identity.headers) }
+        self.headers = headers
         var logger = logger
         logger[metadataKey: "peer"] = "\(address)"
         self.logger = logger
@@ -166,7 +174,7 @@ public final class RemoteIngesterClient: IngesterClient {
         // Writes wait for the first attempt, so that it has to fail quickly. Nobody waits for later attempts.
         let isRetry = if case .retrying = pushes.link { true } else { false }
         do {
-            return try await client.call(.write, ProtocolVersion.headers, isPatient: isRetry) {
+            return try await client.call(.write, headers, isPatient: isRetry) {
                 call in
                 async let _ = self.send(on: call)
                 let result = await self.receive(call)

@@ -17,12 +17,14 @@ public final class IngesterServer: Sendable {
 
     /// - Parameters:
     ///   - ingester: Does the work.
+    ///   - admission: Refuses calls for other ingesters, and reads of lost samples; nil admits all.
     ///   - executors: Where the calls for a tenant run, so that they do not hold up other tenants; nil for the default
     ///     executor.
     ///   - address: `host:port`. The host is an address of this machine, or empty for all; port 0 chooses a free port.
     /// - Throws: ``TransportError/invalidAddress(_:)``, ``TransportError/unprotected(peer:)``.
     public init(
         ingester: any IngesterClient,
+        admission: (any CallAdmission)? = nil,
         executors: @escaping @Sendable (TenantID) -> (any TaskExecutor)? = { _ in nil },
         address: String,
         settings: TransportSettings = .init()
@@ -34,6 +36,7 @@ public final class IngesterServer: Sendable {
         server = CallServer(settings: settings)
         service = IngesterService(
             ingester: ingester,
+            admission: admission,
             executors: executors,
             settings: settings,
             draining: draining

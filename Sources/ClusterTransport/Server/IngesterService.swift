@@ -5,6 +5,7 @@ internal import NIOHPACK
 /// Passes the calls of clients on to an ingester.
 struct IngesterService: Sendable {
     let ingester: any IngesterClient
+    var admission: (any CallAdmission)?
     /// Where the calls for a tenant run.
     let executors: @Sendable (TenantID) -> (any TaskExecutor)?
     let settings: TransportSettings
@@ -34,6 +35,12 @@ struct IngesterService: Sendable {
         if let mismatch = ProtocolVersion.mismatch(headers) {
             throw CallError(.failedPrecondition, mismatch)
         }
+        // Earlier versions name no ingester.
+        if let called = IngesterIdentity(headers),
+            let mismatch = admission?.identity.mismatch(with: called, isWrite: method == .write)
+        {
+            throw CallError(.unavailable, mismatch)
+        }
         let start = CallHeaders.answer(custom: ProtocolVersion.headers)
         if method == .write {
             call.begin(start, isUrgent: true)
@@ -46,6 +53,7 @@ struct IngesterService: Sendable {
             return try await receiver.serve(call)
         }
         let message = try await Self.message(of: call, headers)
+        if method.readsSamples { try admission?.admit(message.request) }
         call.begin(start, isUrgent: false)
         guard let timeout = CallHeaders.timeout(of: headers) else {
             return try await read(method, message, call)

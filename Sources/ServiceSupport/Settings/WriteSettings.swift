@@ -33,8 +33,9 @@ extension DistributorSettings {
             "distributor.pushTimeout",
             \.write.timeout,
             .duration(.milliseconds(100)...Duration.seconds(300)),
-            for: writers,
-            "How long a write waits for a quorum of ingesters before it is answered with status 503."
+            for: writers + [.ingester],
+            "How long a write waits for a quorum of ingesters before it is answered with status 503. An ingester "
+                + "with a new disk waits as long for writes that were under way."
         ),
         ConfigurationKey(
             "distributor.maxInflightRequests",

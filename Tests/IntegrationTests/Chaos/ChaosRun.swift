@@ -15,6 +15,8 @@ final class ChaosRun {
         case killDistributor
         case killQuerier
         case cutOffHost
+        case reuseAddress
+        case loseDisk
     }
 
     private let cluster: ChaosCluster
@@ -105,7 +107,46 @@ final class ChaosRun {
             try cluster.host?.cutOff()
             breathe(pause)
             try cluster.host?.connect()
+        case .reuseAddress:
+            report.note("ingester 1 starts at the address of the dead ingester 0")
+            try reuseAddress()
+        case .loseDisk:
+            report.note("ingester 1 comes back with an empty disk")
+            try loseDisk()
         }
+    }
+
+    /// The third ingester hangs meanwhile, so that one process would make a quorum if it counted twice.
+    private func reuseAddress() throws {
+        let (dead, late) = (cluster.ingesters[0], cluster.ingesters[1])
+        late.killNow()
+        breathe(2)
+        dead.killNow()
+        late.swapAddress(with: dead)
+        try late.start()
+        hang(cluster.ingesters[2])
+        try dead.launch()
+    }
+
+    /// One ingester has missed some writes before, and the only one that still has them hangs afterwards.
+    private func loseDisk() throws {
+        let emptied = cluster.ingesters[1]
+        try kill(cluster.ingesters[0])
+        try cluster.awaitReady()
+        emptied.killNow()
+        try emptied.loseDisk()
+        try emptied.start()
+        hang(cluster.ingesters[2])
+        // Until then it is the one ingester that may be missing.
+        try eventually(within: 120, "a closed gap in \(emptied.log)", every: 0.2) {
+            try emptied.metric("engram_ingester_log_gap") == 0
+        }
+    }
+
+    private func hang(_ process: EngramProcess) {
+        process.pause()
+        breathe(.random(in: 1...3, using: &random))
+        process.resume()
     }
 
     /// Kills a process, and starts it again a little later.

@@ -11,7 +11,7 @@ final class EngramProcess {
     let folder: ScratchFolder
     /// The directory of an ingester's log.
     private let dataDirectory: String
-    private let arguments: [String]
+    private var arguments: [String]
     private let environment: [String: String]
     /// Words before the command.
     private let prefix: [String]
@@ -94,6 +94,19 @@ final class EngramProcess {
 
     /// Kills it like `kill -9`.
     func killNow() { program?.killNow() }
+
+    /// Deletes the data of an ingester that does not run.
+    func loseDisk() throws { try FileManager.default.removeItem(atPath: dataDirectory) }
+
+    /// Gives each of two ingesters the RPC address of the other, from the next start on.
+    func swapAddress(with other: EngramProcess) {
+        for flag in ["--rpc-listen", "--ring-advertise"] {
+            guard let own = arguments.firstIndex(of: flag),
+                let theirs = other.arguments.firstIndex(of: flag)
+            else { preconditionFailure("an ingester has no \(flag)") }
+            swap(&arguments[own + 1], &other.arguments[theirs + 1])
+        }
+    }
 
     func terminate() { program?.send(SIGTERM) }
 

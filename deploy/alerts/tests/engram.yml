@@ -36,6 +36,8 @@ tests:
       - {series: 'engram_overrides_hash{instance="q"}', values: 7x301 8x299}
       - {series: 'engram_ingester_wal_damaged_records{instance="a"}', values: 0x600}
       - {series: 'engram_ingester_wal_missing_segments{instance="a"}', values: 0x600}
+      - {series: 'engram_ingester_log_gap{instance="a"}', values: 0x600}
+      - {series: 'engram_data_losses{instance="q"}', values: 0x600}
       - {series: 'engram_ingester_wal_unreadable_blocks{instance="a"}', values: 0x600}
       - {series: 'process_open_fds{job="engram-ingester", instance="a"}', values: 100x600}
       - {series: 'process_max_fds{job="engram-ingester", instance="a"}', values: 1024x600}
@@ -80,6 +82,8 @@ tests:
       - {series: 'engram_overrides_hash{instance="q"}', values: 8x600}
       - {series: 'engram_ingester_wal_damaged_records{instance="a"}', values: 0x600}
       - {series: 'engram_ingester_wal_missing_segments{instance="a"}', values: 2x600}
+      - {series: 'engram_ingester_log_gap{instance="a"}', values: 1x600}
+      - {series: 'engram_data_losses{instance="q"}', values: 1x600}
       - {series: 'engram_ingester_wal_unreadable_blocks{instance="a"}', values: 0x600}
       - {series: 'process_open_fds{job="engram-ingester", instance="a"}', values: 1000x600}
       - {series: 'process_max_fds{job="engram-ingester", instance="a"}', values: 1024x600}
@@ -93,6 +97,8 @@ tests:
           - {labels: '{alertname="EngramRequestsFail"}', value: 1}
           - {labels: '{alertname="EngramStoreDown"}', value: 1}
           - {labels: '{alertname="EngramLogFailed"}', value: 1}
+          - {labels: '{alertname="EngramDataLost"}', value: 1}
+          - {labels: '{alertname="EngramLogReplaced"}', value: 1}
           - {labels: '{alertname="EngramSamplesNotStored"}', value: 1}
           - {labels: '{alertname="EngramIngesterUnhealthy"}', value: 1}
           - {labels: '{alertname="EngramProcessDown"}', value: 1}

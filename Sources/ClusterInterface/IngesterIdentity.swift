@@ -1,0 +1,51 @@
+public import HashRing
+
+/// Which ingester a call is for.
+///
+/// An address does not tell: another ingester may have got it, also one of another cluster.
+public struct IngesterIdentity: Sendable, Hashable {
+    /// See `RingMember.cluster`.
+    public var cluster: String
+    public var instance: String
+    /// See `RingMember.logID`.
+    public var logID: String
+
+    public init(cluster: String, instance: String, logID: String) {
+        self.cluster = cluster
+        self.instance = instance
+        self.logID = logID
+    }
+
+    public init(_ member: RingMember) {
+        self.init(cluster: member.cluster, instance: member.instance, logID: member.logID)
+    }
+
+    /// Why the ingester with this identity must refuse a call; nil if the call is for it.
+    ///
+    /// An ingester that has not registered yet does not know its cluster. It answers reads that name its log, so that it
+    /// can restart while the database is away.
+    public func mismatch(with called: IngesterIdentity, isWrite: Bool) -> String? {
+        guard called.instance == instance else {
+            return "the ingester at this address is \"\(instance)\", not \"\(called.instance)\""
+        }
+        guard cluster.isEmpty || called.cluster == cluster else {
+            return "the ingester at this address belongs to another cluster"
+        }
+        guard called.logID.isEmpty || called.logID == logID else {
+            return "the ingester at this address has another log than the ring says"
+        }
+        guard !cluster.isEmpty || !(isWrite || called.logID.isEmpty) else {
+            return "the ingester at this address has not registered yet"
+        }
+        return nil
+    }
+}
+
+/// Decides which calls of other processes an ingester may answer.
+public protocol CallAdmission: Sendable {
+    /// Who the ingester is.
+    var identity: IngesterIdentity { get }
+
+    /// - Throws: If the ingester may lack samples that it took and that the request selects.
+    func admit(_ request: SelectRequest) throws(IngesterError)
+}

@@ -1,0 +1,149 @@
+public import ClusterInterface
+public import HashRing
+public import MetricsModel
+internal import Synchronization
+
+/// Keeps an ingester from answering for samples that its log has lost: carries out what `GapRepair` decides.
+public final class LogGapWatch: CallAdmission {
+    /// Something that has happened, for the disk, logs and metrics.
+    public enum Event: Sendable {
+        /// The disk has to remember whether the log is complete.
+        case logChanged(isComplete: Bool)
+        /// The ingester lacks samples that it took in this time.
+        case gapOpened(TimeRange)
+        /// The other ingesters have stored their copies.
+        case gapClosed
+        case lossRecorded(DataLoss)
+        /// This is tried again after the next read of the ring.
+        case lossNotRecorded(any Error)
+    }
+
+    private struct State {
+        var repair: GapRepair
+        var identity: IngesterIdentity
+    }
+
+    private let state: Mutex<State>
+    private let writeMargin: Int64
+    private let limits: LimitsTable
+    private let losses: any DataLossStore
+    private let clock: any ProcessClock
+    private let onEvent: @Sendable (Event) -> Void
+    private let readings: AsyncStream<(members: [RingMember], byZone: Bool)>
+    private let feed: AsyncStream<(members: [RingMember], byZone: Bool)>.Continuation
+
+    /// - Parameters:
+    ///   - isLogComplete: What the disk says; false for a new one.
+    ///   - writeTimeout: How long distributors wait for a replica.
+    public init(
+        instance: String,
+        logID: String,
+        isLogComplete: Bool,
+        settings: MembershipSettings,
+        writeTimeout: Duration,
+        limits: LimitsTable,
+        losses: any DataLossStore,
+        clock: any ProcessClock,
+        onEvent: @escaping @Sendable (Event) -> Void
+    ) {
+        writeMargin = (writeTimeout + settings.pollInterval).milliseconds
+        let repair = GapRepair(
+            instance: instance,
+            logID: logID,
+            isLogComplete: isLogComplete,
+            quorum: Quorum(replicationFactor: settings.replicationFactor),
+            writeMargin: writeMargin,
+            lossDelay: 2 * settings.pollInterval.milliseconds
+        )
+        let identity = IngesterIdentity(cluster: "", instance: instance, logID: logID)
+        state = Mutex(State(repair: repair, identity: identity))
+        self.limits = limits
+        self.losses = losses
+        self.clock = clock
+        self.onEvent = onEvent
+        (readings, feed) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
+    }
+
+    public var identity: IngesterIdentity { state.withLock { $0.identity } }
+
+    /// What the ingester lacks; nil if nothing, or if that is not known yet.
+    public var gap: LogGap? { state.withLock { $0.repair.gap(at: clock.uptime) } }
+
+    public func admit(_ request: SelectRequest) throws(IngesterError) {
+        guard let age = state.withLock({ $0.repair.lastMissingAge(at: clock.uptime) }) else {
+            return
+        }
+        // Samples may be this far ahead of the clock.
+        let ahead = limits.limits(for: request.tenant).creationGracePeriodMilliseconds
+        let (complete, overflows) = (clock.wallClock - age).addingReportingOverflow(ahead)
+        guard overflows || request.range.start < complete else { return }
+        throw .notAcceptingReads(
+            state: "waiting for other ingesters to store the samples that its log has lost"
+        )
+    }
+
+    /// Call it if the replay has skipped parts of the log, before the ingester answers reads.
+    public func noteDamage() { change { $0.noteDamage() } }
+
+    /// Takes a new reading of the ring, and returns at once.
+    public func take(_ ring: ObservedRing) { feed.yield((ring.members, ring.countsByZone)) }
+
+    /// Registers the member with the identity and the gap of its log.
+    func register(_ member: RingMember, in store: any RingStore) async throws -> RingMember {
+        if !state.withLock({ $0.repair.knowsPredecessor }) {
+            let row = try await store.members().first { $0.instance == member.instance }
+            change { $0.notePredecessor(row, at: clock.uptime) }
+        }
+        var member = member
+        member.logID = identity.logID
+        member.gap = gap
+        let row = try await store.register(member)
+        state.withLock { $0.identity.cluster = row.cluster }
+        return row
+    }
+
+    /// Acts on readings of the ring until the task is cancelled.
+    func run(for participant: any RingParticipant) async {
+        for await (members, byZone) in readings {
+            let (now, wallClock, age) = (clock.uptime, clock.wallClock, participant.unstoredAge)
+            let effects = change { $0.update(members, byZone: byZone, unstoredAge: age, at: now) }
+            for effect in effects {
+                switch effect {
+                case .flushEverything: _ = await participant.flushAll()
+                case .recordLoss(let lost): await record(lost, now, wallClock)
+                }
+            }
+        }
+    }
+
+    private func record(_ lost: LogGap, _ uptime: Int64, _ wallClock: Int64) async {
+        let range = lost.times(at: wallClock, margin: writeMargin)
+        let loss = DataLoss(tenant: nil, range: range, cause: .logsLost)
+        do {
+            try await losses.record(loss)
+            change { $0.noteLossRecorded(lost, decidedAt: uptime, at: clock.uptime) }
+            onEvent(.lossRecorded(loss))
+        } catch {
+            onEvent(.lossNotRecorded(error))
+        }
+    }
+
+    /// Changes the state, and reports what is different afterwards.
+    private func change<Value: Sendable>(_ body: (inout GapRepair) -> Value) -> Value {
+        let (before, value, after) = state.withLock { state in
+            let before = state.repair
+            let value = body(&state.repair)
+            return (before, value, state.repair)
+        }
+        if before.isLogComplete != after.isLogComplete {
+            onEvent(.logChanged(isComplete: after.isLogComplete))
+        }
+        let now = clock.uptime
+        switch (before.gap(at: now), after.gap(at: now)) {
+        case (nil, let gap?): onEvent(.gapOpened(gap.times(at: clock.wallClock, margin: 0)))
+        case (_?, nil): onEvent(.gapClosed)
+        default: break
+        }
+        return value
+    }
+}

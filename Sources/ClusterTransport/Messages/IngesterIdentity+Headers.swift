@@ -1,0 +1,28 @@
+internal import ClusterInterface
+internal import NIOHPACK
+
+/// The headers by which a call names the ingester that it is for.
+extension IngesterIdentity {
+    private static let clusterHeader = "engram-cluster"
+    /// Binary, because a name may have any characters.
+    private static let instanceHeader = "engram-instance-bin"
+    private static let logHeader = "engram-log"
+
+    var headers: HPACKHeaders {
+        [
+            Self.clusterHeader: HeaderEncoding.percentEncoded(cluster),
+            Self.instanceHeader: HeaderEncoding.base64(Array(instance.utf8)),
+            Self.logHeader: HeaderEncoding.percentEncoded(logID),
+        ]
+    }
+
+    /// Nil if the call names no ingester.
+    init?(_ headers: HPACKHeaders) {
+        guard let instance = headers.first(name: Self.instanceHeader) else { return nil }
+        self.init(
+            cluster: HeaderEncoding.percentDecoded(headers.first(name: Self.clusterHeader) ?? ""),
+            instance: String(decoding: HeaderEncoding.bytes(base64: instance) ?? [], as: UTF8.self),
+            logID: HeaderEncoding.percentDecoded(headers.first(name: Self.logHeader) ?? "")
+        )
+    }
+}

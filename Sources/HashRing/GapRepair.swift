@@ -1,0 +1,148 @@
+/// Decides for one ingester whether its log has a gap, when the gap is closed, and when it helps to close those of others.
+///
+/// A member with a gap must not answer for earlier times: a query would count it as a replica that has what it took.
+/// Other members have copies, so all of them flush, and the gap is closed once they report it. If as many members as a
+/// write needs have gaps at the same time, samples may be lost for good.
+///
+/// All times are milliseconds of a clock that does not go back.
+public struct GapRepair: Sendable {
+    /// What to do after a reading of the ring.
+    public enum Effect: Sendable, Equatable {
+        /// Store all that is in memory.
+        case flushEverything
+        /// Record that samples are lost, and then call ``GapRepair/noteLossRecorded(_:decidedAt:at:)``.
+        case recordLoss(LogGap)
+    }
+
+    private enum State: Equatable {
+        case complete
+        /// The log is new or damaged, and it is not known yet whether the member had samples.
+        case doubtful
+        case gap(ClosedRange<Int64>)
+    }
+
+    private let instance: String
+    private let logID: String
+    private let quorum: Quorum
+    private let writeMargin: Int64
+    private let lossDelay: Int64
+    private var state: State
+    /// Whether the replay has skipped parts of the log.
+    private var isDamaged = false
+    /// Whether the row that the last process left has been read.
+    public private(set) var knowsPredecessor = false
+    /// When earlier processes took samples that were in no block; nil if the ring had no such member.
+    private var unstored: ClosedRange<Int64>?
+    private var recordedLoss: (times: ClosedRange<Int64>, at: Int64)?
+
+    /// - Parameters:
+    ///   - isLogComplete: What the disk says; false for a new one.
+    ///   - writeMargin: How long after one replica another may still take the same write.
+    ///   - lossDelay: How long queriers may need to learn of a recorded loss.
+    public init(
+        instance: String,
+        logID: String,
+        isLogComplete: Bool,
+        quorum: Quorum,
+        writeMargin: Int64,
+        lossDelay: Int64
+    ) {
+        self.instance = instance
+        self.logID = logID
+        self.quorum = quorum
+        self.writeMargin = writeMargin
+        self.lossDelay = lossDelay
+        state = isLogComplete ? .complete : .doubtful
+    }
+
+    /// Whether the log has all samples that the member took and that are in no block.
+    public var isLogComplete: Bool { state == .complete }
+
+    /// The gap for the member's row.
+    public func gap(at now: Int64) -> LogGap? {
+        guard case .gap(let times) = state else { return nil }
+        return LogGap(startAge: now - times.lowerBound, endAge: now - times.upperBound)
+    }
+
+    /// How long ago the member may last have taken a sample that it lacks; nil if it lacks none.
+    public func lastMissingAge(at now: Int64) -> Int64? {
+        isLogComplete ? nil : (gap(at: now)?.endAge ?? 0) - writeMargin
+    }
+
+    /// Takes the member's row as it was before this process registered; only the first call counts.
+    public mutating func notePredecessor(_ row: RingMember?, at now: Int64) {
+        guard !knowsPredecessor else { return }
+        knowsPredecessor = true
+        guard let row, row.mayHoldSamples else {
+            state = .complete
+            return
+        }
+        let unstored = now - row.gapWithoutLog.startAge...now
+        self.unstored = unstored
+        // Earlier versions name no log.
+        let isOtherLog = !row.logID.isEmpty && row.logID != logID
+        if !isOtherLog, !isDamaged, let gap = row.gap {
+            state = .gap(now - max(gap.startAge, gap.endAge)...now - gap.endAge)
+        } else if isOtherLog || state == .doubtful {
+            state = .gap(unstored)
+        }
+    }
+
+    /// Call it if the replay has skipped parts of the log, before the member answers reads.
+    public mutating func noteDamage() {
+        isDamaged = true
+        if !knowsPredecessor {
+            state = .doubtful
+        } else if let unstored {
+            state = .gap(unstored)
+        }
+    }
+
+    /// Takes a new reading of the ring, and closes the gap if it can.
+    ///
+    /// - Parameters:
+    ///   - byZone: Whether copies in one zone count as one.
+    ///   - unstoredAge: The member's own, as ``RingMember/unstoredAge``.
+    public mutating func update(
+        _ members: [RingMember],
+        byZone: Bool,
+        unstoredAge: Int64?,
+        at now: Int64
+    ) -> [Effect] {
+        var effects: [Effect] = []
+        if let end = members.compactMap(\.gap?.endAge).min() {
+            // At once for nearly all samples, and again for writes that were under way.
+            let needed = end > writeMargin ? end - writeMargin : end
+            if unstoredAge ?? .max >= needed { effects.append(.flushEverything) }
+        }
+        guard var gap = gap(at: now),
+            let own = members.first(where: { $0.instance == instance && $0.logID == logID }),
+            let told = own.gap
+        else { return effects }
+        // The row has the same clock as those of the others.
+        gap.endAge = min(gap.endAge, told.endAge)
+        let others = members.filter { $0.instance != instance && $0.mayHoldSamples }
+        let gaps = [(own, gap)] + others.compactMap { other in other.gap.map { (other, $0) } }
+        if let lost = gap.lostPart(among: gaps, quorum: quorum, byZone: byZone),
+            !isRecorded(lost, at: now)
+        {
+            return [.recordLoss(lost)] + effects
+        }
+        let replicas = others.filter { quorum.write > 1 && !$0.failsWith(own, byZone: byZone) }
+        let areStored = replicas.allSatisfy { $0.unstoredAge ?? .max < gap.endAge - writeMargin }
+        if areStored, recordedLoss.map({ now - $0.at >= lossDelay }) ?? true { state = .complete }
+        return effects
+    }
+
+    /// - Parameter decidedAt: The time of the update that asked for it, to which the ages refer.
+    public mutating func noteLossRecorded(_ lost: LogGap, decidedAt: Int64, at now: Int64) {
+        recordedLoss = (decidedAt - lost.startAge...decidedAt - lost.endAge, now)
+    }
+
+    /// Ages differ a little from one reading to the next.
+    private func isRecorded(_ lost: LogGap, at now: Int64) -> Bool {
+        guard let times = recordedLoss?.times else { return false }
+        return now - lost.startAge >= times.lowerBound - writeMargin
+            && now - lost.endAge <= times.upperBound + writeMargin
+    }
+}

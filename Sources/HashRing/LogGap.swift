@@ -1,0 +1,60 @@
+/// The time in which an ingester took samples that its log no longer has, because its disk is new or damaged.
+///
+/// Times are ages in milliseconds, as all times in the ring.
+public struct LogGap: Sendable, Equatable {
+    /// All that the ingester took earlier is in blocks.
+    public var startAge: Int64
+    /// Its log has all that it took later.
+    public var endAge: Int64
+
+    public init(startAge: Int64, endAge: Int64) {
+        self.startAge = startAge
+        self.endAge = endAge
+    }
+
+    /// The part of this gap in which all acknowledged copies of a sample may be gone; nil if there is none.
+    ///
+    /// - Parameters:
+    ///   - gaps: The gaps of all members, this one included.
+    ///   - byZone: Whether copies in one zone count as one.
+    public func lostPart(
+        among gaps: [(member: RingMember, gap: LogGap)],
+        quorum: Quorum,
+        byZone: Bool
+    ) -> LogGap? {
+        // The number of gaps changes only at their ends.
+        let lost = gaps.flatMap { [$0.gap.startAge, $0.gap.endAge] }.filter { age in
+            guard contains(age) else { return false }
+            let members = gaps.filter { $0.gap.contains(age) }
+                .map(\.member)
+            var domains: [RingMember] = []
+            for member in members where domains.count < quorum.write {
+                guard !domains.contains(where: { $0.failsWith(member, byZone: byZone) }) else {
+                    continue
+                }
+                domains.append(member)
+            }
+            return domains.count == quorum.write
+        }
+        guard let start = lost.max(), let end = lost.min() else { return nil }
+        return LogGap(startAge: start, endAge: end)
+    }
+
+    private func contains(_ age: Int64) -> Bool { endAge <= age && age <= startAge }
+}
+
+extension RingMember {
+    /// About 100 years, for a member of which nothing is known.
+    private static let unknownAge: Int64 = 100 * 365 * 86_400_000
+
+    /// Whether the copies of two members count as one; a member without a zone is a zone of its own.
+    func failsWith(_ other: RingMember, byZone: Bool) -> Bool {
+        byZone && !zone.isEmpty && zone == other.zone
+    }
+
+    /// The gap that the member would have if its log were lost now.
+    public var gapWithoutLog: LogGap {
+        let unstored = min(unstoredAge ?? .max, registeredAge ?? Self.unknownAge)
+        return LogGap(startAge: max(unstored, gap?.startAge ?? 0), endAge: 0)
+    }
+}

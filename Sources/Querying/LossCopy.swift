@@ -1,0 +1,84 @@
+public import ClusterInterface
+public import MetricsModel
+internal import PromQL
+internal import Synchronization
+
+/// The latest copy of the losses that no operator has acknowledged, for the warnings on queries.
+public final class LossCopy: Sendable {
+    private struct State {
+        var losses: [DataLoss] = []
+        /// When the read began; nil before the first one.
+        var readAt: Int64?
+    }
+
+    private let store: any DataLossStore
+    private let maximumAge: Int64
+    private let uptime: @Sendable () -> Int64
+    private let state = Mutex(State())
+
+    /// The number of losses that one answer names.
+    static let maximumWarnings = 10
+
+    /// - Parameters:
+    ///   - maximumAge: A query reads the losses itself if the copy is older, in milliseconds.
+    ///   - uptime: Milliseconds of a clock that does not go back.
+    public init(
+        store: any DataLossStore,
+        maximumAge: Int64,
+        uptime: @escaping @Sendable () -> Int64
+    ) {
+        self.store = store
+        self.maximumAge = maximumAge
+        self.uptime = uptime
+    }
+
+    /// The losses as they were last read, by number.
+    public var losses: [DataLoss] { state.withLock { $0.losses } }
+
+    /// Reads the losses again; if that fails, the copy stays as it is.
+    public func refresh() async throws {
+        let began = uptime()
+        var losses = try await store.unacknowledgedLosses()
+        let gone = Set(self.losses).subtracting(losses)
+        if !gone.isEmpty {
+            // The database may have gone back and lost these records. Of an acknowledged loss, this changes nothing.
+            for loss in self.losses where gone.contains(loss) { try await store.record(loss) }
+            losses = try await store.unacknowledgedLosses()
+        }
+        state.withLock { [losses] state in
+            if began >= state.readAt ?? .min { state = State(losses: losses, readAt: began) }
+        }
+    }
+
+    /// The warnings for an answer that has read these time ranges.
+    ///
+    /// Call it after the answer was fetched: ingesters answer again only some time after they have recorded a loss.
+    public func warnings(for tenants: [TenantID], in ranges: [TimeRange]) async -> [String] {
+        if state.withLock({ $0.readAt }).map({ uptime() - $0 > maximumAge }) ?? true {
+            // While the store is away, no loss can be recorded either.
+            try? await refresh()
+        }
+        let found = losses.filter { loss in
+            tenants.contains { tenant in ranges.contains { loss.affects(tenant, in: $0) } }
+        }
+        let rest = found.count - Self.maximumWarnings
+        return found.prefix(Self.maximumWarnings).map { "data loss \($0.number): \($0.sentence)" }
+            + (rest > 0 ? ["data loss: \(rest) more losses touch this query"] : [])
+    }
+}
+
+extension DataLoss {
+    /// What is lost and why, without a full stop.
+    public var sentence: String {
+        "samples of \(tenant.map { "tenant \"\($0.name)\"" } ?? "any tenant") from "
+            + "\(CalendarDate.text(milliseconds: range.start)) to "
+            + "\(CalendarDate.text(milliseconds: range.end)) may be missing, because \(cause.text)"
+    }
+}
+
+extension Querier {
+    /// Warnings about lost samples for an answer that has read these time ranges.
+    public func lossWarnings(for tenants: TenantSet, in ranges: [TimeRange]) async -> [String] {
+        await settings.losses?.warnings(for: tenants.tenants, in: ranges) ?? []
+    }
+}

@@ -1,0 +1,46 @@
+internal import ClusterInterface
+internal import ClusterMembership
+internal import CoreMetrics
+internal import LocalFiles
+internal import Logging
+internal import MetricsModel
+internal import PromQL
+
+/// Tells the disk and operators that an ingester's log has lost samples.
+struct LogGapReport: Sendable {
+    private let file: LogIdentityFile
+    private let logger: Logger
+    private let isOpen = Gauge(label: "engram_ingester_log_gap")
+
+    init(file: LogIdentityFile, logger: Logger) {
+        self.file = file
+        self.logger = logger
+        isOpen.record(0)
+    }
+
+    func note(_ event: LogGapWatch.Event) {
+        switch event {
+        case .logChanged(let isComplete):
+            do {
+                try file.save(isComplete: isComplete)
+            } catch {
+                logger.error("cannot save the state of the log", metadata: ["error": "\(error)"])
+            }
+        case .gapOpened(let range):
+            isOpen.record(1)
+            logger.warning(
+                "the log is new or damaged; queries count this ingester as missing until the others have flushed",
+                metadata: [
+                    "from": "\(CalendarDate.text(milliseconds: range.start))",
+                    "to": "\(CalendarDate.text(milliseconds: range.end))",
+                ]
+            )
+        case .gapClosed:
+            isOpen.record(0)
+            logger.info("the other ingesters have flushed; this one answers all queries again")
+        case .lossRecorded(let loss): logger.report(loss)
+        case .lossNotRecorded(let error):
+            logger.error("cannot record that samples are lost", metadata: ["error": "\(error)"])
+        }
+    }
+}

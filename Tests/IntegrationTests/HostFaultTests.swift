@@ -1,0 +1,164 @@
+import Foundation
+import MetricsModel
+import RemoteWrite
+import TestSupport
+import Testing
+
+extension IntegrationTests {
+    /// Ingesters on hosts that come and go as pods do.
+    @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil))
+    struct HostFaultTests {}
+}
+
+extension IntegrationTests.HostFaultTests {
+    private static let tenant = "hosts"
+    /// A gap is closed no sooner than a write times out.
+    private static let quickGaps = ["--distributor-push-timeout", "1s"]
+
+    @Test(.timeLimit(.minutes(5)))
+    func `an ingester at the address of a dead one does not count as two`() throws {
+        let cluster = try LocalCluster()
+        let (a, b, c) = (cluster.ingesters[0], cluster.ingesters[1], cluster.ingesters[2])
+        b.killNow()
+        try Self.write(cluster)
+        a.killNow()
+        a.swapAddress(with: b)
+        try b.start()
+        try Self.write(cluster)
+        c.killNow()
+
+        let answer = try Self.query(cluster.queriers[0])
+        #expect(answer.status == 503, "\(answer.text)")
+        #expect(try Self.push(to: cluster.distributors[0]).status == 503)
+
+        try cluster.start()
+        try Self.expect(2, in: cluster.queriers[0])
+    }
+
+    @Test(.timeLimit(.minutes(5)))
+    func `an ingester with an empty disk counts as missing until the others have flushed`() throws {
+        let cluster = try LocalCluster(ingesters: Self.quickGaps)
+        let (a, b, c) = (cluster.ingesters[0], cluster.ingesters[1], cluster.ingesters[2])
+        a.killNow()
+        try Self.write(cluster)
+        try a.start()
+        // Only this one will have the sample.
+        c.killNow()
+        b.killNow()
+        try b.loseDisk()
+        try b.start()
+        #expect(try b.metric("engram_ingester_log_gap") == 1)
+        try eventually(within: 60, "a refusal for the new disk") {
+            let answer = try Self.query(cluster.queriers[0])
+            try #require(answer.status == 503, "\(answer.text)")
+            return answer.text.contains("its log has lost")
+        }
+        let doctor = try CommandRun(["doctor", "--store-url", cluster.storeURL])
+        #expect(doctor.text.contains("ingester-b came back with a new or damaged log"))
+
+        // It remembers.
+        b.killNow()
+        try b.start()
+        #expect(try b.metric("engram_ingester_log_gap") == 1)
+
+        try c.start()
+        try eventually(within: 120, "a closed gap in \(b.log)", every: 0.2) {
+            try b.metric("engram_ingester_log_gap") == 0
+        }
+        c.killNow()
+        try Self.expect(1, in: cluster.queriers[0])
+    }
+
+    @Test(.timeLimit(.minutes(5)))
+    func `samples that are lost with all disks are said until an operator acknowledges it`() throws
+    {
+        let cluster = try LocalCluster(ingesters: Self.quickGaps)
+        try Self.write(cluster)
+        for ingester in cluster.ingesters { ingester.killNow() }
+        for ingester in cluster.ingesters { try ingester.loseDisk() }
+        try cluster.start()
+        try Self.expectLoss(in: cluster.queriers[0], store: ["--store-url", cluster.storeURL])
+    }
+
+    @Test(.timeLimit(.minutes(5)))
+    func `a single engram that has lost its log says so`() throws {
+        let engram = try EngramProcess.single()
+        #expect(try Self.push(to: engram).status == 204)
+        engram.killNow()
+        try engram.start()
+        try Self.expect(1, in: engram)
+        engram.killNow()
+        try FileManager.default.removeItem(atPath: engram.folder.file("data/wal"))
+        try engram.start()
+        try Self.expectLoss(in: engram, store: ["--data-directory", engram.folder.file("data")])
+    }
+
+    /// Checks all reports of a loss, and that an acknowledgement ends them.
+    private static func expectLoss(in querier: EngramProcess, store: [String]) throws {
+        var answer = try query(querier)
+        try eventually(within: 120, "an answer, but \(answer.text)", every: 0.1) {
+            answer = try query(querier)
+            return answer.status == 200
+        }
+        #expect(
+            answer.text.contains("data loss 1: samples of any tenant from 20"),
+            "\(answer.text)"
+        )
+        let queries = querier.queries(tenant: tenant)
+        #expect(try queries.get("/api/v1/labels").text.contains("data loss 1"))
+        #expect(try queries.instant("host_samples", at: Moment.now - 86_400_000).isEmpty)
+        try eventually(within: 30, "the loss in metrics and log") {
+            try querier.metric("engram_data_losses") == 1
+                && querier.log.contains("samples may be lost for good")
+        }
+        let listen = ["--http-listen", "127.0.0.1:\(querier.port)"]
+        let doctor = try CommandRun(["doctor"] + store + listen)
+        #expect(doctor.status == 1 && doctor.text.contains("Data loss 1"), "\(doctor.text)")
+        #expect(try CommandRun(["losses"] + store).text.contains("were lost or damaged"))
+
+        #expect(try CommandRun(["losses", "acknowledge", "9"] + store).status == 1)
+        #expect(try CommandRun(["losses", "acknowledge", "1"] + store).status == 0)
+        try eventually(within: 30, "an answer without a warning") {
+            try !query(querier).text.contains("data loss")
+                && querier.metric("engram_data_losses") == 0
+        }
+    }
+
+    private static func push(
+        to process: EngramProcess,
+        at time: Int64 = Moment.now
+    ) throws -> HTTPAnswer {
+        var body = WriteRequestEncoder()
+        body.add(["__name__": "host_samples"], timestamp: time, value: 1)
+        return try process.send(HTTPRequest.push(body).tenant(tenant))
+    }
+
+    /// Repeats one sample until it is acknowledged.
+    private static func write(_ cluster: LocalCluster) throws {
+        let time = Moment.now
+        try eventually(within: 60, "an acknowledged write", every: 0.1) {
+            try push(to: cluster.distributors[0], at: time).status == 204
+        }
+    }
+
+    private static func query(_ querier: EngramProcess) throws -> HTTPAnswer {
+        try querier.queries(tenant: tenant)
+            .get("/api/v1/query", [("query", "count_over_time(host_samples[1h])")])
+    }
+
+    /// Waits for an answer, which has to have at least this many samples and no warning.
+    private static func expect(_ count: Int, in querier: EngramProcess) throws {
+        var answer = try query(querier)
+        try eventually(within: 60, "an answer, but \(answer.text)", every: 0.1) {
+            answer = try query(querier)
+            return answer.status == 200
+        }
+        let decoded = try JSONDecoder().decode(QueryAnswer.self, from: Data(answer.body))
+        #expect(decoded.warnings == nil)
+        // A refused write may be stored too.
+        #expect(
+            decoded.sorted.first?.value.flatMap { Int($0.text) } ?? 0 >= count,
+            "\(answer.text)"
+        )
+    }
+}

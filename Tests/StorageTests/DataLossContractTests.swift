@@ -1,0 +1,71 @@
+import ClusterInterface
+import HashRing
+import MetricsModel
+import StorageSchema
+import Testing
+
+@Suite struct DataLossContractTests {
+    private func loss(_ start: Int64, _ end: Int64, of tenant: TenantID? = nil) -> DataLoss {
+        DataLoss(tenant: tenant, range: TimeRange(start: start, end: end), cause: .logsLost)
+    }
+
+    @Test(arguments: StoreKind.available)
+    func `a loss is recorded once, and reported until it is acknowledged`(
+        kind: StoreKind
+    ) async throws {
+        try await kind.withStore { store in
+            let red = try TenantID("red")
+            for loss in [
+                loss(10, 20), loss(10, 20), loss(15, 30), loss(7, 7), loss(10, 20, of: red),
+            ] {
+                try await store.record(loss)
+            }
+            let known = try await store.unacknowledgedLosses()
+            #expect(known.map(\.range) == [loss(10, 30).range, loss(10, 20).range])
+            #expect(known.map(\.tenant) == [nil, red])
+
+            #expect(try await store.acknowledge(loss: known[0].number))
+            #expect(try await !store.acknowledge(loss: 999))
+            try await store.record(loss(12, 25))
+            #expect(try await store.unacknowledgedLosses() == [known[1]])
+            try await store.record(loss(25, 40))
+            #expect(try await store.allLosses().map(\.isAcknowledged) == [true, false, false])
+        }
+    }
+
+    @Test(arguments: StoreKind.available)
+    func `a single process with another log has lost what the last one had not stored`(
+        kind: StoreKind
+    ) async throws {
+        try await kind.withStore { store in
+            try await store.begin(singleLog: "1", isDamaged: false, at: 100)
+            try await store.note(singleLog: "1", storedThrough: 200, closedAt: 200)
+            try await store.begin(singleLog: "2", isDamaged: false, at: 300)
+            try await store.note(singleLog: "2", storedThrough: 350, closedAt: nil)
+            try await store.begin(singleLog: "2", isDamaged: false, at: 400)
+            #expect(try await store.allLosses().isEmpty)
+            try await store.begin(singleLog: "3", isDamaged: false, at: 500)
+            #expect(try await store.allLosses().map(\.range) == [loss(350, 500).range])
+            try await store.begin(singleLog: "3", isDamaged: true, at: 600)
+            #expect(try await store.allLosses().map(\.range) == [loss(350, 600).range])
+        }
+    }
+
+    @Test(arguments: StoreKind.available)
+    func `the ring has the cluster, and the log of each member with its gap`(
+        kind: StoreKind
+    ) async throws {
+        try await kind.withStore { store in
+            var member = RingMember(instance: "a", address: "a:1", state: .pending, tokens: [])
+            member.logID = "1"
+            member.gap = LogGap(startAge: 900_000, endAge: 300_000)
+            member = try await store.register(member)
+            #expect(member.cluster.count == 32 && member.logID == "1")
+            let gap = try #require(try await store.members().first?.gap)
+            #expect(gap.startAge >= 899_999 && (299_999..<899_999).contains(gap.endAge))
+            member.gap = nil
+            try await store.heartbeat(member)
+            #expect(try await store.members().map(\.gap) == [nil])
+        }
+    }
+}
