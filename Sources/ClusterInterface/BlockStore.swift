@@ -135,7 +135,7 @@ public struct MetricSummary: Sendable, Equatable {
 
 /// An error of a store.
 public enum StoreError: Error, Equatable, CustomStringConvertible {
-    /// The store does not answer; a later retry can succeed.
+    /// The store does not answer, or refuses for now (see ``refusal``); a later retry can succeed.
     case unavailable(String)
     /// Something that was committed does not exist.
     case missing(String)
@@ -156,7 +156,8 @@ public enum StoreError: Error, Equatable, CustomStringConvertible {
 
     public var description: String {
         switch self {
-        case .unavailable(let cause): "the store does not answer: \(cause)"
+        case .unavailable(let cause):
+            refusal.map { "the store refuses: \($0)" } ?? "the store does not answer: \(cause)"
         case .missing(let what): "missing in the store: \(what)"
         case .corrupt(let what): "a row in the store is damaged: \(what)"
         case .fenced(let instance, let epoch):

@@ -1,0 +1,42 @@
+/// Decides whether queries may rely on the catalog, which may lack blocks at the beginning of a term.
+///
+/// Queries wait a moment until the ingesters have checked the catalog. If commits are known to be lost, queries do not
+/// use it until every ingester has stored its blocks again, or has been given up.
+struct CatalogWait {
+    enum Verdict: Equatable {
+        case usable
+        /// Ask again soon.
+        case checking
+        /// Blocks may be missing until these ingesters have stored them again.
+        case incomplete(waitingFor: [String])
+    }
+
+    /// How long queries wait for ingesters in a new term, in milliseconds.
+    static let patience: Int64 = 5000
+
+    /// The newest term of which this process has heard, and its uptime then.
+    private var seen: (term: String, at: Int64)?
+    /// The term of the last status.
+    private var checkedTerm: String?
+    private var waiting: [StoreStatus.Unchecked] = []
+
+    /// - Parameter unchecked: The ingesters that have neither checked the catalog nor were given up.
+    mutating func note(_ status: StoreStatus, waitingFor unchecked: [StoreStatus.Unchecked]) {
+        checkedTerm = status.mark.term
+        waiting = unchecked.filter {
+            $0.wentBack || !$0.cannotTell && status.now - $0.since < Self.patience
+        }
+    }
+
+    /// - Parameter uptime: Milliseconds of a clock that does not go back.
+    mutating func verdict(in term: String, at uptime: Int64) -> Verdict {
+        if seen?.term != term { seen = (term, uptime) }
+        if isSettled(in: term) { return .usable }
+        if let seen, uptime - seen.at < Self.patience { return .checking }
+        let needed = waiting.filter(\.wentBack).map(\.instance)
+        return needed.isEmpty ? .usable : .incomplete(waitingFor: needed)
+    }
+
+    /// Whether there is nothing to wait for.
+    func isSettled(in term: String) -> Bool { checkedTerm == term && waiting.isEmpty }
+}

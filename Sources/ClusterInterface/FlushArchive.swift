@@ -1,0 +1,80 @@
+/// The files in which an ingester keeps what it has flushed, in case that the database loses it.
+///
+/// Calls block. What a call has written is on stable storage when it returns.
+public protocol FlushArchive: Sendable {
+    /// What earlier runs have left.
+    func load() throws -> FlushArchiveContents
+
+    func write(_ block: NewBlock, number: UInt64) throws
+
+    /// - Throws: Also if the bytes are damaged.
+    func read(number: UInt64) throws -> NewBlock
+
+    /// Removes a block if it exists.
+    func remove(number: UInt64)
+
+    /// Replaces the notes.
+    func save(_ notes: FlushNotes) throws
+}
+
+/// What an archive holds.
+public struct FlushArchiveContents: Sendable {
+    /// By number.
+    public var blocks: [(number: UInt64, record: BlockRecord)]
+    public var notes: FlushNotes
+    /// Files that could not be read and were removed.
+    public var damaged: [String]
+
+    public init(
+        blocks: [(number: UInt64, record: BlockRecord)] = [],
+        notes: FlushNotes = FlushNotes(),
+        damaged: [String] = []
+    ) {
+        self.blocks = blocks
+        self.notes = notes
+        self.damaged = damaged
+    }
+}
+
+/// What an ingester remembers of its flushes, apart from the blocks that it keeps.
+public struct FlushNotes: Sendable, Equatable {
+    /// Says that a database with the mark has the kept blocks up to a number.
+    public struct Receipt: Sendable, Equatable {
+        public var through: UInt64
+        public var mark: StoreMark
+
+        public init(through: UInt64, mark: StoreMark) {
+            self.through = through
+            self.mark = mark
+        }
+    }
+
+    /// The tenants and times of blocks that are no longer kept.
+    public struct Trace: Sendable, Equatable {
+        /// The progress of the earliest receipt of the blocks.
+        public var firstProgress: Int64
+        /// A database with this mark has all of the blocks.
+        public var mark: StoreMark
+        /// What is lost if the blocks are.
+        public var losses: [DataLoss]
+
+        public init(firstProgress: Int64, mark: StoreMark, losses: [DataLoss]) {
+            self.firstProgress = firstProgress
+            self.mark = mark
+            self.losses = losses
+        }
+    }
+
+    /// The newest mark of a term in which everything was checked; nil before the first contact with a database.
+    public var known: StoreMark?
+    /// The progress since which all flushes are noted; nil until the next contact with a database.
+    public var completeSince: Int64?
+    /// Oldest first.
+    public var receipts: [Receipt] = []
+    /// Oldest first.
+    public var traces: [Trace] = []
+    /// The recent deletion requests of all tenants, oldest first; only tenant, selectors, range and time count.
+    public var deletions: [SeriesDeletion] = []
+
+    public init() {}
+}

@@ -1,0 +1,17 @@
+/// Tells a store that is silent from one that answers with an error; both are ``StoreError/unavailable(_:)``.
+extension StoreError {
+    private static let refusalPrefix = "refused: "
+
+    /// The error for a store that answers, but cannot be used now.
+    public static func refused(_ cause: String) -> StoreError {
+        .unavailable(refusalPrefix + cause)
+    }
+
+    /// Why a store that answers cannot be used now; nil for all other errors.
+    public var refusal: String? {
+        guard case .unavailable(let cause) = self, cause.hasPrefix(Self.refusalPrefix) else {
+            return nil
+        }
+        return String(cause.dropFirst(Self.refusalPrefix.count))
+    }
+}

@@ -1,0 +1,155 @@
+import MetricsModel
+import Synchronization
+
+/// Follows the terms of the database for one process: notices lost commits, and gives up ingesters that stay silent.
+public final class StoreFollower: Sendable {
+    /// The result of a look at the database.
+    public struct Report: Sendable {
+        public var status: StoreStatus
+        /// Whether the last look found another term; what the process has read before may then be outdated.
+        public var isNewTerm = false
+        /// The mark that this process knew and the database lacks; nil if it has it.
+        public var lostMark: StoreMark?
+        /// Ingesters that were given up; their ranges are recorded as lost.
+        public var givenUp: [StoreStatus.Unchecked] = []
+    }
+
+    private struct State {
+        var known: StoreMark?
+        var wait = CatalogWait()
+    }
+
+    private let history: any StoreHistory
+    private let losses: any DataLossStore
+    private let timeout: Int64
+    private let uptime: @Sendable () -> Int64
+    private let state = Mutex(State())
+
+    /// - Parameters:
+    ///   - timeout: How long after a loss of commits an ingester is given up, in milliseconds.
+    ///   - uptime: Milliseconds of a clock that does not go back.
+    public init(
+        history: any StoreHistory,
+        losses: any DataLossStore,
+        timeout: Int64,
+        uptime: @escaping @Sendable () -> Int64
+    ) {
+        self.history = history
+        self.losses = losses
+        self.timeout = timeout
+        self.uptime = uptime
+    }
+
+    /// Whether queries wait for the next look.
+    public var isAwaited: Bool {
+        guard let term = history.currentTerm else { return false }
+        return verdict(in: term) == .checking
+    }
+
+    /// Looks at the database; to be called about once a second, and not twice at the same time.
+    ///
+    /// - Parameter isCheckedLocally: Whether an ingester of this process that is on no ring has checked a term.
+    public func look(
+        isCheckedLocally: (_ term: String) -> Bool = { _ in true }
+    ) async throws -> Report {
+        var report = Report(status: try await history.status(advancing: .never))
+        if let known = state.withLock({ $0.known }), known.term != report.status.mark.term {
+            report.isNewTerm = true
+            if !known.isReached(by: try await history.progress(ofTerms: [known.term])) {
+                report.lostMark = known
+                try await history.noteWentBack()
+                report.status = try await history.status(advancing: .never)
+            }
+        }
+        let status = report.status
+        var waiting: [StoreStatus.Unchecked] = []
+        for ingester in status.unchecked {
+            guard ingester.wentBack, ingester.cannotTell || status.now - ingester.since >= timeout
+            else {
+                waiting.append(ingester)
+                continue
+            }
+            try await losses.record(
+                DataLoss(tenant: nil, range: ingester.range, cause: .databaseWentBack)
+            )
+            try await history.noteChecked(ingester.instance, in: status.mark.term, isComplete: true)
+            report.givenUp.append(ingester)
+        }
+        if !isCheckedLocally(status.mark.term) { waiting.append(Self.ownIngester(in: status)) }
+        state.withLock { state in
+            state.known = status.mark
+            state.wait.note(status, waitingFor: waiting)
+        }
+        return report
+    }
+
+    /// The blocks for queries: their catalog is not used while it may be incomplete.
+    ///
+    /// - Parameter sleep: Waits for a time, or throws if the task is cancelled.
+    public func guarding(
+        _ store: any BlockStore,
+        sleep: @escaping @Sendable (Duration) async throws -> Void
+    ) -> any BlockStore {
+        GuardedBlocks(store: store, history: history, follower: self, sleep: sleep)
+    }
+
+    func verdict(in term: String) -> CatalogWait.Verdict {
+        let uptime = uptime()
+        return state.withLock { $0.wait.verdict(in: term, at: uptime) }
+    }
+
+    private static func ownIngester(in status: StoreStatus) -> StoreStatus.Unchecked {
+        StoreStatus.Unchecked(
+            instance: "this process",
+            range: .all,
+            reached: status.mark.progress,
+            since: status.now,
+            wentBack: status.wentBackAt != nil
+        )
+    }
+}
+
+/// Blocks whose catalog answers only when ``CatalogWait`` allows it.
+private struct GuardedBlocks: BlockStore {
+    let store: any BlockStore
+    let history: any StoreHistory
+    let follower: StoreFollower
+    let sleep: @Sendable (Duration) async throws -> Void
+
+    private static let pause = Duration.milliseconds(50)
+    /// How often the catalog is read for one answer while the term keeps changing.
+    private static let maximumReads = 4
+
+    func blocks(of tenant: TenantID, overlapping range: TimeRange) async throws -> [BlockRecord] {
+        for _ in 0..<Self.maximumReads {
+            let term = try await usableTerm()
+            let blocks = try await store.blocks(of: tenant, overlapping: range)
+            if history.currentTerm == term { return blocks }
+        }
+        throw StoreError.unavailable("its server has changed \(Self.maximumReads) times in a row")
+    }
+
+    /// Waits until the catalog of the current term may be used.
+    private func usableTerm() async throws -> String? {
+        while let term = history.currentTerm {
+            switch follower.verdict(in: term) {
+            case .usable: return term
+            case .checking: try await sleep(Self.pause)
+            case .incomplete(let instances):
+                throw StoreError.refused(
+                    "the database went back to an earlier state, and these ingesters have not stored "
+                        + "their blocks again yet: \(instances.prefix(10).joined(separator: ", "))"
+                )
+            }
+        }
+        return nil
+    }
+
+    func publish(_ block: NewBlock) async throws -> Bool { try await store.publish(block) }
+
+    func read(_ block: BlockRecord, ranges: [Range<Int>]) async throws -> [[UInt8]] {
+        try await store.read(block, ranges: ranges)
+    }
+
+    func read(_ wanted: [BlockRead]) async throws -> [[[UInt8]]] { try await store.read(wanted) }
+}

@@ -1,0 +1,135 @@
+public import MetricsModel
+
+/// The record by which processes notice that a database has gone back in time; see `docs/decisions/failover.md`.
+///
+/// A *term* is one run of one server on one copy of the data. A restart, a failover and a restore each begin a new one,
+/// and commits are lost only then. The database keeps how far each term got.
+///
+/// Every call throws ``StoreError``.
+public protocol StoreHistory: Sendable {
+    /// The term of the server that this process uses; nil before its first transaction.
+    ///
+    /// It changes before the first transaction of a new term returns.
+    var currentTerm: String? { get }
+
+    /// The state of the current term.
+    ///
+    /// The first call in a term, of any process, records the term and lists the live ingesters as unchecked.
+    func status(advancing: StoreStatus.Advance) async throws -> StoreStatus
+
+    /// How far terms got, by term; a term that the database does not know is left out.
+    func progress(ofTerms terms: [String]) async throws -> [String: Int64]
+
+    /// Notes that commits were lost, so that queries wait for the unchecked ingesters.
+    ///
+    /// The first call in a term also skips the numbers of leases, deletions, limits and rules that may have been given
+    /// out. Each call starts the wait anew.
+    func noteWentBack() async throws
+
+    /// Ends the wait for an ingester, unless the term is over.
+    ///
+    /// - Parameter isComplete: Whether the database has all that the ingester has flushed. If not, the ingester stays
+    ///   on the list as one that cannot tell.
+    func noteChecked(_ instance: String, in term: String, isComplete: Bool) async throws
+
+    /// Those of the blocks that are neither live nor retired.
+    func absentBlocks(_ ids: [BlockID], of tenant: TenantID) async throws -> [BlockID]
+
+    /// The deletions of all tenants that were requested since a time, newest first.
+    func deletions(requestedSince time: Int64, limit: Int) async throws -> [SeriesDeletion]
+
+    /// Commits a lost deletion request again, with a new number and its old time.
+    ///
+    /// - Returns: false if the database has the request, or if an operator has restored the database since.
+    func orderAgain(_ deletion: SeriesDeletion) async throws -> Bool
+}
+
+/// A point in the history of a database.
+///
+/// A database that has a mark also has everything that was committed in the same term before the mark was made.
+public struct StoreMark: Sendable, Equatable {
+    public var term: String
+    /// Only grows within a term; about the database's time, in milliseconds since the Unix epoch.
+    public var progress: Int64
+
+    public init(term: String, progress: Int64) {
+        self.term = term
+        self.progress = progress
+    }
+
+    /// Whether a database has this mark.
+    ///
+    /// - Parameter terms: How far its terms got.
+    public func isReached(by terms: [String: Int64]) -> Bool { terms[term] ?? .min >= progress }
+}
+
+/// The state of a database's current term.
+///
+/// Times are by the database's clock, in milliseconds since the Unix epoch.
+public struct StoreStatus: Sendable, Equatable {
+    /// When a call moves the progress of the term on.
+    public enum Advance: Sendable {
+        case never
+        /// If the progress is more than a second old.
+        case ifOld
+        case always
+    }
+
+    /// An ingester that has not yet compared what it flushed in earlier terms with the database.
+    public struct Unchecked: Sendable, Equatable {
+        public var instance: String
+        /// The times of the samples that it may have flushed after `reached`.
+        public var range: TimeRange
+        /// How far the database had got before the term in which the ingester was listed.
+        public var reached: Int64
+        /// When it was listed, or when a process last noted that commits were lost.
+        public var since: Int64
+        /// Whether commits are known to be lost.
+        public var wentBack: Bool
+        /// Whether it does not know what it has flushed, because its disk is new or damaged.
+        public var cannotTell: Bool
+
+        public init(
+            instance: String,
+            range: TimeRange,
+            reached: Int64,
+            since: Int64,
+            wentBack: Bool = false,
+            cannotTell: Bool = false
+        ) {
+            self.instance = instance
+            self.range = range
+            self.reached = reached
+            self.since = since
+            self.wentBack = wentBack
+            self.cannotTell = cannotTell
+        }
+    }
+
+    public var mark: StoreMark
+    /// Whether this call has made the mark.
+    public var isMarkNew: Bool
+    public var now: Int64
+    /// When a process first noted that this term lacks commits of an earlier one; nil if none has.
+    public var wentBackAt: Int64?
+    /// No deletion up to this number is pending, for any tenant.
+    public var deletionsSeen: Int64
+    /// By instance.
+    public var unchecked: [Unchecked]
+
+    public init(
+        mark: StoreMark,
+        isMarkNew: Bool,
+        now: Int64,
+        wentBackAt: Int64? = nil,
+        deletionsSeen: Int64 = 0,
+        unchecked: [Unchecked] = []
+    ) {
+        self.mark = mark
+        self.isMarkNew = isMarkNew
+        self.now = now
+        self.wentBackAt = wentBackAt
+        self.deletionsSeen = deletionsSeen
+        self.unchecked = unchecked
+    }
+}

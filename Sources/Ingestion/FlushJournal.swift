@@ -1,0 +1,257 @@
+internal import ClusterInterface
+internal import MetricsModel
+
+/// What an ingester has flushed, and which of it a database is known to have.
+///
+/// A block is *kept* with its bytes at first. The next mark of the database becomes its *receipt*. When the database
+/// has got far enough beyond that mark, only a *trace* of the block stays: its tenant and times.
+///
+/// Invariant: blocks and receipts ascend by number, so the blocks without a receipt are the last ones.
+struct FlushJournal {
+    /// A flushed block.
+    struct Entry: Equatable {
+        var number: UInt64
+        var record: BlockRecord
+        /// Whether its bytes are in the archive.
+        var isKept: Bool
+        /// The term in which the database had it; nil if that is not known.
+        var term: String?
+    }
+
+    /// Most blocks of which each is remembered.
+    static let maximumBlocks = 1 << 20
+    /// Most traces; neighbours are merged to stay below it.
+    static let maximumTraces = 256
+    /// A trace of more tenants counts for all tenants.
+    static let maximumTenantsPerTrace = 64
+    /// Most deletion requests that are remembered, and most bytes of their selectors.
+    static let maximumDeletions = 1000
+    static let maximumDeletionsSize = 4 << 20
+
+    private(set) var notes: FlushNotes
+    private(set) var entries: [Entry]
+    /// Bytes of the kept blocks.
+    private(set) var keptSize: Int
+    private(set) var newestNumber: UInt64
+    private let settings: FlushKeeper.Settings
+
+    init(_ contents: FlushArchiveContents, settings: FlushKeeper.Settings) {
+        self.settings = settings
+        notes = contents.notes
+        if !contents.damaged.isEmpty { notes.completeSince = nil }
+        entries = contents.blocks.map {
+            Entry(
+                number: $0.number,
+                record: $0.record,
+                isKept: true,
+                term: contents.notes.known?.term
+            )
+        }
+        keptSize = entries.reduce(0) { $0 + $1.record.size }
+        newestNumber = max(entries.last?.number ?? 0, notes.receipts.last?.through ?? 0)
+    }
+
+    // MARK: Flushes
+
+    /// Notes a block that the database has committed, and makes room for its bytes.
+    ///
+    /// - Parameter term: The term that was known before the block was sent.
+    /// - Returns: The block's entry, and the numbers of older blocks whose bytes have to go.
+    mutating func add(_ record: BlockRecord, in term: String?) -> (Entry, evicted: [UInt64]) {
+        let isKept = settings.duration > 0 && record.size <= settings.maximumSize
+        var evicted: [UInt64] = []
+        if entries.count >= Self.maximumBlocks {
+            evicted = remove(first: entries.count / 2)
+            notes.completeSince = nil
+        }
+        if isKept { keptSize += record.size }
+        for index in entries.indices {
+            guard keptSize > settings.maximumSize else { break }
+            if dropBytes(at: index) { evicted.append(entries[index].number) }
+        }
+        newestNumber += 1
+        let entry = Entry(number: newestNumber, record: record, isKept: isKept, term: term)
+        entries.append(entry)
+        return (entry, evicted)
+    }
+
+    /// Notes that the bytes of a block could not be written.
+    mutating func noteNotKept(_ number: UInt64) {
+        if let index = entries.lastIndex(where: { $0.number == number }) { dropBytes(at: index) }
+    }
+
+    /// Whether a block waits for its receipt.
+    var needsMark: Bool { firstWithoutReceipt < entries.count }
+
+    // MARK: A new term
+
+    /// The terms of all marks.
+    var terms: [String] {
+        let marks = notes.receipts.map(\.mark) + notes.traces.map(\.mark)
+        return Set(marks.map(\.term) + [notes.known?.term].compactMap(\.self)).sorted()
+    }
+
+    /// What is lost for good in a database whose terms got so far.
+    func losses(given terms: [String: Int64]) -> [DataLoss] {
+        Self.united(notes.traces.filter { !$0.mark.isReached(by: terms) }.flatMap(\.losses))
+    }
+
+    /// Forgets the marks that a database lacks; call it once ``losses(given:)`` are recorded.
+    mutating func goBack(to terms: [String: Int64]) {
+        notes.receipts = Array(notes.receipts.prefix { $0.mark.isReached(by: terms) })
+        notes.traces = notes.traces.compactMap { trace in
+            // The earlier blocks of a trace may have survived.
+            guard let reached = terms[trace.mark.term], reached >= trace.firstProgress else {
+                return nil
+            }
+            var trace = trace
+            trace.mark.progress = min(trace.mark.progress, reached)
+            return trace
+        }
+    }
+
+    /// The blocks that the database of a term may lack.
+    func doubtful(in term: String) -> [Entry] {
+        entries[firstWithoutReceipt...].filter { $0.term != term }
+    }
+
+    /// Notes that the database of a term has these blocks, except those that are lost for good.
+    mutating func noteFound(_ numbers: Set<UInt64>, lost: Set<UInt64>, in term: String) {
+        for index in entries.indices where numbers.contains(entries[index].number) {
+            if lost.contains(entries[index].number) { dropBytes(at: index) }
+            entries[index].term = term
+        }
+        entries.removeAll { lost.contains($0.number) }
+    }
+
+    // MARK: Time passes
+
+    /// Notes the mark of a term that is checked.
+    ///
+    /// - Parameter through: The newest block that was committed before the mark was made; nil if there is none.
+    /// - Returns: The numbers of the blocks whose bytes are no longer needed.
+    mutating func advance(to mark: StoreMark, covering through: UInt64?) -> [UInt64] {
+        notes.known = mark
+        if notes.completeSince == nil { notes.completeSince = mark.progress }
+        let covered = entries[firstWithoutReceipt...].prefix {
+            $0.term == mark.term && $0.number <= through ?? 0
+        }
+        if let last = covered.last {
+            notes.receipts.append(FlushNotes.Receipt(through: last.number, mark: mark))
+        }
+        // By the progress of the database, so that nothing expires while it is away.
+        let horizon = mark.progress - settings.duration
+        notes.deletions.removeAll { $0.requestedAt < horizon }
+        return expire(before: horizon, now: mark.progress)
+    }
+
+    /// Remembers deletion requests, except the oldest ones if there are too many.
+    mutating func remember(_ deletions: [SeriesDeletion]) {
+        let new = deletions.filter { one in !notes.deletions.contains { Self.isSame($0, one) } }
+        guard !new.isEmpty else { return }
+        var size = 0
+        notes.deletions = (notes.deletions + new).sorted { $0.requestedAt > $1.requestedAt }
+            .prefix(Self.maximumDeletions)
+            .prefix { deletion in
+                size += deletion.selectors.reduce(0) { $0 + $1.utf8.count }
+                return size <= Self.maximumDeletionsSize
+            }.reversed()
+    }
+
+    /// The smallest list with the same tenants and times, or more.
+    static func united(_ losses: [DataLoss]) -> [DataLoss] {
+        var ranges: [TenantID?: TimeRange] = [:]
+        for loss in losses {
+            ranges[loss.tenant] = loss.range.union(ranges[loss.tenant] ?? loss.range)
+        }
+        if ranges.count > maximumTenantsPerTrace || ranges[nil] != nil {
+            ranges = [nil: ranges.values.reduce(TimeRange(start: 0, end: 0)) { $0.union($1) }]
+        }
+        return ranges.map { DataLoss(tenant: $0.key, range: $0.value, cause: .databaseWentBack) }
+            .sorted { $0.tenant?.name ?? "" < $1.tenant?.name ?? "" }
+    }
+
+    // MARK: Helpers
+
+    private var firstWithoutReceipt: Int {
+        let through = notes.receipts.last?.through ?? 0
+        return entries.lastIndex { $0.number <= through }.map { $0 + 1 } ?? 0
+    }
+
+    /// Turns blocks with a receipt into traces if they are old, or if their bytes are not kept.
+    private mutating func expire(before horizon: Int64, now: Int64) -> [UInt64] {
+        let isAnyOld = notes.receipts.contains { $0.mark.progress < horizon }
+        guard isAnyOld || entries.contains(where: { !$0.isKept }) else { return [] }
+        var (rest, staying, expired) = (entries[...], [Entry](), [Entry]())
+        var receipts: [FlushNotes.Receipt] = []
+        for receipt in notes.receipts {
+            let own = rest.prefix { $0.number <= receipt.through }
+            rest = rest.dropFirst(own.count)
+            let isOld = receipt.mark.progress < horizon
+            let leaving = own.filter { isOld || !$0.isKept }
+            addTrace(of: leaving, receipt.mark, now: now)
+            expired += leaving.filter(\.isKept)
+            guard leaving.count < own.count else { continue }
+            staying += own.filter(\.isKept)
+            receipts.append(receipt)
+        }
+        entries = staying + rest
+        notes.receipts = receipts
+        keptSize -= expired.reduce(0) { $0 + $1.record.size }
+        return expired.map(\.number)
+    }
+
+    private mutating func addTrace(of blocks: [Entry], _ mark: StoreMark, now: Int64) {
+        guard !blocks.isEmpty else { return }
+        let losses = Self.united(blocks.map(\.record.loss))
+        let place = notes.traces.lastIndex { $0.mark.progress <= mark.progress }.map { $0 + 1 } ?? 0
+        notes.traces.insert(
+            FlushNotes.Trace(firstProgress: mark.progress, mark: mark, losses: losses),
+            at: place
+        )
+        guard notes.traces.count > Self.maximumTraces else { return }
+        // Merges the neighbours whose span is smallest for their age, so that recent traces stay the most precise.
+        let traces = notes.traces
+        func cost(_ later: Int) -> Double {
+            let end = Double(traces[later].mark.progress)
+            return (end - Double(traces[later - 1].firstProgress)) / max(1, Double(now) - end)
+        }
+        guard let later = traces.indices.dropFirst().min(by: { cost($0) < cost($1) }) else {
+            return
+        }
+        let earlier = notes.traces.remove(at: later - 1)
+        notes.traces[later - 1].firstProgress = min(
+            earlier.firstProgress,
+            traces[later].firstProgress
+        )
+        notes.traces[later - 1].losses = Self.united(earlier.losses + traces[later].losses)
+    }
+
+    /// - Returns: The numbers of those that were kept.
+    private mutating func remove(first count: Int) -> [UInt64] {
+        let kept = entries.prefix(count).filter(\.isKept)
+        keptSize -= kept.reduce(0) { $0 + $1.record.size }
+        entries.removeFirst(count)
+        return kept.map(\.number)
+    }
+
+    /// - Returns: Whether the block was kept.
+    @discardableResult
+    private mutating func dropBytes(at index: Int) -> Bool {
+        guard entries[index].isKept else { return false }
+        entries[index].isKept = false
+        keptSize -= entries[index].record.size
+        return true
+    }
+
+    private static func isSame(_ left: SeriesDeletion, _ right: SeriesDeletion) -> Bool {
+        left.requestedAt == right.requestedAt && left.tenant == right.tenant
+            && left.range == right.range
+            && left.selectors.elementsEqual(right.selectors) { $0.utf8.elementsEqual($1.utf8) }
+    }
+}
+
+extension BlockRecord {
+    /// What is lost if the database loses this block.
+    var loss: DataLoss { DataLoss(tenant: tenant, range: range, cause: .databaseWentBack) }
+}

@@ -1,0 +1,293 @@
+public import ClusterInterface
+internal import CoreMetrics
+public import MetricsModel
+internal import Synchronization
+
+/// The store of an ingester whose database may go back in time: keeps flushed blocks for a while, and stores them again
+/// if the database has lost them.
+///
+/// ``FlushJournal`` decides; see `docs/decisions/failover.md`.
+public final class FlushKeeper: BlockStore {
+    /// How much is kept.
+    public struct Settings: Sendable {
+        /// How long blocks and deletion requests are kept, in milliseconds.
+        public var duration: Int64 = 900_000
+        /// Most bytes of kept blocks; the oldest go first.
+        public var maximumSize = 4 << 30
+
+        public init() {}
+    }
+
+    /// The result of a check.
+    public struct Report: Sendable, Equatable {
+        /// Whether the database has lost commits that this ingester knew of.
+        public var wentBack = false
+        public var blocksStoredAgain = 0
+        public var deletionsOrderedAgain: [SeriesDeletion] = []
+        /// What could not be stored again; it is recorded.
+        public var losses: [DataLoss] = []
+        /// The latest error of the archive since the last report; nil if there was none.
+        public var archiveFailure: String?
+    }
+
+    private struct State {
+        var journal: FlushJournal
+        /// What the archive has.
+        var saved: FlushNotes
+        /// See ``StoreStatus/deletionsSeen``.
+        var deletionsSeen: Int64 = 0
+        /// The term of the last complete check of this process.
+        var checkedTerm: String?
+        /// Collects what checks have done until one of them succeeds.
+        var report = Report()
+    }
+
+    private let instance: String
+    /// Whether blocks are to be kept at all.
+    private let isKeeping: Bool
+    private let store: any BlockStore
+    private let history: any StoreHistory
+    private let losses: any DataLossStore
+    private let archive: any FlushArchive
+    private let workers: any WorkerPool
+    private let state: Mutex<State>
+    private let keptSize = Gauge(label: "engram_ingester_kept_blocks_bytes")
+    private let notKept = Counter(label: "engram_ingester_blocks_not_kept_total")
+    private let storedAgain = Counter(label: "engram_ingester_blocks_stored_again_total")
+
+    /// Most blocks in one question to the catalog.
+    private static let pageSize = 1000
+    /// After this many blocks, other processes are told that this ingester is still at work.
+    private static let blocksPerNotice = 8
+    /// Deletion requests are read again for this time, because they may be committed late; in milliseconds.
+    private static let deletionOverlap: Int64 = 60_000
+    /// If only the known mark has changed, it is saved once in this time, in milliseconds.
+    private static let saveInterval: Int64 = 10_000
+
+    /// - Parameters:
+    ///   - instance: The ingester's name on the ring.
+    ///   - workers: Run the calls to the archive.
+    /// - Throws: If the archive cannot be opened.
+    public init(
+        settings: Settings,
+        instance: String,
+        store: any BlockStore,
+        history: any StoreHistory,
+        losses: any DataLossStore,
+        archive: any FlushArchive,
+        workers: any WorkerPool
+    ) throws {
+        self.instance = instance
+        isKeeping = settings.duration > 0
+        self.store = store
+        self.history = history
+        self.losses = losses
+        self.archive = archive
+        self.workers = workers
+        let contents = try archive.load()
+        var first = State(
+            journal: FlushJournal(contents, settings: settings),
+            saved: contents.notes
+        )
+        first.report.archiveFailure = contents.damaged.first.map { "\($0) was damaged" }
+        state = Mutex(first)
+        notKept.increment(by: 0)
+        storedAgain.increment(by: 0)
+    }
+
+    // MARK: Flushing
+
+    /// Stores a block, and then keeps it.
+    ///
+    /// A block that cannot be kept is no error: a flush must succeed when the disk is full.
+    public func publish(_ block: NewBlock) async throws -> Bool {
+        let (term, seen) = (history.currentTerm, state.withLock { $0.deletionsSeen })
+        let isNew = try await store.publish(block)
+        var kept = block
+        // If it is stored again, all deletions that were pending or came later apply to it.
+        kept.deletionsSeen = block.deletionsSeen ?? seen
+        let (entry, evicted) = state.withLock { $0.journal.add(block.record, in: term) }
+        notKept.increment(by: evicted.count)
+        let isWritten = await useArchive { [kept] archive in
+            for number in evicted { archive.remove(number: number) }
+            if entry.isKept { try archive.write(kept, number: entry.number) }
+        }
+        if !isWritten { state.withLock { $0.journal.noteNotKept(entry.number) } }
+        if isKeeping, !isWritten || !entry.isKept { notKept.increment() }
+        return isNew
+    }
+
+    public func blocks(
+        of tenant: TenantID,
+        overlapping range: TimeRange
+    ) async throws -> [BlockRecord] {
+        try await store.blocks(of: tenant, overlapping: range)
+    }
+
+    public func read(_ block: BlockRecord, ranges: [Range<Int>]) async throws -> [[UInt8]] {
+        try await store.read(block, ranges: ranges)
+    }
+
+    public func read(_ wanted: [BlockRead]) async throws -> [[[UInt8]]] {
+        try await store.read(wanted)
+    }
+
+    // MARK: Checking
+
+    /// Whether the database of a term has everything that this ingester can give it.
+    public func hasChecked(_ term: String) -> Bool { state.withLock { $0.checkedTerm == term } }
+
+    /// Gives the database what it has lost, and drops what is old.
+    ///
+    /// Call it about once a second and before the process ends, but not twice at the same time.
+    ///
+    /// - Throws: ``StoreError``; the next call continues.
+    public func check() async throws -> Report {
+        let (through, needsMark, known) = state.withLock {
+            ($0.journal.newestNumber, $0.journal.needsMark, $0.journal.notes.known)
+        }
+        let status = try await history.status(advancing: needsMark ? .always : .ifOld)
+        let term = status.mark.term
+        state.withLock { $0.deletionsSeen = status.deletionsSeen }
+        if let known, known.term != term { try await review(since: known) }
+        let doubtful = state.withLock { $0.journal.doubtful(in: term) }
+        if !doubtful.isEmpty { try await storeAgain(doubtful, in: term) }
+        let deletions = try await history.deletions(
+            requestedSince: (known ?? status.mark).progress - Self.deletionOverlap,
+            limit: FlushJournal.maximumDeletions
+        )
+        // Otherwise some of the answers may have come from another server.
+        guard history.currentTerm == term else {
+            throw StoreError.unavailable("its server has changed")
+        }
+        let (expired, completeSince) = state.withLock { state in
+            state.journal.remember(deletions)
+            // Blocks that were stored again came after the mark.
+            let isCovering = status.isMarkNew && doubtful.isEmpty
+            let expired = state.journal.advance(
+                to: status.mark,
+                covering: isCovering ? through : nil
+            )
+            return (expired, state.journal.notes.completeSince ?? .max)
+        }
+        await save(removing: expired)
+        if let own = status.unchecked.first(where: { $0.instance == instance }), !own.cannotTell {
+            try await history.noteChecked(
+                instance,
+                in: term,
+                isComplete: completeSince <= own.reached
+            )
+        }
+        return state.withLock { state in
+            state.checkedTerm = term
+            defer { state.report = Report() }
+            return state.report
+        }
+    }
+
+    /// Compares the marks of earlier terms with the database, and repeats lost deletions.
+    private func review(since known: StoreMark) async throws {
+        let terms = try await history.progress(ofTerms: state.withLock { $0.journal.terms })
+        if !known.isReached(by: terms) { try await noteWentBack() }
+        // Before the blocks, so that deleted samples are hidden when they come back.
+        for deletion in state.withLock({ $0.journal.notes.deletions })
+        where try await history.orderAgain(deletion) {
+            state.withLock { $0.report.deletionsOrderedAgain.append(deletion) }
+            try await noteWentBack()
+        }
+        try await record(state.withLock { $0.journal.losses(given: terms) })
+        state.withLock { $0.journal.goBack(to: terms) }
+    }
+
+    /// Stores those of the blocks that the database lacks.
+    private func storeAgain(_ entries: [FlushJournal.Entry], in term: String) async throws {
+        var lost: [FlushJournal.Entry] = []
+        for (index, entry) in try await absent(entries).enumerated() {
+            if index % Self.blocksPerNotice == 0 { try await noteWentBack() }
+            guard let block = try await read(entry) else {
+                lost.append(entry)
+                continue
+            }
+            try await store.publish(block)
+            storedAgain.increment()
+            state.withLock { $0.report.blocksStoredAgain += 1 }
+        }
+        try await record(FlushJournal.united(lost.map(\.record.loss)))
+        let numbers = lost.map(\.number)
+        state.withLock {
+            $0.journal.noteFound(Set(entries.map(\.number)), lost: Set(numbers), in: term)
+        }
+        await useArchive { archive in for number in numbers { archive.remove(number: number) } }
+    }
+
+    private func absent(_ entries: [FlushJournal.Entry]) async throws -> [FlushJournal.Entry] {
+        var absent: [FlushJournal.Entry] = []
+        let tenants = Dictionary(grouping: entries, by: \.record.tenant)
+        for (tenant, own) in tenants.sorted(by: { $0.key < $1.key }) {
+            for start in stride(from: 0, to: own.count, by: Self.pageSize) {
+                let page = own[start...].prefix(Self.pageSize)
+                let ids = Set(try await history.absentBlocks(page.map(\.record.id), of: tenant))
+                absent += page.filter { ids.contains($0.record.id) }
+            }
+        }
+        return absent
+    }
+
+    /// - Returns: nil if the block is not kept or cannot be read.
+    private func read(_ entry: FlushJournal.Entry) async throws -> NewBlock? {
+        guard entry.isKept else { return nil }
+        do {
+            return try await workers.run { [archive] in try archive.read(number: entry.number) }
+        } catch let error as CancellationError {
+            throw error
+        } catch {
+            state.withLock { $0.report.archiveFailure = "\(error)" }
+            return nil
+        }
+    }
+
+    private func noteWentBack() async throws {
+        try await history.noteWentBack()
+        state.withLock { $0.report.wentBack = true }
+    }
+
+    private func record(_ found: [DataLoss]) async throws {
+        for loss in found { try await losses.record(loss) }
+        state.withLock { $0.report.losses = FlushJournal.united($0.report.losses + found) }
+    }
+
+    /// Saves the notes if they have changed, and then removes blocks that have become traces.
+    private func save(removing expired: [UInt64]) async {
+        let (notes, saved, size) = state.withLock {
+            ($0.journal.notes, $0.saved, $0.journal.keptSize)
+        }
+        keptSize.record(size)
+        var coarse = notes
+        if let new = notes.known, let old = saved.known, new.term == old.term,
+            new.progress - old.progress < Self.saveInterval
+        {
+            coarse.known = old
+        }
+        guard coarse != saved || !expired.isEmpty else { return }
+        let isSaved = await useArchive { archive in
+            // Also if saving fails, because that makes room.
+            defer { for number in expired { archive.remove(number: number) } }
+            try archive.save(notes)
+        }
+        if isSaved { state.withLock { $0.saved = notes } }
+    }
+
+    /// - Returns: Whether the work has succeeded; the next report has its error.
+    @discardableResult
+    private func useArchive(
+        _ work: @escaping @Sendable (any FlushArchive) throws -> Void
+    ) async -> Bool {
+        do {
+            try await workers.run { [archive] in try work(archive) }
+            return true
+        } catch {
+            state.withLock { $0.report.archiveFailure = "\(error)" }
+            return false
+        }
+    }
+}

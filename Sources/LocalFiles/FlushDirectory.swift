@@ -1,0 +1,138 @@
+public import ClusterInterface
+internal import Glibc
+
+/// Flushed blocks and the notes on them, as files in a directory; see `docs/formats/flushed.md`.
+///
+/// The lock of the log keeps other processes away.
+public final class FlushDirectory: FlushArchive {
+    private let path: String
+    private let calls: LogFileCalls
+
+    private static let notesName = "notes"
+    private static let blockSuffix = ".block"
+    private static let unfinishedSuffix = ".tmp"
+    /// Bytes of the disk that blocks leave to the log: without room for it, writes would be refused.
+    private static let reservedSize = 256 << 20
+
+    /// Touches no file yet.
+    public convenience init(path: String) { self.init(path: path, calls: .posix) }
+
+    init(path: String, calls: LogFileCalls) {
+        self.path = path
+        self.calls = calls
+    }
+
+    /// Creates the directory if needed.
+    public func load() throws -> FlushArchiveContents {
+        try LocalDirectory.create(path)
+        var contents = FlushArchiveContents()
+        for name in try names() {
+            do {
+                if name == Self.notesName {
+                    contents.notes = try FlushFile.notes(try read(name))
+                } else if name.hasSuffix(Self.unfinishedSuffix) {
+                    unlink("\(path)/\(name)")
+                } else if name.hasSuffix(Self.blockSuffix),
+                    let number = UInt64(name.dropLast(Self.blockSuffix.count)), number < 1 << 63
+                {
+                    let head = try read(name, limit: FlushFile.maximumRecordSize)
+                    contents.blocks.append((number, try FlushFile.record(head)))
+                }
+            } catch {
+                contents.damaged.append("\(path)/\(name)")
+                unlink("\(path)/\(name)")
+            }
+        }
+        contents.blocks.sort { $0.number < $1.number }
+        return contents
+    }
+
+    public func write(_ block: NewBlock, number: UInt64) throws {
+        try write(
+            [FlushFile.head(of: block), block.body],
+            as: Self.name(number),
+            leaving: Self.reservedSize
+        )
+    }
+
+    public func read(number: UInt64) throws -> NewBlock {
+        try FlushFile.block(try read(Self.name(number)))
+    }
+
+    public func remove(number: UInt64) { unlink("\(path)/\(Self.name(number))") }
+
+    public func save(_ notes: FlushNotes) throws {
+        try write([FlushFile.bytes(of: notes)], as: Self.notesName, leaving: 0)
+    }
+
+    private static func name(_ number: UInt64) -> String { "\(number)\(blockSuffix)" }
+
+    private func names() throws(FileLogError) -> [String] {
+        guard let directory = opendir(path) else {
+            throw .system(operation: "list", path: path, code: errno)
+        }
+        defer { closedir(directory) }
+        var names: [String] = []
+        while let entry = readdir(directory) {
+            let name = withUnsafeBytes(of: &entry.pointee.d_name) { bytes in
+                String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
+            }
+            names.append(name)
+        }
+        return names
+    }
+
+    private func read(_ name: String, limit: Int = .max) throws(FileLogError) -> [UInt8] {
+        let file = "\(path)/\(name)"
+        let handle = open(file, O_RDONLY | O_CLOEXEC)
+        guard handle >= 0 else { throw .system(operation: "open", path: file, code: errno) }
+        defer { close(handle) }
+        var status = stat()
+        guard fstat(handle, &status) == 0 else {
+            throw .system(operation: "examine", path: file, code: errno)
+        }
+        var bytes = [UInt8](repeating: 0, count: min(Int(status.st_size), limit))
+        var offset = 0
+        while offset < bytes.count {
+            let size = bytes.withUnsafeMutableBytes {
+                calls.read(handle, UnsafeMutableRawBufferPointer(rebasing: $0[offset...]), offset)
+            }
+            if size == -Int(EINTR) { continue }
+            guard size > 0 else {
+                let code = size == 0 ? EIO : Int32(-size)
+                throw .system(operation: "read", path: file, offset: offset, code: code)
+            }
+            offset += size
+        }
+        return bytes
+    }
+
+    /// Replaces a file at once, and syncs it.
+    ///
+    /// - Parameter reserve: Bytes of the disk that must stay free.
+    private func write(_ parts: [[UInt8]], as name: String, leaving reserve: Int) throws {
+        let (file, unfinished) = ("\(path)/\(name)", "\(path)/\(name)\(Self.unfinishedSuffix)")
+        func require(_ code: Int32, _ operation: String) throws(FileLogError) {
+            guard code == 0 else { throw .system(operation: operation, path: file, code: code) }
+        }
+        let handle = open(unfinished, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o640)
+        try require(handle >= 0 ? 0 : errno, "create")
+        defer {
+            close(handle)
+            unlink(unfinished)
+        }
+        let hasRoom = calls.freeSize(handle) - reserve >= parts.reduce(0) { $0 + $1.count }
+        try require(hasRoom ? 0 : ENOSPC, "leave room for the log beside")
+        var offset = 0
+        for part in parts {
+            try part.withUnsafeBytes { try calls.writeAll($0, to: handle, at: offset, path: file) }
+            offset += part.count
+        }
+        try require(calls.sync(handle), "sync")
+        try require(rename(unfinished, file) == 0 ? 0 : errno, "rename")
+        let directory = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+        try require(directory >= 0 ? 0 : errno, "open the directory of")
+        defer { close(directory) }
+        try require(calls.syncDirectory(directory), "sync the directory of")
+    }
+}
