@@ -45,12 +45,23 @@ public final class ThrowawayPostgres: Sendable {
         settings: [String] = [],
         on host: IsolatedHost? = nil
     ) throws -> ThrowawayPostgres {
+        let postgres = try start(settings: settings, on: host, files: initialize)
+        try postgres.queryAsSuperuser("create role \(role) login createdb")
+        return postgres
+    }
+
+    /// - Parameter files: Makes a folder with the files of a cluster in `data`.
+    static func start(
+        settings: [String],
+        on host: IsolatedHost?,
+        files: () throws -> URL
+    ) throws -> ThrowawayPostgres {
         var failure: any Error = TestSupportError("PostgreSQL is not installed")
         // Another process may take the port before the server does.
         for _ in 0..<3 {
             do {
                 let port = try LoopbackPort.free()
-                let folder = try initialize()
+                let folder = try files()
                 let cluster = Cluster(
                     folder: folder,
                     port: port,
@@ -61,7 +72,6 @@ public final class ThrowawayPostgres: Sendable {
                 let url = "postgres://\(role)@\(cluster.address):\(port)/postgres"
                 let postgres = ThrowawayPostgres(baseURL: url, cluster: cluster)
                 try postgres.startAgain()
-                try postgres.createRole()
                 return postgres
             } catch {
                 failure = error
@@ -71,7 +81,7 @@ public final class ThrowawayPostgres: Sendable {
     }
 
     private static func forThisRun() throws -> ThrowawayPostgres {
-        guard let environmentURL else { return try start() }
+        guard let environmentURL else { return try start(settings: ["fsync=off"]) }
         return ThrowawayPostgres(baseURL: environmentURL, cluster: nil)
     }
 
@@ -80,10 +90,17 @@ public final class ThrowawayPostgres: Sendable {
         self.cluster = cluster
     }
 
-    deinit { cluster?.server.stop(signal: SIGQUIT, keepingFolder: false) }
+    deinit {
+        cluster?.server.stop(signal: SIGQUIT, keepingFolder: false)
+        // A server that was stopped before has left its folder.
+        if let cluster { try? FileManager.default.removeItem(at: cluster.folder) }
+    }
 
     /// Of the server; nil where the environment chose it.
     public var port: Int? { cluster?.port }
+
+    /// Host and port of the server; nil where the environment chose it.
+    public var address: String? { cluster.map { "\($0.address):\($0.port)" } }
 
     /// Makes an empty database.
     ///
@@ -104,6 +121,17 @@ public final class ThrowawayPostgres: Sendable {
     @discardableResult
     public func query(_ sql: String, url: String) throws -> String {
         try Command.run(command(sql, url: url)).trimmingCharacters(in: .newlines)
+    }
+
+    /// Runs SQL as a superuser in the database `postgres`; only for a cluster of one's own.
+    @discardableResult
+    public func queryAsSuperuser(_ sql: String) throws -> String {
+        try query(sql, url: try superuserURL())
+    }
+
+    func superuserURL() throws -> String {
+        guard let address else { throw TestSupportError("the server is not ours") }
+        return "postgres://postgres@\(address)/postgres"
     }
 
     /// A command that runs SQL with `psql`.
@@ -128,7 +156,7 @@ public final class ThrowawayPostgres: Sendable {
         let settings =
             [
                 "port=\(cluster.port)", "listen_addresses=\(cluster.address)",
-                "unix_socket_directories=\(cluster.folder.path)", "fsync=off",
+                "unix_socket_directories=\(cluster.folder.path)",
                 "full_page_writes=off", "shared_buffers=64MB",
                 "max_connections=200", "autovacuum=off",
             ] + cluster.settings
@@ -159,14 +187,6 @@ public final class ThrowawayPostgres: Sendable {
         throw TestSupportError("PostgreSQL does not start: \(text.suffix(2000))")
     }
 
-    private func createRole() throws {
-        guard let cluster else { return }
-        try query(
-            "create role \(Self.role) login createdb",
-            url: "postgres://postgres@\(cluster.address):\(cluster.port)/postgres"
-        )
-    }
-
     private func url(ofDatabase name: String) throws -> String {
         guard var parts = URLComponents(string: baseURL) else {
             throw TestSupportError("ENGRAM_TEST_POSTGRES_URL is not a URL")
@@ -178,10 +198,7 @@ public final class ThrowawayPostgres: Sendable {
     /// Makes a folder with the files of an empty cluster.
     private static func initialize() throws -> URL {
         guard let binaries else { throw TestSupportError("PostgreSQL is not installed") }
-        let folder = FileManager.default.temporaryDirectory
-            .appendingPathComponent("engram-postgres-\(UUID().uuidString.prefix(13))")
-        try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: false)
-        if geteuid() == 0 { try Command.run(["chown", "postgres", folder.path]) }
+        let folder = try makeFolder()
         let data = folder.appendingPathComponent("data").path
         try Command.run(
             asPostgres([
@@ -197,6 +214,15 @@ public final class ThrowawayPostgres: Sendable {
         return folder
     }
 
+    /// Makes an empty folder that the server may write to.
+    static func makeFolder() throws -> URL {
+        let folder = FileManager.default.temporaryDirectory
+            .appendingPathComponent("engram-postgres-\(UUID().uuidString.prefix(13))")
+        try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: false)
+        if geteuid() == 0 { try Command.run(["chown", "postgres", folder.path]) }
+        return folder
+    }
+
     /// PostgreSQL refuses to run as root.
     static func asPostgres(_ command: [String]) -> [String] {
         guard geteuid() == 0 else { return command }
@@ -207,7 +233,7 @@ public final class ThrowawayPostgres: Sendable {
         .environment["ENGRAM_TEST_POSTGRES_URL"]
 
     /// The folder of the newest server that is installed.
-    private static let binaries: String? = {
+    static let binaries: String? = {
         let root = "/usr/lib/postgresql"
         let versions = (try? FileManager.default.contentsOfDirectory(atPath: root)) ?? []
         return versions.compactMap(Int.init).sorted(by: >)

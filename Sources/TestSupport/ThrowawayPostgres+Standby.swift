@@ -1,0 +1,82 @@
+import Foundation
+
+/// Standbys and base backups; only for clusters of one's own.
+extension ThrowawayPostgres {
+    /// Starts an asynchronous standby of this server, from a base backup.
+    ///
+    /// - Parameter settings: As for ``start(settings:on:)``.
+    public func startStandby(settings: [String] = []) throws -> ThrowawayPostgres {
+        // After a cut, the standby may need what the primary has written since.
+        try set("wal_keep_size", to: "256MB")
+        return try startCopy(settings: settings, options: ["--write-recovery-conf"])
+    }
+
+    /// Starts a server from a base backup of this one; it accepts writes, and stays on the same timeline.
+    public func startRestoredCopy(settings: [String] = []) throws -> ThrowawayPostgres {
+        try startCopy(settings: settings, options: [])
+    }
+
+    /// Waits until this standby has everything that the primary has committed.
+    public func catchUp(with primary: ThrowawayPostgres) throws {
+        let position = try primary.queryAsSuperuser("select pg_current_wal_flush_lsn()")
+        try wait(until: "select pg_last_wal_replay_lsn() >= '\(position)'")
+    }
+
+    /// Ends the replication to this standby; it gets nothing that the primary commits after the call.
+    public func cutOff() throws {
+        try set("primary_conninfo", to: "")
+        try wait(until: "select not exists (select 1 from pg_stat_wal_receiver)")
+    }
+
+    /// Lets this standby follow a primary, also a new one.
+    public func follow(_ primary: ThrowawayPostgres) throws {
+        try set("primary_conninfo", to: try primary.superuserURL())
+    }
+
+    /// Makes this standby a primary, and waits until it accepts writes.
+    public func promote() throws {
+        try queryAsSuperuser("select pg_promote(wait => false)")
+        try wait(until: "select not pg_is_in_recovery()")
+    }
+
+    /// Changes a setting of the running server, and waits until new sessions have it.
+    public func set(_ name: String, to value: String) throws {
+        try queryAsSuperuser("alter system set \(name) = '\(value)'")
+        try queryAsSuperuser("select pg_reload_conf()")
+        try wait(until: "select current_setting('\(name)') = '\(value)'")
+    }
+
+    /// The URL of a database on several servers, in this order.
+    ///
+    /// - Parameter database: The URL of the database on any of them.
+    public static func url(_ database: String, on servers: [ThrowawayPostgres]) -> String {
+        let name = database.split(separator: "/").last ?? ""
+        return "postgres://\(role)@\(servers.compactMap(\.address).joined(separator: ","))/\(name)"
+    }
+
+    private func startCopy(settings: [String], options: [String]) throws -> ThrowawayPostgres {
+        guard let binaries = Self.binaries else {
+            throw TestSupportError("PostgreSQL is not installed")
+        }
+        let source = try superuserURL()
+        return try Self.start(settings: settings, on: nil) {
+            let folder = try Self.makeFolder()
+            let command = [
+                binaries + "/pg_basebackup", "--dbname", source, "--pgdata", folder.path + "/data",
+                "--checkpoint=fast", "--no-sync", "--no-manifest",
+            ]
+            try Command.run(Self.asPostgres(command + options))
+            return folder
+        }
+    }
+
+    private func wait(until condition: String) throws {
+        let deadline = ContinuousClock.now + .seconds(120)
+        while try queryAsSuperuser(condition) != "t" {
+            guard ContinuousClock.now < deadline else {
+                throw TestSupportError("not true after 120 s: \(condition)")
+            }
+            usleep(50_000)
+        }
+    }
+}
