@@ -82,6 +82,8 @@ public struct FaultKinds: OptionSet, Sendable, CustomStringConvertible {
     public static let addresses = FaultKinds(rawValue: 1 << 13)
     /// Ingesters come back with empty disks, also several at once.
     public static let lostDisks = FaultKinds(rawValue: 1 << 14)
+    /// The database goes back in time: a standby that is behind is promoted, or a backup is restored.
+    public static let goingBack = FaultKinds(rawValue: 1 << 15)
 
     public static let all = FaultKinds(rawValue: 1 << names.count - 1)
 
@@ -99,7 +101,7 @@ public struct FaultKinds: OptionSet, Sendable, CustomStringConvertible {
     public static let names = [
         "loss", "delay", "repetition", "partitions", "crashes", "clock-skew", "outages",
         "slowness", "scaling", "zone-loss", "full-disks", "damage", "shards", "addresses",
-        "lost-disks",
+        "lost-disks", "going-back",
     ]
 
     public var description: String {

@@ -30,6 +30,7 @@ import Testing
         Case(bug: .calleeNotChecked, faults: [.addresses]),
         Case(bug: .newDiskVouches, faults: [.lostDisks]),
         Case(bug: .lossNotSaid, faults: [.lostDisks]),
+        Case(bug: .flushedBlocksNotKept, faults: [.goingBack]),
     ]
 
     @Test func `there is a case for every bug that can be planted`() {

@@ -52,6 +52,15 @@ struct SampleModel {
         }
     }
 
+    /// Lets samples be found again whose deletion may have been committed after a time.
+    mutating func doubtDeletions(since time: Int64) {
+        for number in series.indices {
+            for (timestamp, sample) in series[number] where sample.deletedAt ?? .min >= time {
+                series[number][timestamp]?.deletedAt = nil
+            }
+        }
+    }
+
     /// What is wrong with an answer.
     struct Fault {
         var text: String

@@ -18,6 +18,12 @@ extension SimulatedCluster {
         storeEverything()
         guard failures.isEmpty else { return }
         hasUnseenDamage = false
+        // Other faults keep ingesters away for so long that they are given up, or damage logs.
+        if faults.isSubset(of: [.goingBack, .delay, .repetition, .clockSkew]), !mayRecordLoss,
+            let loss = database.losses.first
+        {
+            return fail("a loss is recorded although ingesters had all samples: \(loss)")
+        }
         askAll("after all windows were stored")
         guard failures.isEmpty else { return }
         mergeDays()

@@ -233,6 +233,9 @@ final class Client: @unchecked Sendable {
 
     // MARK: Deletions
 
+    /// Call it when the database has lost what came after a time: deletions count again only when an ingester has repeated them.
+    func doubtDeletions(since time: Int64) { model.doubtDeletions(since: time) }
+
     /// Deletes old samples of one series.
     ///
     /// Waits first until no write of these samples can be in progress.

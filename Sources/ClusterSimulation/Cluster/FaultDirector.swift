@@ -7,6 +7,8 @@ final class FaultDirector: @unchecked Sendable {
     var simulator: Simulator { cluster.simulator }
     private(set) var isActive = false
     private var hasDamaged = false
+    /// Whether a copy of the database waits to take its place.
+    var isDatabaseBehind = false
     /// Repairs that are still to be made.
     private var repairs: [Int: () -> Void] = [:]
     private var nextRepair = 0
@@ -48,7 +50,7 @@ final class FaultDirector: @unchecked Sendable {
             (.partitions, partition), (.crashes, crash), (.clockSkew, setClock),
             (.outages, outage), (.slowness, slowDown), (.scaling, scale), (.zoneLoss, loseZone),
             (.fullDisks, fillDisk), (.damage, damage), (.shards, resizeShard),
-            (.addresses, reuseAddress), (.lostDisks, loseDisk),
+            (.addresses, reuseAddress), (.lostDisks, loseDisk), (.goingBack, goBack),
         ]
         let possible = kinds.filter { cluster.faults.contains($0.0) }
         guard let (_, action) = simulator.chance.pick(possible) else { return }

@@ -67,7 +67,7 @@ final class IngesterMachine: @unchecked Sendable {
             limits: limits.table,
             log: log,
             store: settings.plantedBug == .flushMarkedBeforeStored
-                ? EagerBlockStore(store: store) : store,
+                ? EagerBlockStore(store: store) : cluster.keepingFlushes(store, on: disk),
             workers: InlineWorkers(),
             now: { process.wallClock },
             flushShare: {

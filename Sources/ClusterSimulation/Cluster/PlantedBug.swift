@@ -24,4 +24,6 @@ public enum PlantedBug: String, Sendable, CaseIterable {
     case newDiskVouches
     /// Answers do not say that samples are lost for good.
     case lossNotSaid
+    /// Ingesters keep nothing of what they have flushed.
+    case flushedBlocksNotKept
 }

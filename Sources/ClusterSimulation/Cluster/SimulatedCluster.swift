@@ -34,6 +34,8 @@ public final class SimulatedCluster: @unchecked Sendable {
     ///
     /// A damaged last record of a segment looks like a write that was not finished.
     var hasUnseenDamage = false
+    /// Whether the database has gone further back than ingesters keep their blocks.
+    var mayRecordLoss = false
 
     /// Midnight is in the middle of a run, so that a day is merged.
     private static let day: Int64 = 20_000 * 86_400_000
@@ -75,6 +77,7 @@ public final class SimulatedCluster: @unchecked Sendable {
         if drawn.contains(.damage) {
             drawn.subtract([
                 .partitions, .crashes, .zoneLoss, .fullDisks, .scaling, .addresses, .lostDisks,
+                .goingBack,
             ])
         }
         return drawn
@@ -275,7 +278,7 @@ public final class SimulatedCluster: @unchecked Sendable {
         let querier = Querier(
             settings: settings,
             directory: directory,
-            store: store,
+            store: followingTerms(store),
             deletions: self.settings.plantedBug == .tombstoneIgnored ? nil : store,
             deletionCopy: deletionCopy(of: process, store),
             workers: InlineWorkers(),

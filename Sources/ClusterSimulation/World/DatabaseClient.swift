@@ -12,16 +12,18 @@ struct DatabaseClient: BlockMaintenance, LeaseStore, DeletionStore, RingStore, D
 
     private static let timeout = Duration.seconds(3)
 
-    private func perform<Answer: Sendable>(
+    func perform<Answer: Sendable>(
         _ transaction: @escaping @Sendable (SimulatedDatabase) throws -> Answer
     ) async throws -> Answer {
         do {
-            return try await network.call(
+            let (answer, term, began) = try await network.call(
                 from: process,
                 to: database.endpoint,
                 within: Self.timeout,
                 mayRepeat: false
-            ) { try transaction($0) }
+            ) { (try transaction($0), $0.term, process.simulator.stepCount) }
+            process.noteDatabaseTerm(term, at: began)
+            return answer
         } catch let error as NetworkError {
             throw StoreError.unavailable("\(error)")
         }

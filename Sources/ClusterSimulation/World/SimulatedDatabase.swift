@@ -41,8 +41,9 @@ final class SimulatedDatabase: @unchecked Sendable {
     let endpoint = Endpoint<SimulatedDatabase>("database")
     var rows: [BlockKey: Row] = [:]
     /// Number of samples in all blocks that ingesters have stored.
-    private(set) var publishedSamples: [TenantID: Int] = [:]
+    var publishedSamples: [TenantID: Int] = [:]
     var deletions: [SeriesDeletion] = []
+    var deletionNumber: Int64 = 0
     var members: [String: MemberRow] = [:]
     var ringEpochs: [String: Int64] = [:]
     /// For each member that has left, the number of the last deletion that was processed with it.
@@ -55,6 +56,10 @@ final class SimulatedDatabase: @unchecked Sendable {
     var leaseEpoch: Int64 = 0
     /// None is ever acknowledged.
     var losses: [DataLoss] = []
+    var terms: [String: Term] = [:]
+    var unchecked: [StoreStatus.Unchecked] = []
+    /// The name of this run of the server.
+    private(set) var term = ""
     private let simulator: Simulator
 
     init(_ simulator: Simulator) {
@@ -65,6 +70,7 @@ final class SimulatedDatabase: @unchecked Sendable {
     /// Starts a server with everything that was committed.
     func startServer(clockError: Int64) {
         endpoint.process?.kill()
+        term = "\(simulator.stepCount)"
         endpoint.serve(
             self,
             in: SimulatedProcess("database", clockError: clockError, in: simulator)
@@ -233,9 +239,10 @@ final class SimulatedDatabase: @unchecked Sendable {
         of tenant: TenantID,
         in range: TimeRange
     ) -> SeriesDeletion {
+        deletionNumber += 1
         let deletion = SeriesDeletion(
             tenant: tenant,
-            number: Int64(deletions.count + 1),
+            number: deletionNumber,
             selectors: selectors,
             range: range,
             requestedAt: now
@@ -354,9 +361,13 @@ final class SimulatedDatabase: @unchecked Sendable {
     func unregister(_ member: RingMember) throws {
         try requireEpoch(of: member)
         guard let row = members.removeValue(forKey: member.instance) else { return }
+        departures[member.instance] = row.member.deletionsSeen ?? lastDeletionNotPending
+    }
+
+    /// No deletion up to this number is pending, for any tenant.
+    var lastDeletionNotPending: Int64 {
         let ordered = deletions.filter { $0.phase == .ordered }.map(\.number).min()
-        departures[member.instance] =
-            row.member.deletionsSeen ?? ordered.map { $0 - 1 } ?? deletions.map(\.number).max() ?? 0
+        return ordered.map { $0 - 1 } ?? deletions.map(\.number).max() ?? 0
     }
 
     private func requireEpoch(of member: RingMember) throws {

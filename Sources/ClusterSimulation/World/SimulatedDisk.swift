@@ -1,3 +1,6 @@
+internal import ClusterInterface
+internal import Ingestion
+
 /// The log files of one machine, and how much of each is synced.
 ///
 /// Sendable because only the thread of the simulation uses it; see ``Simulator``.
@@ -25,6 +28,8 @@ final class SimulatedDisk: @unchecked Sendable {
     var isFull = false
     /// As `LogIdentityFile`; nil on a new disk.
     var identity: (id: String, isComplete: Bool)?
+    var keptBlocks: [UInt64: NewBlock] = [:]
+    var flushNotes = FlushNotes()
 
     var numbers: [UInt64] { segments.keys.sorted() }
 
@@ -98,6 +103,6 @@ final class SimulatedDisk: @unchecked Sendable {
     /// Replaces the disk by an empty one.
     func replace() {
         remove(numbers)
-        identity = nil
+        (identity, keptBlocks, flushNotes) = (nil, [:], FlushNotes())
     }
 }

@@ -15,6 +15,9 @@ final class SimulatedProcess: ProcessClock, @unchecked Sendable {
     var clockError: Int64
     /// The longest extra delay of each message to or from it.
     var slowness = Duration.zero
+    /// The term of the database's server that has answered last.
+    private(set) var databaseTerm: String?
+    private var databaseTermSeenAt = 0
     private let startedAt: Int64
     private var onEnd: [() -> Void] = []
 
@@ -30,6 +33,11 @@ final class SimulatedProcess: ProcessClock, @unchecked Sendable {
 
     /// Milliseconds since its start, by a clock that does not go back.
     var uptime: Int64 { (simulator.now - startedAt) / 1000 }
+
+    /// - Parameter step: When the server answered; an answer of its predecessor may arrive later.
+    func noteDatabaseTerm(_ term: String, at step: Int) {
+        if step >= databaseTermSeenAt { (databaseTerm, databaseTermSeenAt) = (term, step) }
+    }
 
     func kill() {
         guard isAlive else { return }

@@ -1,0 +1,148 @@
+internal import ClusterInterface
+internal import HashRing
+internal import MetricsModel
+
+/// The transactions of `StoreHistory`, as in PostgresStorage.
+extension SimulatedDatabase {
+    struct Term {
+        var progress: Int64
+        var wentBackAt: Int64?
+    }
+
+    /// An ingester whose last heartbeat is this much older than the progress had stopped before; in milliseconds.
+    private static let longestSilence: Int64 = 120_000
+
+    func status(advancing: StoreStatus.Advance) -> StoreStatus {
+        var isMarkNew = recordTerm()
+        var row = terms[term] ?? Term(progress: now)
+        if !isMarkNew,
+            advancing == .always || advancing == .ifOld && abs(now - row.progress) >= 1000
+        {
+            row.progress = max(row.progress + 1, now)
+            terms[term] = row
+            isMarkNew = true
+        }
+        return StoreStatus(
+            mark: StoreMark(term: term, progress: row.progress),
+            isMarkNew: isMarkNew,
+            now: now,
+            wentBackAt: row.wentBackAt,
+            deletionsSeen: lastDeletionNotPending,
+            unchecked: unchecked
+        )
+    }
+
+    func noteWentBack() {
+        recordTerm()
+        if terms[term]?.wentBackAt == nil {
+            terms[term]?.wentBackAt = now
+            leaseEpoch += 1_000_000
+            deletionNumber += 1_000_000
+        }
+        for index in unchecked.indices {
+            unchecked[index].wentBack = true
+            unchecked[index].since = now
+        }
+    }
+
+    func noteChecked(_ instance: String, in term: String, isComplete: Bool) {
+        guard term == self.term,
+            let index = unchecked.firstIndex(where: { $0.instance == instance })
+        else { return }
+        if isComplete { unchecked.remove(at: index) } else { unchecked[index].cannotTell = true }
+    }
+
+    func orderAgain(_ deletion: SeriesDeletion) -> Bool {
+        let isKnown = deletions.contains {
+            $0.tenant == deletion.tenant && $0.selectors == deletion.selectors
+                && $0.range == deletion.range && $0.requestedAt == deletion.requestedAt
+        }
+        guard !isKnown else { return false }
+        _ = order(deletion.selectors, of: deletion.tenant, in: deletion.range)
+        deletions[deletions.count - 1].requestedAt = deletion.requestedAt
+        return true
+    }
+
+    /// Adds the row of the current term, and lists the ingesters that ran at the end of the one before.
+    ///
+    /// - Returns: false if the row exists.
+    @discardableResult
+    private func recordTerm() -> Bool {
+        guard terms[term] == nil else { return false }
+        unchecked.removeAll { !$0.wentBack }
+        for index in unchecked.indices {
+            unchecked[index].since = now
+            unchecked[index].range.end = now
+        }
+        if let reached = terms.values.map(\.progress).max() {
+            for (instance, row) in members
+            where row.heartbeatAt > reached - Self.longestSilence
+                && !unchecked.contains(where: { $0.instance == instance })
+            {
+                let range = TimeRange(start: row.storedThrough ?? row.registeredAt, end: now)
+                unchecked.append(
+                    StoreStatus.Unchecked(
+                        instance: instance,
+                        range: range,
+                        reached: reached,
+                        since: now
+                    )
+                )
+            }
+            unchecked.sort { $0.instance < $1.instance }
+        }
+        terms[term] = Term(progress: now)
+        return true
+    }
+
+    /// Copies everything, as a standby that falls behind or as a backup.
+    ///
+    /// - Returns: A function that puts the copy in place of the data.
+    func copy() -> () -> Void {
+        {
+            [
+                rows, publishedSamples, deletions, deletionNumber, members, ringEpochs, departures,
+                leases, leaseEpoch, losses, terms, unchecked
+            ] in
+            (self.rows, self.publishedSamples) = (rows, publishedSamples)
+            (self.deletions, self.deletionNumber) = (deletions, deletionNumber)
+            (self.members, self.ringEpochs, self.departures) = (members, ringEpochs, departures)
+            (self.leases, self.leaseEpoch) = (leases, leaseEpoch)
+            (self.losses, self.terms, self.unchecked) = (losses, terms, unchecked)
+        }
+    }
+}
+
+extension DatabaseClient: StoreHistory {
+    var currentTerm: String? { process.databaseTerm }
+
+    func status(advancing: StoreStatus.Advance) async throws -> StoreStatus {
+        try await perform { $0.status(advancing: advancing) }
+    }
+
+    func progress(ofTerms terms: [String]) async throws -> [String: Int64] {
+        try await perform { $0.terms.filter { terms.contains($0.key) }.mapValues(\.progress) }
+    }
+
+    func noteWentBack() async throws { try await perform { $0.noteWentBack() } }
+
+    func noteChecked(_ instance: String, in term: String, isComplete: Bool) async throws {
+        try await perform { $0.noteChecked(instance, in: term, isComplete: isComplete) }
+    }
+
+    func absentBlocks(_ ids: [BlockID], of tenant: TenantID) async throws -> [BlockID] {
+        try await perform { database in
+            ids.filter { id in !database.rows.keys.contains { $0.tenant == tenant && $0.id == id } }
+        }
+    }
+
+    func deletions(requestedSince time: Int64, limit: Int) async throws -> [SeriesDeletion] {
+        try await perform {
+            Array($0.deletions.filter { $0.requestedAt >= time }.reversed().prefix(limit))
+        }
+    }
+
+    func orderAgain(_ deletion: SeriesDeletion) async throws -> Bool {
+        try await perform { $0.orderAgain(deletion) }
+    }
+}
