@@ -1,23 +1,28 @@
 internal import AccessControl
-internal import AsyncHTTPClient
+package import AsyncHTTPClient
 internal import Foundation
 
 /// The proxies that the environment names, read as curl reads them: `http_proxy`, `https_proxy`, `all_proxy` and
 /// `no_proxy`, in small or capital letters.
-struct ProxyVariables {
+package struct ProxyVariables {
     private let variables: [String: String]
 
-    init(_ environment: [String: String]) { variables = environment }
+    package init(_ environment: [String: String]) { variables = environment }
 
     /// The proxy for a server; nil for a direct connection, which a server on this machine always gets.
-    func proxy(for server: ServerURL) throws -> HTTPClient.Configuration.Proxy? {
-        guard let text = self["\(server.scheme)_proxy"] ?? self["all_proxy"], !isExempt(server)
-        else {
-            return nil
-        }
+    ///
+    /// - Parameter address: The IP address of the server if it is known; `no_proxy` may name it instead of the host.
+    package func proxy(
+        for server: ServerURL,
+        address: String? = nil
+    ) throws -> HTTPClient.Configuration.Proxy? {
+        guard let text = self["\(server.scheme)_proxy"] ?? self["all_proxy"],
+            !isExempt(server.host, of: server), address.map({ isExempt($0, of: server) }) != true
+        else { return nil }
         let url = URLComponents(string: text.contains("://") ? text : "http://" + text)
         guard let url, let host = url.host, !host.isEmpty else {
-            throw QueryFailure("the proxy \"\(text)\" is not a URL")
+            // The text may hold a password, and servers log this error.
+            throw QueryFailure("the proxy of \(server.scheme)_proxy or all_proxy is not a URL")
         }
         switch url.scheme?.lowercased() {
         case "http":
@@ -39,8 +44,8 @@ struct ProxyVariables {
         [name, name.uppercased()].lazy.compactMap { variables[$0] }.first { !$0.isEmpty }
     }
 
-    private func isExempt(_ server: ServerURL) -> Bool {
-        let host = server.host.lowercased()
+    private func isExempt(_ host: String, of server: ServerURL) -> Bool {
+        let host = host.lowercased()
         if host == "localhost" || host == "::1" || host.hasPrefix("127.") { return true }
         let exceptions = (self["no_proxy"] ?? "").lowercased().split { $0 == "," || $0 == " " }
         return exceptions.contains { exception in
