@@ -66,7 +66,7 @@ final class GracefulClose: ChannelDuplexHandler {
             requests.append(
                 Request(
                     version: head.version,
-                    keepsAlive: head.isKeepAlive,
+                    keepsAlive: head.isKeepAlive && !Self.offersUpgrade(head),
                     awaitsPermission: head.headers.contains(name: "expect")
                 )
             )
@@ -74,6 +74,13 @@ final class GracefulClose: ChannelDuplexHandler {
         case .end: isReceivingRequest = false
         }
         context.fireChannelRead(data)
+    }
+
+    /// Whether the request offers to switch to another protocol, which a server may ignore (RFC 9110, 7.8).
+    ///
+    /// The decoder reads nothing after such a request, so its response has to end the connection.
+    private static func offersUpgrade(_ head: HTTPRequestHead) -> Bool {
+        head.method == .CONNECT || head.headers.contains(name: "upgrade")
     }
 
     func channelReadComplete(context: ChannelHandlerContext) {

@@ -110,7 +110,7 @@ public final class HTTPServer: Service {
     }
 
     private func serve() async throws {
-        let (onListening, isStopping) = (onListening, isStopping)
+        let onListening = onListening
         let application = Application(
             router: Router(
                 parts.routes,
@@ -121,18 +121,7 @@ public final class HTTPServer: Service {
                 allowsFederation: allowsFederation,
                 logger: logger
             ),
-            server: .protected(by: protect) { responder in
-                WatchedConnections(
-                    HTTP1Channel(
-                        responder: { (request, writer: consuming ResponseWriter, channel) in
-                            let request = ExpectedBody.answering(request, on: channel)
-                            try await responder(request, writer, channel)
-                        },
-                        configuration: Self.connections
-                    ),
-                    isStopping: isStopping
-                )
-            },
+            server: .negotiating(protect: protect, http1: Self.connections, isStopping: isStopping),
             configuration: ApplicationConfiguration(
                 address: .hostname(host, port: port),
                 serverName: "engram"

@@ -232,4 +232,44 @@ import Testing
             }
         }
     }
+
+    @Test(arguments: [
+        "GET /api/v1/query?query=7 HTTP/1.1\r\nUpgrade: h2c\r\nConnection: Upgrade, HTTP2-Settings\r\n"
+            + "HTTP2-Settings: AAEAAEAA\r\n\r\n",
+        "POST /api/v1/query HTTP/1.1\r\nUpgrade: TLS/1.2\r\nConnection: upgrade\r\n"
+            + "Content-Length: 7\r\n\r\nquery=7",
+    ])
+    func `an offer to upgrade is ignored, and its answer ends the connection`(
+        request: String
+    ) async throws {
+        try await LoopbackServer.run { server in
+            try await server.connect { connection in
+                try await connection.send(request)
+                let answer = try await connection.receiveAll()
+                #expect(answer.text.hasPrefix("HTTP/1.1 200 ") && answer.body.contains(#","7"]"#))
+                #expect(answer.head.contains("connection: close"))
+            }
+        }
+    }
+
+    @Test func `a connection without a request ends with its client, or with the server`()
+        async throws
+    {
+        try await LoopbackServer.run { server in
+            try await server.connect { connection in
+                try await connection.send("PRI * ")
+                connection.finishSending()
+                #expect(try await connection.receive(until: "no more") == "")
+            }
+            try await server.connect { silent in
+                // The server accepts connections in order.
+                try await server.connect { other in
+                    try await other.send(Self.get("query?query=1"))
+                    _ = try await other.receive(until: "}}")
+                }
+                await server.stop()
+                #expect(try await silent.receive(until: "no more") == "")
+            }
+        }
+    }
 }

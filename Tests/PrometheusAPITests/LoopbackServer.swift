@@ -29,6 +29,7 @@ struct LoopbackServer {
     ///   - isStopping: Whether the server tells its clients to go away.
     ///   - protect: Adds TLS to an accepted connection.
     static func run(
+        authentication: Authentication = .none(.anonymous),
         isStopping: Bool = false,
         protect: (@Sendable (any Channel) throws -> Void)? = nil,
         _ body: (inout LoopbackServer) async throws -> Void
@@ -37,6 +38,7 @@ struct LoopbackServer {
         let (ports, portSource) = AsyncStream.makeStream(of: Int.self)
         let server = server(
             SlowIngester(events: eventSource),
+            authentication: authentication,
             isStopping: { isStopping },
             protect: protect,
             onListening: { portSource.yield($0) }
@@ -104,6 +106,7 @@ struct LoopbackServer {
 
     private static func server(
         _ ingester: SlowIngester,
+        authentication: Authentication,
         isStopping: @escaping @Sendable () -> Bool,
         protect: (@Sendable (any Channel) throws -> Void)?,
         onListening: @escaping @Sendable (Int) -> Void
@@ -132,7 +135,7 @@ struct LoopbackServer {
         )
         return HTTPServer(
             parts: parts,
-            authentication: .none(.anonymous),
+            authentication: authentication,
             host: "127.0.0.1",
             port: 0,
             hosts: HostPolicy(isLocal: true),
@@ -176,7 +179,7 @@ struct LoopbackConnection {
 }
 
 /// An ingester without series that answers requests for the metric `slow` only when they are cancelled.
-private struct SlowIngester: IngesterClient, IngesterDirectory {
+struct SlowIngester: IngesterClient, IngesterDirectory {
     let events: AsyncStream<LoopbackServer.Event>.Continuation
 
     func readers() -> ReadSet { ReadSet(only: "slow", client: self) }

@@ -1,7 +1,6 @@
 import ClusterTransport
 import Foundation
 import HummingbirdCore
-import HummingbirdHTTP2
 import Logging
 import NIOCore
 import NIOEmbedded
@@ -36,13 +35,13 @@ struct SecureConnectionTests {
     }
 
     @Test func `a client that sends nothing is disconnected`() throws {
-        let connections = SecureConnections(
+        let connections = NegotiatedConnections(
             protect: { _ in },
             http1: WatchedConnections(
                 HTTP1Channel(responder: { _, _, _ in }),
                 isStopping: { false }
             ),
-            http2: HTTP2Channel(responder: { _, _, _ in })
+            http2: HTTP2Connections(responder: { _, _, _ in }, isStopping: { false })
         )
         let channel = EmbeddedChannel()
         _ = connections.setup(channel: channel, logger: Logger(label: "test"))

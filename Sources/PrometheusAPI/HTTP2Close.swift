@@ -1,0 +1,106 @@
+internal import NIOCore
+
+/// Closes a connection of HTTP/2 after its client has received every response, and in bounded time.
+///
+/// The framework sends GOAWAY with a ping, and closes when the ping is answered and the last stream has ended. That alone
+/// waits for ever for a silent client, and drops what a slow client has not received. This handler sees the bytes of the
+/// connection, and does for it what ``GracefulClose`` does for HTTP/1.
+final class HTTP2Close: ChannelDuplexHandler {
+    typealias InboundIn = ByteBuffer
+    typealias OutboundIn = IOData
+    typealias OutboundOut = IOData
+
+    /// How long a client without streams may take to answer GOAWAY.
+    static let goAwayTimeout = TimeAmount.seconds(2)
+    /// How long the client may take to close its end.
+    ///
+    /// It confirms what it reads, and bytes for a closed socket would reset the connection.
+    static let lingerTimeout = TimeAmount.seconds(5)
+
+    /// Whether connections have to end with their next request, because the process stops.
+    private let isStopping: () -> Bool
+
+    private var context: ChannelHandlerContext?
+    private var openStreams = 0
+    /// Whether the client is told to go away.
+    private var isQuiescing = false
+    private var isInputClosed = false
+    /// Whether a close was asked for; what the client still sends is dropped.
+    private var isClosing = false
+    private var timer: Scheduled<Void>?
+
+    init(isStopping: @escaping () -> Bool) { self.isStopping = isStopping }
+
+    func handlerAdded(context: ChannelHandlerContext) {
+        self.context = context
+        watchIdleness()
+    }
+
+    func handlerRemoved(context: ChannelHandlerContext) {
+        timer?.cancel()
+        self.context = nil
+    }
+
+    /// Keeps the connection open until the stream has ended.
+    func count(stream: any Channel) {
+        openStreams += 1
+        watchIdleness()
+        stream.closeFuture.assumeIsolated().whenComplete { [self] _ in
+            openStreams -= 1
+            watchIdleness()
+        }
+        guard !isQuiescing, isStopping(), let pipeline = context?.pipeline else { return }
+        // Not now, because the frame that opens the stream is still being read.
+        stream.eventLoop.execute {
+            pipeline.fireUserInboundEventTriggered(ChannelShouldQuiesceEvent())
+        }
+    }
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        if !isClosing { context.fireChannelRead(data) }
+    }
+
+    func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+        if event is ChannelShouldQuiesceEvent {
+            isQuiescing = true
+            watchIdleness()
+        } else if event as? ChannelEvent == .inputClosed {
+            isInputClosed = true
+            if isClosing { context.close(promise: nil) }
+        }
+        context.fireUserInboundEventTriggered(event)
+    }
+
+    func close(context: ChannelHandlerContext, mode: CloseMode, promise: EventLoopPromise<Void>?) {
+        guard mode == .all, !isInputClosed else {
+            return context.close(mode: mode, promise: promise)
+        }
+        context.channel.closeFuture.cascade(to: promise)
+        guard !isClosing else { return }
+        isClosing = true
+        schedule(in: HTTPServer.idleTimeout) { $0.close(promise: nil) }
+        // Writes end in order, so this one ends when the socket has taken all others.
+        context.writeAndFlush(wrapOutboundOut(.byteBuffer(ByteBuffer())))
+            .assumeIsolated().whenComplete { [self] result in
+                guard case .success = result else { return context.close(promise: nil) }
+                schedule(in: Self.lingerTimeout) { $0.close(promise: nil) }
+                context.close(mode: .output, promise: nil)
+            }
+    }
+
+    /// Closes a connection without streams if the framework has not closed it in time.
+    private func watchIdleness() {
+        guard !isClosing else { return }
+        timer?.cancel()
+        guard openStreams == 0 else { return }
+        schedule(in: (isQuiescing ? .zero : HTTPServer.idleTimeout) + Self.goAwayTimeout) {
+            [self] in close(context: $0, mode: .all, promise: nil)
+        }
+    }
+
+    private func schedule(in time: TimeAmount, _ body: @escaping (ChannelHandlerContext) -> Void) {
+        timer?.cancel()
+        guard let context else { return }
+        timer = context.eventLoop.assumeIsolated().scheduleTask(in: time) { body(context) }
+    }
+}

@@ -1,0 +1,107 @@
+internal import HTTPTypes
+internal import Hummingbird
+internal import HummingbirdCore
+internal import HummingbirdHTTP2
+internal import Logging
+internal import NIOCore
+internal import NIOTLS
+
+/// Connections of HTTP/2 or HTTP/1, as the client chooses: in the handshake of TLS, or else by its first bytes.
+struct NegotiatedConnections: ServerChildChannel {
+    enum Version: Sendable {
+        case http1(WatchedConnections.Value)
+        case http2(HTTP2Connections.Value)
+    }
+
+    struct Value: ServerChildChannelValue {
+        /// Known when the client has chosen.
+        let version: EventLoopFuture<Version>
+        let channel: any Channel
+    }
+
+    /// Adds TLS to a connection; nil for connections without TLS.
+    let protect: (@Sendable (any Channel) throws -> Void)?
+    let http1: WatchedConnections
+    let http2: HTTP2Connections
+
+    /// Longest time for a handshake; a client that only connects would hold its connection for ever.
+    private static let handshakeTimeout = TimeAmount.seconds(10)
+
+    func setup(channel: any Channel, logger: Logger) -> EventLoopFuture<Value> {
+        channel.eventLoop.makeCompletedFuture {
+            let pipeline = channel.pipeline.syncOperations
+            if let protect {
+                try protect(channel)
+            } else {
+                try pipeline.addHandler(PrefaceReader())
+            }
+            let negotiation = NIOTypedApplicationProtocolNegotiationHandler<Version> {
+                [http1, http2] result, channel in
+                if case .negotiated(HTTP2Connections.protocolName) = result {
+                    return http2.setup(channel: channel, logger: logger).map { .http2($0) }
+                }
+                return http1.setup(channel: channel, logger: logger).map { .http1($0) }
+            }
+            try pipeline.addHandler(negotiation)
+            let version = negotiation.protocolNegotiationResult
+            // Without TLS, proxies connect ahead of their requests.
+            let timeout = protect == nil ? HTTPServer.idleTimeout : Self.handshakeTimeout
+            let timer = channel.eventLoop.scheduleTask(in: timeout) { channel.close(promise: nil) }
+            version.whenComplete { _ in timer.cancel() }
+            return Value(version: version, channel: channel)
+        }
+    }
+
+    func handle(value: Value, logger: Logger) async {
+        // Failed handshakes are reported where TLS is added.
+        let version = await withTaskCancellationHandler {
+            try? await value.version.get()
+        } onCancel: {
+            value.channel.close(promise: nil)
+        }
+        switch version {
+        case .http1(let connection): await http1.handle(value: connection, logger: logger)
+        case .http2(let connection): await http2.handle(value: connection, logger: logger)
+        case nil: break
+        }
+    }
+}
+
+extension HTTPServerBuilder {
+    /// Makes connections of HTTP/1 and of HTTP/2.
+    ///
+    /// - Parameters:
+    ///   - protect: Adds TLS to an accepted connection; nil for connections without TLS.
+    ///   - http1: The limits of HTTP/1.
+    ///   - isStopping: Whether clients have to look for another server.
+    static func negotiating(
+        protect: (@Sendable (any Channel) throws -> Void)?,
+        http1: HTTP1Channel.Configuration,
+        isStopping: @escaping @Sendable () -> Bool
+    ) -> HTTPServerBuilder {
+        HTTPServerBuilder { router in
+            let responder: HTTPChannelHandler.Responder = { request, writer, channel in
+                let request = ExpectedBody.answering(request, on: channel)
+                try await router(request.withKnownMethod, writer, channel)
+            }
+            return NegotiatedConnections(
+                protect: protect,
+                http1: WatchedConnections(
+                    HTTP1Channel(responder: responder, configuration: http1),
+                    isStopping: isStopping
+                ),
+                http2: HTTP2Connections(responder: responder, isStopping: isStopping)
+            )
+        }
+    }
+}
+
+extension Request {
+    /// The request as the router can refuse it if the method is a rare one, such as PROPFIND.
+    fileprivate var withKnownMethod: Request {
+        guard !Router<APIContext>.methods.contains(method) else { return self }
+        var head = head
+        head.method = .trace
+        return Request(head: head, body: body)
+    }
+}

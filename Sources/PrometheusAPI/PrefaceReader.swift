@@ -1,0 +1,38 @@
+internal import NIOCore
+internal import NIOTLS
+
+/// Tells by the first bytes of a connection without TLS whether it has HTTP/2 (RFC 9113, 3.3), and removes itself.
+///
+/// It reports the protocol as a handshake of TLS does, so that both kinds of connections are set up alike.
+final class PrefaceReader: ChannelInboundHandler, RemovableChannelHandler {
+    typealias InboundIn = ByteBuffer
+    typealias InboundOut = ByteBuffer
+
+    private static let preface = Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8)
+
+    /// A beginning of the preface.
+    private var received: ByteBuffer?
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        received.setOrWriteImmutableBuffer(unwrapInboundIn(data))
+        guard let bytes = received else { return }
+        let isLikePreface = zip(bytes.readableBytesView, Self.preface).allSatisfy { $0 == $1 }
+        guard !isLikePreface || bytes.readableBytes >= Self.preface.count else { return }
+        received = nil
+        context.fireUserInboundEventTriggered(
+            TLSUserEvent.handshakeCompleted(
+                negotiatedProtocol: isLikePreface ? HTTP2Connections.protocolName : nil
+            )
+        )
+        context.fireChannelRead(wrapInboundOut(bytes))
+        context.pipeline.syncOperations.removeHandler(context: context, promise: nil)
+    }
+
+    /// Ends a connection without a request if the server stops, or the client will send nothing more.
+    func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+        if event is ChannelShouldQuiesceEvent || event as? ChannelEvent == .inputClosed {
+            context.close(promise: nil)
+        }
+        context.fireUserInboundEventTriggered(event)
+    }
+}

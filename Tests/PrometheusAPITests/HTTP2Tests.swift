@@ -1,0 +1,152 @@
+import AccessControl
+import Foundation
+import HummingbirdCore
+import Logging
+import NIOCore
+import NIOEmbedded
+import TestSupport
+import Testing
+
+@testable import PrometheusAPI
+
+/// HTTP/2 without TLS, as the sidecars of a service mesh speak it.
+@Suite(.timeLimit(.minutes(3))) struct HTTP2Tests {
+    /// With settings that let the server send 0x7F7F7F bytes of a response on each stream.
+    private static let preface =
+        "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(4, "\0\u{4}\0\u{7F}\u{7F}\u{7F}", stream: 0)
+    /// The head of the frame GOAWAY, and of RST_STREAM for the first stream.
+    private static let (goAway, reset) = ("\0\0\u{8}\u{7}\0\0\0\0\0", "\0\0\u{4}\u{3}\0\0\0\0\u{1}")
+
+    /// A frame of less than 128 bytes, all of which are ASCII.
+    private static func frame(
+        _ type: UInt8,
+        _ payload: String,
+        flags: UInt8 = 0,
+        stream: UInt8 = 1
+    )
+        -> String
+    {
+        let head = [0, 0, UInt8(payload.utf8.count), type, flags, 0, 0, 0, stream]
+        return String(decoding: head, as: UTF8.self) + payload
+    }
+
+    /// A whole request on the first stream, with headers that are not compressed.
+    private static func get(_ query: String) -> String {
+        let fields = [
+            ":method", "GET", ":scheme", "http", ":authority", "x",
+            ":path", "/api/v1/query?query=\(query)",
+        ]
+        let block = fields.enumerated().map { index, text in
+            (index % 2 == 0 ? "\0" : "") + String(UnicodeScalar(UInt8(text.utf8.count))) + text
+        }
+        return frame(1, block.joined(), flags: 5)
+    }
+
+    /// The body, the version of HTTP and the status.
+    private static func curl(_ server: LoopbackServer, _ arguments: [String]) throws -> String {
+        try Command.run(
+            ["curl", "-sS", "--http2-prior-knowledge", "-w", " %{http_version} %{http_code}"]
+                + arguments + ["http://127.0.0.1:\(server.port)/api/v1/query"]
+        )
+    }
+
+    @Test(arguments: [[], ["-H", "Expect: 100-continue", "--expect100-timeout", "600"]])
+    func `a client that knows it is answered in HTTP/2`(options: [String]) async throws {
+        try await LoopbackServer.run { server in
+            let answer = try Self.curl(server, ["-d", "query=7"] + options)
+            #expect(answer.hasSuffix(#""7"]}} 2 200"#), "\(answer)")
+        }
+    }
+
+    @Test func `tokens and mesh identities count as in HTTP/1`() async throws {
+        var mesh = MeshAccess()
+        mesh.proxies = ["127.0.0.6"].compactMap(IPNetwork.init)
+        mesh.rules = [try MeshRule("spiffe://c/a t read")]
+        let tokens = TestTokens(["t": Caller(name: "t", tenants: .all, scopes: [.write])])
+        let authentication = TokenAuthentication(tokens, mesh: mesh, pause: .zero)
+        try await LoopbackServer.run(authentication: .token(authentication)) { server in
+            let identity = ["-H", "x-forwarded-client-cert: URI=spiffe://c/a"]
+            for (options, status) in [
+                (identity + ["--interface", "127.0.0.6"], 200), (identity, 401), ([], 401),
+                (["-H", "Authorization: Bearer t"], 403),
+            ] {
+                let answer = try Self.curl(server, ["-d", "query=7"] + options)
+                #expect(answer.hasSuffix(" 2 \(status)"), "\(answer)")
+            }
+        }
+    }
+
+    @Test func `a query ends when its client goes away`() async throws {
+        try await LoopbackServer.run { server in
+            try await server.connect { connection in
+                try await connection.send(Self.preface + Self.get("slow"))
+                #expect(await server.nextEvent() == .asked)
+            }
+            #expect(await server.nextEvent() == .cancelled)
+        }
+    }
+
+    @Test func `a server that is about to stop answers, and ends the connection`() async throws {
+        try await LoopbackServer.run(isStopping: true) { server in
+            try await server.connect { connection in
+                try await connection.send(Self.preface + Self.get("7"))
+                // The ping of the server gets no answer.
+                let received = try await connection.receive(until: "no more")
+                #expect(received.contains(Self.goAway) && received.contains(#","7"]"#))
+            }
+        }
+    }
+
+    @Test func `every byte arrives when the server stops meanwhile`() async throws {
+        try await LoopbackServer.run { server in
+            try await server.connect(receiveBuffer: 4096) { connection in
+                // About 150 kB, more than the window of a new connection.
+                try await connection.send(
+                    Self.preface + Self.get("vector(1.2345678)%5B6000s:1s%5D")
+                )
+                var received = try await connection.receive(until: "resultType")
+                await server.stop()
+                received += try await connection.receive(until: Self.goAway)
+                try await connection.send(Self.frame(8, "\0\u{7F}\0\0", stream: 0))
+                received += try await connection.receive(until: "no more")
+                #expect(received.contains("]]}]}}") && !received.contains(Self.reset))
+            }
+        }
+    }
+
+    private static func connection() throws -> EmbeddedChannel {
+        let connections = NegotiatedConnections(
+            protect: nil,
+            http1: WatchedConnections(
+                HTTP1Channel(responder: { _, _, _ in }),
+                isStopping: { false }
+            ),
+            http2: HTTP2Connections(responder: { _, _, _ in }, isStopping: { false })
+        )
+        let channel = EmbeddedChannel()
+        _ = connections.setup(channel: channel, logger: Logger(label: "test"))
+        try channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1)).wait()
+        return channel
+    }
+
+    @Test func `the preface may come a byte at a time`() throws {
+        let channel = try Self.connection()
+        for byte in Self.preface.utf8 { try channel.writeInbound(ByteBuffer(bytes: [byte])) }
+        let settings = try #require(try channel.readOutbound(as: ByteBuffer.self))
+        #expect(settings.getInteger(at: settings.readerIndex + 3, as: UInt8.self) == 4)
+        channel.pipeline.fireUserInboundEventTriggered(ChannelEvent.inputClosed)
+        #expect(!channel.isActive)
+    }
+
+    @Test(arguments: ["", "PRI * ", preface])
+    func `a silent client is disconnected`(sent: String) throws {
+        let channel = try Self.connection()
+        if !sent.isEmpty { try channel.writeInbound(ByteBuffer(string: sent)) }
+        channel.embeddedEventLoop.advanceTime(by: HTTPServer.idleTimeout - .seconds(1))
+        #expect(channel.isActive)
+        channel.embeddedEventLoop.advanceTime(
+            by: .seconds(1) + HTTP2Close.goAwayTimeout + HTTP2Close.lingerTimeout
+        )
+        #expect(!channel.isActive)
+    }
+}
