@@ -11,6 +11,8 @@ public enum AccessRefusal: Error, Equatable, CustomStringConvertible {
     case webToken(JWTRefusal)
     /// There is no token, and the mesh identity is forwarded by an address that is not believed.
     case unknownProxy
+    /// There is no token, and the mesh identity comes through a sidecar that cannot read the request.
+    case sidecarWithTLS
     /// The proxy of the mesh does not say who the client is.
     case noIdentity
     /// No rule is about the mesh identity.
@@ -39,7 +41,7 @@ public enum AccessRefusal: Error, Equatable, CustomStringConvertible {
 
     public var reason: Reason {
         switch self {
-        case .missing, .unknownProxy: .missing
+        case .missing, .unknownProxy, .sidecarWithTLS: .missing
         case .invalid, .webToken, .noIdentity, .foreignIdentity: .invalid
         case .expired: .expired
         case .missingScope, .partialView: .scope
@@ -58,6 +60,9 @@ public enum AccessRefusal: Error, Equatable, CustomStringConvertible {
         case .unknownProxy:
             "an access token is required: x-forwarded-client-cert counts only from the addresses in "
                 + "auth.meshProxies"
+        case .sidecarWithTLS:
+            "x-forwarded-client-cert does not count from a sidecar, which passes TLS on unread; "
+                + "remove http.tlsCertificateFile and http.tlsKeyFile, or use access tokens"
         case .noIdentity: "x-forwarded-client-cert does not have one SPIFFE ID of the client"
         case .foreignIdentity(let identity): "no rule of auth.meshIdentities is for \(identity)"
         case .missingScope(let scope): "the client does not have the scope \(scope.rawValue)"

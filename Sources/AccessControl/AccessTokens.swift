@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// An access token as it is stored, without its secret.
 public struct AccessToken: Sendable {
     public var id: String
@@ -18,13 +20,13 @@ public struct AccessToken: Sendable {
 
 /// All access tokens that are not revoked.
 public struct AccessTokens: Sendable {
-    private let tokens: [String: AccessToken]
+    private let tokens: [ByteString: AccessToken]
 
     /// Compared with the hash of unknown tokens, so that they take as long as wrong secrets.
     private static let noHash = String(repeating: "-", count: 64)
 
     public init(_ tokens: [AccessToken]) {
-        self.tokens = Dictionary(tokens.map { ($0.id, $0) }) { first, _ in first }
+        self.tokens = Dictionary(tokens.map { (ByteString($0.id), $0) }) { first, _ in first }
     }
 
     /// Finds out who presents a token.
@@ -32,7 +34,7 @@ public struct AccessTokens: Sendable {
     /// - Parameter now: Milliseconds since the Unix epoch.
     public func caller(presenting text: String, at now: Int64) throws(AccessRefusal) -> Caller {
         guard let presented = PresentedToken(text) else { throw .invalid }
-        let token = tokens[presented.id]
+        let token = tokens[bytesOf: presented.id]
         guard presented.matches(token?.hash ?? Self.noHash), let token else { throw .invalid }
         guard now < token.expiresAt ?? .max else { throw .expired }
         return token.caller

@@ -10,6 +10,13 @@ public struct Caller: Sendable, Equatable {
 
         /// Stands for ``all`` in lists of names.
         static let allName = "*"
+
+        /// With each tenant once: an identity provider may shorten two groups to the same name.
+        fileprivate var distinct: Tenants {
+            guard case .only(let tenants) = self else { return self }
+            var seen: Set<TenantID> = []
+            return .only(tenants.filter { seen.insert($0).inserted })
+        }
     }
 
     /// Names the caller in logs; not a secret.
@@ -26,7 +33,7 @@ public struct Caller: Sendable, Equatable {
         visible: [LabelMatcher] = []
     ) {
         self.name = name
-        self.tenants = tenants
+        self.tenants = tenants.distinct
         self.scopes = scopes
         self.visible = visible
     }

@@ -1,6 +1,8 @@
 /// What Envoy says in the header `x-forwarded-client-cert` about the client that connected to it.
 ///
 /// Each proxy on the way may add an element after a comma. Only the last one is by the proxy that connects to us.
+///
+/// It is read as bytes: as characters, the end of a client's element could merge with the comma behind it.
 struct ForwardedCertificate {
     /// Keys in lower case, and their values; a key can repeat.
     private var fields: [(key: String, value: String)] = []
@@ -9,7 +11,7 @@ struct ForwardedCertificate {
     ///
     /// - Returns: nil if the header is malformed.
     init?(lastOf header: String) {
-        var rest = header[...]
+        var rest = Array(header.utf8)[...]
         repeat {
             fields = []
             repeat {
@@ -27,28 +29,31 @@ struct ForwardedCertificate {
     }
 
     /// `Key=Value`, where a value with separators is in double quotes.
-    private static func field(_ rest: inout Substring) -> (key: String, value: String)? {
-        rest = rest.drop { $0 == " " }
-        let key = rest.prefix { !"=;,\"".contains($0) }
-        rest = rest[key.endIndex...]
+    private static func field(_ rest: inout ArraySlice<UInt8>) -> (key: String, value: String)? {
+        while skip(" ", &rest) {}
+        let key = text(before: "=;,\"", &rest).lowercased()
         guard !key.isEmpty, skip("=", &rest) else { return nil }
-        guard skip("\"", &rest) else {
-            let value = rest.prefix { !";,\"".contains($0) }
-            rest = rest[value.endIndex...]
-            return (key.lowercased(), String(value))
-        }
-        var value = ""
-        while let character = rest.popFirst() {
-            if character == "\"" { return (key.lowercased(), value) }
+        guard skip("\"", &rest) else { return (key, text(before: ";,\"", &rest)) }
+        let quote = UInt8(ascii: "\"")
+        var value: [UInt8] = []
+        while let byte = rest.popFirst() {
+            if byte == quote { return (key, String(decoding: value, as: UTF8.self)) }
             // Envoy writes a backslash only before a quote.
-            let isEscape = character == "\\" && rest.first == "\""
-            value.append(isEscape ? rest.removeFirst() : character)
+            let isEscape = byte == UInt8(ascii: "\\") && rest.first == quote
+            value.append(isEscape ? rest.removeFirst() : byte)
         }
         return nil
     }
 
-    private static func skip(_ character: Character, _ rest: inout Substring) -> Bool {
-        guard rest.first == character else { return false }
+    /// Takes the bytes up to the first of the separators.
+    private static func text(before separators: String, _ rest: inout ArraySlice<UInt8>) -> String {
+        let bytes = rest.prefix { !separators.utf8.contains($0) }
+        rest = rest[bytes.endIndex...]
+        return String(decoding: bytes, as: UTF8.self)
+    }
+
+    private static func skip(_ character: Unicode.Scalar, _ rest: inout ArraySlice<UInt8>) -> Bool {
+        guard rest.first == UInt8(ascii: character) else { return false }
         rest.removeFirst()
         return true
     }

@@ -21,10 +21,19 @@ public struct IPNetwork: Sendable, Equatable, CustomStringConvertible {
     }
 
     public func contains(_ host: String) -> Bool {
-        guard let other = Self.bytes(host), other.count == address.count else { return false }
-        return (0..<length).allSatisfy { bit in
-            (address[bit / 8] ^ other[bit / 8]) & (0x80 >> (bit % 8)) == 0
-        }
+        Self.bytes(host).map { hasSameBits(as: $0, count: length) } ?? false
+    }
+
+    /// Whether some address is in both.
+    func overlaps(_ other: IPNetwork) -> Bool {
+        hasSameBits(as: other.address, count: min(length, other.length))
+    }
+
+    private func hasSameBits(as other: [UInt8], count: Int) -> Bool {
+        other.count == address.count
+            && (0..<count).allSatisfy { bit in
+                (address[bit / 8] ^ other[bit / 8]) & (0x80 >> (bit % 8)) == 0
+            }
     }
 
     private static func bytes(_ text: String) -> [UInt8]? {

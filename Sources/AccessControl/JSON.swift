@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// A JSON value of a token or of a key set.
 enum JSON: Sendable, Equatable {
     case null
@@ -5,12 +7,12 @@ enum JSON: Sendable, Equatable {
     case number(Double)
     case string(String)
     case array([JSON])
-    case object([String: JSON])
+    case object([ByteString: JSON])
 
     /// The member of an object; nil if there is none.
     subscript(name: String) -> JSON? {
         guard case .object(let members) = self else { return nil }
-        return members[name]
+        return members[bytesOf: name]
     }
 
     var string: String? {

@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// Reads JSON as RFC 8259 defines it, and refuses what two readers may understand differently.
 struct JSONReader {
     /// The bytes are not JSON, or nested too deeply.
@@ -56,12 +58,12 @@ struct JSONReader {
     }
 
     private mutating func object(depth: Int) throws(Failure) -> JSON {
-        var members: [String: JSON] = [:]
+        var members: [ByteString: JSON] = [:]
         try require("{")
         if skip("}") { return .object(members) }
         repeat {
             guard next() == UInt8(ascii: "\"") else { throw failure }
-            let name = try string()
+            let name = ByteString(try string())
             try require(":")
             // Of two members with one name, another reader may take the other one.
             guard members.updateValue(try value(depth: depth + 1), forKey: name) == nil else {

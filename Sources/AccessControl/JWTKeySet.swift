@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// The public keys of the issuer of JSON Web Tokens (RFC 7517, section 5).
 public struct JWTKeySet: Sendable {
     /// Why some bytes are not a key set.
@@ -45,6 +47,7 @@ public struct JWTKeySet: Sendable {
     /// - Parameter id: The `kid` of the token. Without one, only one key may be for the algorithm.
     func key(_ id: String?, for algorithm: SignatureAlgorithm) throws(JWTRefusal) -> VerificationKey
     {
+        let id = id.map { ByteString($0) }
         let fitting = keys.filter { (id == nil || $0.id == id) && $0.isFor(algorithm) }
         guard let key = fitting.first, fitting.count == 1 || id != nil else { throw .unknownKey }
         return key

@@ -2,24 +2,40 @@ internal import MetricsModel
 
 /// Which JSON Web Tokens are accepted, and how their claims say what a client may do.
 public struct JWTPolicy: Sendable, Equatable {
-    /// The required `iss`; empty accepts every issuer.
+    /// The required `iss`, or ``wildcard``; while it is empty, every token is refused.
     public var issuer = ""
-    /// `aud` must have one of these; empty accepts every audience.
+    /// `aud` must have one of these, unless one is ``wildcard``; while there are none, every token is refused.
     public var audiences: [String] = []
-    /// A path of names with dots between them, as the next two.
+    /// A path of names with dots between them, as all names of claims here.
     public var tenantClaim = "tenants"
-    public var scopeClaim = "scope"
+    /// A token has the scopes of all of these.
+    public var scopeClaims = ["scope"]
+    /// What stands before and after the name of a scope in those claims.
+    public var scopePrefix = ""
+    public var scopeSuffix = ""
     /// Empty if no token has selectors.
     public var selectorClaim = ""
-    /// The scopes of tokens without ``scopeClaim``.
+    /// The scopes of tokens without any of ``scopeClaims``.
     public var defaultScopes: [Scope] = []
 
+    /// Stands for any issuer, or any audience.
+    public static let wildcard = "*"
     /// How far the clock of an issuer may be from ours, milliseconds.
     static let leeway: Int64 = 30_000
     /// Most bytes of `sub`, which gets into logs.
     private static let maximumSubjectSize = 255
 
     public init() {}
+
+    /// Why every token is refused; nil if issuer and audience are set.
+    ///
+    /// One key may sign for several issuers and services, so a signature alone proves too little (RFC 8725, 3.8 and 3.9).
+    public var missingSettings: JWTRefusal? {
+        let keys =
+            (issuer.isEmpty ? ["auth.jwtIssuer"] : [])
+            + (audiences.isEmpty ? ["auth.jwtAudience"] : [])
+        return keys.isEmpty ? nil : .missingSettings(keys)
+    }
 
     /// Who presents a token with these claims.
     ///
@@ -39,13 +55,7 @@ public struct JWTPolicy: Sendable, Equatable {
             guard let start = Self.milliseconds(start) else { throw .claim("nbf") }
             guard now >= start - Self.leeway else { throw .webToken(.notYetValid) }
         }
-        guard issuer.isEmpty || claims["iss"] == .string(issuer) else {
-            throw .webToken(.wrongIssuer)
-        }
-        let audience = claims["aud"].flatMap { $0.strings ?? $0.string.map { [$0] } } ?? []
-        guard audiences.isEmpty || audiences.contains(where: audience.contains) else {
-            throw .webToken(.wrongAudience)
-        }
+        try checkIssuerAndAudience(claims)
         guard let subject = claims["sub"]?.string,
             1...Self.maximumSubjectSize ~= subject.utf8.count
         else { throw .claim("sub") }
@@ -56,6 +66,19 @@ public struct JWTPolicy: Sendable, Equatable {
             visible: try visible(claims, selector)
         )
         return (caller, expiry + Self.leeway)
+    }
+
+    private func checkIssuerAndAudience(_ claims: JSON) throws(AccessRefusal) {
+        if let missingSettings { throw .webToken(missingSettings) }
+        guard
+            issuer == Self.wildcard
+                || claims["iss"]?.string.map({ ByteString($0) }) == ByteString(issuer)
+        else { throw .webToken(.wrongIssuer) }
+        let named = claims["aud"].flatMap { $0.strings ?? $0.string.map { [$0] } } ?? []
+        let isForUs = audiences.contains { audience in
+            audience == Self.wildcard || named.contains { ByteString($0) == ByteString(audience) }
+        }
+        guard isForUs else { throw .webToken(.wrongAudience) }
     }
 
     /// A `NumericDate`: seconds since the Unix epoch, maybe with a fraction.
@@ -78,10 +101,21 @@ public struct JWTPolicy: Sendable, Equatable {
 
     /// Scopes of other services are ignored.
     private func scopes(_ claims: JSON) throws(AccessRefusal) -> Set<Scope> {
-        guard let claim = claims.member(at: scopeClaim[...]) else { return Set(defaultScopes) }
-        let words = claim.strings ?? claim.string?.split(separator: " ").map(String.init)
-        guard let words else { throw .claim(scopeClaim) }
-        return Set(words.compactMap(Scope.init))
+        let present = scopeClaims.compactMap { name in
+            claims.member(at: name[...]).map { (name, $0) }
+        }
+        guard !present.isEmpty else { return Set(defaultScopes) }
+        var words: Set<ByteString> = []
+        for (name, claim) in present {
+            let own = claim.strings ?? claim.string?.split(separator: " ").map(String.init)
+            guard let own else { throw .claim(name) }
+            words.formUnion(own.map { ByteString($0) })
+        }
+        return Set(
+            Scope.allCases.filter {
+                words.contains(ByteString(scopePrefix + $0.rawValue + scopeSuffix))
+            }
+        )
     }
 
     private func visible(

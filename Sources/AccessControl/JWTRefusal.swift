@@ -12,6 +12,8 @@ public enum JWTRefusal: Error, Equatable, CustomStringConvertible {
     case wrongSignature
     /// `nbf` is in the future.
     case notYetValid
+    /// The server has no value for these configuration keys, and accepts no token.
+    case missingSettings([String])
     case wrongIssuer
     case wrongAudience
     /// The claim is missing, or its value cannot be used.
@@ -33,6 +35,9 @@ public enum JWTRefusal: Error, Equatable, CustomStringConvertible {
         case .unknownKey: "the key set has no key with its kid and its algorithm"
         case .wrongSignature: "its signature is wrong"
         case .notYetValid: "it is not valid yet"
+        case .missingSettings(let keys):
+            "the server accepts no JSON Web Token until \(keys.joined(separator: " and ")) "
+                + "\(keys.count == 1 ? "is" : "are") set; the value \"\(JWTPolicy.wildcard)\" accepts any"
         case .wrongIssuer: "it is from another issuer"
         case .wrongAudience: "it is for another audience"
         case .claim(let name): "its claim \(name) is missing or cannot be used"

@@ -5,13 +5,29 @@ public struct MeshAccess: Sendable, Equatable {
     /// The first one that is about an identity counts.
     public var rules: [MeshRule] = []
 
+    /// Where sidecars connect from: loopback, and the address of Istio's for IPv6.
+    private static let sidecars = ["127.0.0.0/8", "::1", "::6"].compactMap(IPNetwork.init)
+
     public init() {}
+
+    /// Whether some of the proxies are sidecars, which are not believed on connections with TLS.
+    public var hasSidecars: Bool {
+        proxies.contains { proxy in Self.sidecars.contains(where: proxy.overlaps) }
+    }
 
     /// - Parameters:
     ///   - header: The value of `x-forwarded-client-cert`.
     ///   - peer: The address that the request comes from.
-    public func caller(forwarded header: String, by peer: String) throws(AccessRefusal) -> Caller {
+    ///   - hasTLS: Whether the connection has TLS. A sidecar passes that on unread, so the header is the client's own.
+    public func caller(
+        forwarded header: String,
+        by peer: String,
+        hasTLS: Bool
+    ) throws(AccessRefusal) -> Caller {
         guard proxies.contains(where: { $0.contains(peer) }) else { throw .unknownProxy }
+        guard !hasTLS || !Self.sidecars.contains(where: { $0.contains(peer) }) else {
+            throw .sidecarWithTLS
+        }
         guard let identity = ForwardedCertificate(lastOf: header)?.identity else {
             throw .noIdentity
         }

@@ -7,7 +7,7 @@ internal import MetricsModel
 public struct MeshRule: Sendable, Equatable, CustomStringConvertible {
     public let description: String
     /// What is between the slashes of the identity.
-    private let parts: [Substring]
+    private let parts: [ByteString]
     /// nil if the identity names the tenant.
     private let tenants: Caller.Tenants?
     private let scopes: Set<Scope>
@@ -25,7 +25,8 @@ public struct MeshRule: Sendable, Equatable, CustomStringConvertible {
         guard words.count >= 3 else {
             throw Failure(description: "expected an identity, a tenant and scopes")
         }
-        parts = words[0].split(separator: "/", omittingEmptySubsequences: false)
+        self.parts = Self.parts(of: words[0])
+        let parts = self.parts.map(\.string)
         guard words[0].hasPrefix(Self.scheme), parts.count > 3, !parts[2].isEmpty,
             !parts.dropLast().contains(where: { $0.contains("*") }),
             parts.last == "*" || parts.last?.contains("*") == false
@@ -49,18 +50,23 @@ public struct MeshRule: Sendable, Equatable, CustomStringConvertible {
 
     /// - Returns: nil if the rule is not about this identity.
     func caller(_ identity: String) -> Caller? {
-        let own = identity.split(separator: "/", omittingEmptySubsequences: false)
+        let own = Self.parts(of: identity)
         let isOpen = parts.last == "*"
         guard isOpen ? own.count >= parts.count : own.count == parts.count else { return nil }
         var tenants = tenants
         for (part, own) in zip(isOpen ? parts.dropLast() : parts, own) where part != own {
-            guard part == Self.placeholder, let tenant = try? TenantID(String(own)) else {
+            guard part.string == Self.placeholder, let tenant = try? TenantID(own.string) else {
                 return nil
             }
             tenants = .only([tenant])
         }
         guard let tenants else { return nil }
         return Caller(name: identity, tenants: tenants, scopes: scopes)
+    }
+
+    private static func parts(of identity: String) -> [ByteString] {
+        identity.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
+            .map { ByteString(String(decoding: $0, as: UTF8.self)) }
     }
 
     private static func tenants(_ text: String) throws(Failure) -> Caller.Tenants {

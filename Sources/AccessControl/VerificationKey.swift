@@ -1,11 +1,12 @@
 internal import CCrypto
+internal import MetricsModel
 
 /// The public key of an issuer.
 ///
 /// `@unchecked Sendable`: libcrypto counts references to the key atomically, and verifying does not change it.
 final class VerificationKey: @unchecked Sendable {
     /// The `kid` of the key.
-    let id: String?
+    let id: ByteString?
     private let kind: SignatureAlgorithm.KeyKind
     /// The only algorithm that the key is for; nil if any of its kind will do.
     private let algorithm: String?
@@ -34,7 +35,7 @@ final class VerificationKey: @unchecked Sendable {
         }
         self.kind = kind
         self.key = key
-        id = json["kid"]?.string
+        id = json["kid"]?.string.map { ByteString($0) }
         algorithm = json["alg"]?.string
     }
 

@@ -8,6 +8,8 @@ struct CallerMiddleware: RouterMiddleware {
     let authentication: Authentication
     /// Whether a request may read the data of several tenants.
     let allowsFederation: Bool
+    /// Whether connections have TLS.
+    let hasTLS: Bool
     let route: Route
 
     func handle(
@@ -18,7 +20,13 @@ struct CallerMiddleware: RouterMiddleware {
         var context = context
         let request = try authentication.naming(request, context)
         if case .token(let tokens) = authentication {
-            let admitted = try await tokens.admit(request, to: route, from: context.peer)
+            let admitted = try await tokens.admit(
+                request,
+                to: route,
+                from: context.peer,
+                hasTLS: hasTLS,
+                allowsFederation: allowsFederation
+            )
             context.caller = admitted?.caller
             context.requestedTenants = admitted?.tenants
         } else {

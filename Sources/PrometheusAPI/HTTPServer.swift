@@ -119,6 +119,7 @@ public final class HTTPServer: Service {
                 corsOrigins: corsOrigins,
                 ignoredTenants: ignoredTenants,
                 allowsFederation: allowsFederation,
+                hasTLS: protect != nil,
                 logger: logger
             ),
             server: .negotiating(protect: protect, http1: Self.connections, isStopping: isStopping),

@@ -11,6 +11,7 @@ extension Router where Context == APIContext {
     ///   - corsOrigins: See ``CrossOriginReads``.
     ///   - ignoredTenants: Notes tenants that requests name in vain; nil if nobody wants to know.
     ///   - allowsFederation: Whether a request may read the data of several tenants.
+    ///   - hasTLS: Whether connections have TLS.
     ///   - logger: Gets a line for each change that an operator makes.
     convenience init(
         _ routes: [Route],
@@ -19,6 +20,7 @@ extension Router where Context == APIContext {
         corsOrigins: [String] = [],
         ignoredTenants: IgnoredTenants? = nil,
         allowsFederation: Bool = true,
+        hasTLS: Bool = false,
         logger: Logger
     ) {
         self.init(context: APIContext.self, options: .autoGenerateHeadEndpoints)
@@ -40,6 +42,7 @@ extension Router where Context == APIContext {
                     middleware: CallerMiddleware(
                         authentication: authentication,
                         allowsFederation: allowsFederation,
+                        hasTLS: hasTLS,
                         route: route
                     )
                 )

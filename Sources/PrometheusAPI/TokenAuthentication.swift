@@ -40,11 +40,16 @@ public final class TokenAuthentication: Sendable {
         self.pause = pause
     }
 
+    /// - Parameters:
+    ///   - hasTLS: Whether the connection has TLS.
+    ///   - allowsFederation: Whether a request may read the data of several tenants.
     /// - Returns: nil if the route is for anyone.
     func admit(
         _ request: Request,
         to route: Route,
-        from peer: String
+        from peer: String,
+        hasTLS: Bool,
+        allowsFederation: Bool
     ) async throws -> (caller: Caller, tenants: TenantSet?)? {
         guard let scope = route.scope else { return nil }
         let token = AuthorizationHeader.token(request.headers[.authorization] ?? "")
@@ -54,14 +59,15 @@ public final class TokenAuthentication: Sendable {
                 if let token {
                     try await caller(presenting: token)
                 } else {
-                    try meshCaller(request, from: peer)
+                    try meshCaller(request, from: peer, hasTLS: hasTLS)
                 }
             known = caller
             try caller.require(scope)
             guard caller.visible.isEmpty || route.showsOnlyVisible else {
                 throw AccessRefusal.partialView
             }
-            return (caller, try Self.tenants(of: request, for: route.access, caller))
+            let limit = allowsFederation ? TenantSet.maximumCount : 1
+            return (caller, try Self.tenants(of: request, for: route.access, caller, limit: limit))
         } catch let refusal as AccessRefusal {
             let name = known?.name ?? token.flatMap { PresentedToken($0)?.id }
             directory.note(refusal, of: name, from: peer)
@@ -88,25 +94,31 @@ public final class TokenAuthentication: Sendable {
 
     private func meshCaller(
         _ request: Request,
-        from peer: String
+        from peer: String,
+        hasTLS: Bool
     ) throws(AccessRefusal) -> Caller {
         guard !mesh.rules.isEmpty,
             let header = Self.forwardedCertificate.flatMap({ request.headers[$0] })
         else { throw .missing }
-        return try mesh.caller(forwarded: header, by: peer)
+        return try mesh.caller(forwarded: header, by: peer, hasTLS: hasTLS)
     }
 
+    /// - Parameter limit: Most tenants of one request.
     private static func tenants(
         of request: Request,
         for access: Route.Access,
-        _ caller: Caller
+        _ caller: Caller,
+        limit: Int
     ) throws -> TenantSet? {
         guard access != .operators else {
             guard caller.tenants == .all else { throw AccessRefusal.someTenants }
             return nil
         }
         let named = try Authentication.namedTenants(request, for: access)
-        if named == nil, access == .optionalTenants, caller.tenants == .all { return nil }
+        if named == nil, access == .optionalTenants {
+            // The route needs no tenant, so it also serves callers whose tenants do not fit into one request.
+            guard case .only(let own) = caller.tenants, own.count <= limit else { return nil }
+        }
         return try TenantSet(
             try caller.tenants(named: named?.tenants ?? [], isSingle: access == .tenant),
             visible: caller.visible
@@ -117,7 +129,8 @@ public final class TokenAuthentication: Sendable {
 extension AccessRefusal {
     var status: HTTPResponse.Status {
         switch self {
-        case .missing, .invalid, .expired, .webToken, .unknownProxy, .noIdentity: .unauthorized
+        case .missing, .invalid, .expired, .webToken, .unknownProxy, .sidecarWithTLS, .noIdentity:
+            .unauthorized
         case .foreignIdentity, .missingScope, .foreignTenant, .someTenants, .partialView: .forbidden
         case .unnamedTenant: .badRequest
         case .notReady: .serviceUnavailable

@@ -24,16 +24,14 @@ final class AccessTokenRegister: AccessTokenDirectory {
     init(webTokens: JWTVerifier? = nil, logger: Logger) {
         self.webTokens = webTokens
         self.logger = logger
-        refusals = Dictionary(
-            uniqueKeysWithValues: AccessRefusal.Reason.allCases.map { reason in
-                let counter = Counter(
-                    label: "engram_access_refusals_total",
-                    dimensions: [("reason", reason.rawValue)]
-                )
-                counter.increment(by: 0)
-                return (reason, counter)
-            }
-        )
+        refusals = AccessRefusal.Reason.allCases.reduce(into: [:]) { counters, reason in
+            let counter = Counter(
+                label: "engram_access_refusals_total",
+                dimensions: [("reason", reason.rawValue)]
+            )
+            counter.increment(by: 0)
+            counters[reason] = counter
+        }
     }
 
     func caller(presenting token: String) throws(AccessRefusal) -> Caller {

@@ -93,24 +93,42 @@ extension KeySetWatch {
     /// The watch of the configured key set; nil if there is none.
     convenience init?(_ auth: AuthSettings, logger: Logger) {
         guard !auth.jwtKeySet.isEmpty else { return nil }
-        self.init(auth.jwt, source: KeySetSource(location: auth.jwtKeySet), logger: logger)
+        self.init(auth.jwt, source: KeySetSource(auth), logger: logger)
     }
 
-    /// Checks the key set if it is a file.
+    /// Checks the file of the key set, or the files for its URL.
     ///
     /// - Throws: An error that names the configuration key.
     static func check(_ configuration: LoadedConfiguration) throws(ConfigurationError) {
-        let source = KeySetSource(location: configuration.settings.auth.jwtKeySet)
-        guard source.isFile, !source.location.isEmpty else { return }
-        do {
-            _ = try JWTKeySet(try source.readFile())
-        } catch {
-            throw .invalidValue(
-                key: "auth.jwtKeySet",
-                value: source.location,
-                source: configuration.sources["auth.jwtKeySet"] ?? .standard,
-                reason: "\(error)"
-            )
+        let source = KeySetSource(configuration.settings.auth)
+        func check(
+            _ key: String,
+            _ path: String,
+            _ read: () throws -> Void
+        ) throws(ConfigurationError) {
+            guard !path.isEmpty else { return }
+            do {
+                try read()
+            } catch {
+                throw .invalidValue(
+                    key: key,
+                    value: path,
+                    source: configuration.sources[key] ?? .standard,
+                    reason: "\(error)"
+                )
+            }
+        }
+        let needsURL = KeySetUnavailable("it needs a URL in auth.jwtKeySet")
+        try check("auth.jwtKeySet", source.location) {
+            if source.isFile { _ = try JWTKeySet(try source.readFile()) }
+        }
+        try check("auth.jwtKeySetTrustRootsFile", source.trustRootsFile) {
+            guard !source.isFile else { throw needsURL }
+            _ = try source.readTrustRoots()
+        }
+        try check("auth.jwtKeySetTokenFile", source.tokenFile) {
+            guard !source.isFile else { throw needsURL }
+            _ = try source.readToken()
         }
     }
 }

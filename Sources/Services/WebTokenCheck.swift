@@ -17,7 +17,7 @@ package enum WebTokenCheck {
     ) async throws -> Caller? {
         let auth = ServiceMain.load(.engram, arguments).settings.auth
         guard !auth.jwtKeySet.isEmpty else { throw NoKeySet() }
-        let source = KeySetSource(location: auth.jwtKeySet)
+        let source = KeySetSource(auth)
         let bytes = await Task { try await source.read() }.result
         return try caller(presenting: token, auth, bytes)
     }

@@ -1,3 +1,4 @@
+import MetricsModel
 import Testing
 
 @testable import AccessControl

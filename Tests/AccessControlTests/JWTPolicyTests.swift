@@ -11,7 +11,7 @@ import Testing
         at now: Int64 = 0,
         _ change: (inout JWTPolicy) -> Void = { _ in }
     ) throws -> String {
-        var policy = JWTPolicy()
+        var policy = JWTPolicy.open
         change(&policy)
         let json = try JSONReader.read(Array(claims.utf8))
         do throws(AccessRefusal) {
@@ -95,7 +95,7 @@ import Testing
         throws
     {
         let result = try Self.result("{\"sub\":\"ann\",\"exp\":9,\(claims)}") {
-            ($0.tenantClaim, $0.scopeClaim) = (tenant, scope)
+            ($0.tenantClaim, $0.scopeClaims) = (tenant, [scope])
         }
         #expect(result == "team-a,team-c read,write")
     }
@@ -130,5 +130,75 @@ import Testing
             let result = try Self.result("{\"exp\":9,\(claims)}") { $0.selectorClaim = "only" }
             #expect(result == expected, "\(claims)")
         }
+    }
+
+    @Test(
+        arguments: [
+            ("", [], "auth.jwtIssuer and auth.jwtAudience are"), ("i", [], "auth.jwtAudience is"),
+            ("*", [], "auth.jwtAudience is"), ("", ["x"], "auth.jwtIssuer is"),
+        ] as [(String, [String], String)]
+    )
+    func `no token is accepted until issuer and audience are set`(
+        issuer: String,
+        audiences: [String],
+        missing: String
+    ) throws {
+        let claims = #"{"sub":"s","exp":9,"iss":"i","aud":"x","tenants":"*"}"#
+        let result = try Self.result(claims) { ($0.issuer, $0.audiences) = (issuer, audiences) }
+        #expect(
+            result
+                == "the server accepts no JSON Web Token until \(missing) set; the value \"*\" accepts any"
+        )
+    }
+
+    @Test func `only the settings have wildcards, and texts that look alike differ`() throws {
+        for (claims, expected) in [
+            (#""iss":"\u00e9","aud":"\u00e9""#, "a "),
+            (#""iss":"\u00e9","aud":"\u00e9","\u00e9":1,"e\u0301":2"#, "a "),
+            (#""iss":"e\u0301","aud":"\u00e9""#, "\(JWTRefusal.wrongIssuer)"),
+            (#""iss":"\u00e9","aud":"e\u0301""#, "\(JWTRefusal.wrongAudience)"),
+            (#""iss":"*","aud":"\u00e9""#, "\(JWTRefusal.wrongIssuer)"),
+            (#""iss":"\u00e9","aud":"*""#, "\(JWTRefusal.wrongAudience)"),
+        ] {
+            let result = try Self.result(#"{"sub":"s","exp":9,"tenants":"a",\#(claims)}"#) {
+                ($0.issuer, $0.audiences) = ("\u{E9}", ["\u{E9}"])
+            }
+            #expect(result == expected, "\(claims)")
+        }
+    }
+
+    @Test func `a tenant that a token has twice counts once`() throws {
+        #expect(try Self.result(#"{"sub":"s","exp":9,"tenants":["b","a","b"]}"#) == "b,a ")
+    }
+
+    @Test(arguments: [
+        (#""scp":"read""#, "read"), (#""roles":["write"]"#, "write"),
+        (#""scp":"read","roles":["write"]"#, "read,write"), (#""roles":[]"#, ""),
+        (#""scope":"admin""#, "rules"),
+    ])
+    func `a token has the scopes of all claims, and the default ones without any`(
+        claims: String,
+        scopes: String
+    ) throws {
+        let result = try Self.result(#"{"sub":"s","exp":9,"tenants":"a",\#(claims)}"#) {
+            ($0.scopeClaims, $0.defaultScopes) = (["scp", "roles"], [.rules])
+        }
+        #expect(result == "a \(scopes)")
+    }
+
+    @Test(arguments: [
+        ("", "", "admin"), ("engram.", "", "write"), ("", ":metrics", "read"),
+        ("engram.", ":metrics", "rules"),
+    ])
+    func `only scopes with the prefix and the suffix count`(
+        prefix: String,
+        suffix: String,
+        scopes: String
+    ) throws {
+        let words = "admin engram.write read:metrics engram.rules:metrics"
+        let result = try Self.result(#"{"sub":"s","exp":9,"tenants":"a","scope":"\#(words)"}"#) {
+            ($0.scopePrefix, $0.scopeSuffix) = (prefix, suffix)
+        }
+        #expect(result == "a \(scopes)")
     }
 }

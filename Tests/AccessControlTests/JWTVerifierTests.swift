@@ -10,7 +10,7 @@ import Testing
     private static let now: Int64 = 50_000
 
     private static func verifier(_ keys: String) throws -> JWTVerifier {
-        let verifier = JWTVerifier(JWTPolicy(), selector: { _ in [] })
+        let verifier = JWTVerifier(.open, selector: { _ in [] })
         verifier.replace(try JWTKeySet(Array(keys.utf8)))
         return verifier
     }
@@ -80,7 +80,7 @@ import Testing
         let (old, new) = (try TestIssuer(keyID: "old"), try TestIssuer(keyID: "new"))
         let asked = Atomic(0)
         let verifier = JWTVerifier(
-            JWTPolicy(),
+            .open,
             selector: { _ in [] },
             onUnknownKey: { asked.add(1, ordering: .relaxed) }
         )
@@ -154,5 +154,14 @@ import Testing
         #expect(
             known.caller(Digest("b"), at: 10) == nil && known.caller(Digest("d"), at: 10) != nil
         )
+    }
+}
+
+extension JWTPolicy {
+    /// Accepts every issuer and every audience.
+    static var open: JWTPolicy {
+        var policy = JWTPolicy()
+        (policy.issuer, policy.audiences) = (wildcard, [wildcard])
+        return policy
     }
 }

@@ -21,6 +21,8 @@ import Testing
         ("URI=spiffe://c/a;URI=spiffe://c/b", nil), ("", nil), ("URI", nil), ("=a", nil),
         ("URI=spiffe://c/a,", nil), ("URI=spiffe://c/a;", nil), (#"URI="spiffe://c/a"#, nil),
         (#"URI="spiffe://c/a"b"#, nil), (#"URI=spiffe://c/a"b""#, nil),
+        // As characters, U+0600 and the comma behind it would be one.
+        ("URI=spiffe://c/first;X=\u{600},URI=spiffe://c/last", "spiffe://c/last"),
         // A client opens a quote, so that what the proxy adds becomes a part of its own element.
         (#"URI=spiffe://c/admin;Subject=",\#(hash);Subject="";URI=spiffe://c/a"#, nil),
         (#"URI=spiffe://c/admin;Subject=",\#(hash);URI=spiffe://c/a"#, nil),
@@ -38,6 +40,7 @@ import Testing
         ("spiffe://c/ns/a/sa/b t|u read", "spiffe://c/ns/a/sa/b", "t u"),
         ("spiffe://c/ns/a/sa/b t read", "spiffe://c/ns/a/sa/b/c", nil),
         ("spiffe://c/ns/a/sa/b t read", "spiffe://c/ns/a/sa/B", nil),
+        ("spiffe://c/K t read", "spiffe://c/\u{212A}", nil),
         ("spiffe://c/* * read", "spiffe://c/a", "all"),
         ("spiffe://c/ns/{tenant}/sa/b {tenant} read", "spiffe://c/ns/x/sa/b", "x"),
         ("spiffe://c/ns/{tenant}/sa/b {tenant} read", "spiffe://c/ns/x/sa/c", nil),
@@ -81,20 +84,24 @@ import Testing
             try MeshRule("spiffe://c/a t write"), try MeshRule("spiffe://c/* u read"),
         ]
         for peer in ["127.0.0.6", "::ffff:127.0.0.6", "fd12::1"] {
-            let caller = try mesh.caller(forwarded: "URI=spiffe://c/a", by: peer)
+            let caller = try mesh.caller(forwarded: "URI=spiffe://c/a", by: peer, hasTLS: false)
             #expect(caller.scopes == [.write])
         }
         for peer in ["127.0.0.1", "fe00::1", "unknown", ""] {
             #expect(throws: AccessRefusal.unknownProxy) {
-                try mesh.caller(forwarded: "URI=spiffe://c/a", by: peer)
+                try mesh.caller(forwarded: "URI=spiffe://c/a", by: peer, hasTLS: false)
             }
         }
-        #expect(try mesh.caller(forwarded: "URI=spiffe://c/b", by: "fd00::").scopes == [.read])
+        #expect(
+            try mesh.caller(forwarded: "URI=spiffe://c/b", by: "fd00::", hasTLS: false).scopes == [
+                .read
+            ]
+        )
         #expect(throws: AccessRefusal.noIdentity) {
-            try mesh.caller(forwarded: "By=spiffe://c/a", by: "127.0.0.6")
+            try mesh.caller(forwarded: "By=spiffe://c/a", by: "127.0.0.6", hasTLS: false)
         }
         #expect(throws: AccessRefusal.foreignIdentity("spiffe://d/a")) {
-            try mesh.caller(forwarded: "URI=spiffe://d/a", by: "127.0.0.6")
+            try mesh.caller(forwarded: "URI=spiffe://d/a", by: "127.0.0.6", hasTLS: false)
         }
     }
 
@@ -119,5 +126,25 @@ import Testing
         ] {
             #expect(IPNetwork(text) == nil, "\(text)")
         }
+    }
+
+    @Test(arguments: [
+        ("127.0.0.6", "127.0.0.6", true), ("127.0.0.6", "::ffff:127.0.0.6", true),
+        ("::6", "::6", true), ("::/0", "::1", true), ("0.0.0.0/0", "127.0.0.1", true),
+        ("10.0.0.0/8", "10.0.0.7", false), ("fd00::/8", "fd00::6", false),
+    ])
+    func `with TLS, a sidecar is not believed and another proxy is`(
+        proxy: String,
+        peer: String,
+        isSidecar: Bool
+    ) throws {
+        var mesh = MeshAccess()
+        mesh.proxies = [try #require(IPNetwork(proxy))]
+        mesh.rules = [try MeshRule("spiffe://c/a t read")]
+        #expect(mesh.hasSidecars == isSidecar)
+        let result = Result { () throws(AccessRefusal) in
+            try mesh.caller(forwarded: "URI=spiffe://c/a", by: peer, hasTLS: true).name
+        }
+        #expect(result == (isSidecar ? .failure(.sidecarWithTLS) : .success("spiffe://c/a")))
     }
 }

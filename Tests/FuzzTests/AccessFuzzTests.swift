@@ -10,7 +10,7 @@ import Testing
 
     @Test func `a damaged JSON Web Token is refused`() throws {
         let issuers = [try TestIssuer("RS256", keyID: "r"), try TestIssuer("ES256", keyID: "e")]
-        let verifier = JWTVerifier(JWTPolicy(), selector: { _ in [] })
+        let verifier = JWTVerifier(.open, selector: { _ in [] })
         verifier.replace(try JWTKeySet(Array(TestIssuer.keySet(issuers[0], issuers[1]).utf8)))
         let tokens = try issuers.flatMap { issuer in
             [
@@ -62,5 +62,14 @@ import Testing
             return true
         }
         #expect(accepted > 0 && accepted < total)
+    }
+}
+
+extension JWTPolicy {
+    /// Accepts every issuer and every audience.
+    static var open: JWTPolicy {
+        var policy = JWTPolicy()
+        (policy.issuer, policy.audiences) = (wildcard, [wildcard])
+        return policy
     }
 }

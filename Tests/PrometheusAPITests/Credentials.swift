@@ -42,7 +42,7 @@ struct Credentials {
             let claims = #"{"sub":"ann","exp":9,"tenants":"*","scope":"email \#(scope.rawValue)"}"#
             return .bearer(try issuer.token(claims))
         }
-        let verifier = JWTVerifier(JWTPolicy(), selector: { _ in [] })
+        let verifier = JWTVerifier(.open, selector: { _ in [] })
         verifier.replace(try JWTKeySet(Array(TestIssuer.keySet(issuer).utf8)))
         authentication = .token(TokenAuthentication(WebTokens(verifier: verifier), pause: .zero))
         fields = try Self.fields(scopes) { try token($0, issuer) }
@@ -86,4 +86,13 @@ private struct WebTokens: AccessTokenDirectory {
     }
 
     func note(_ refusal: AccessRefusal, of name: String?, from peer: String) {}
+}
+
+extension JWTPolicy {
+    /// Accepts every issuer and every audience.
+    static var open: JWTPolicy {
+        var policy = JWTPolicy()
+        (policy.issuer, policy.audiences) = (wildcard, [wildcard])
+        return policy
+    }
 }

@@ -22,7 +22,7 @@ import Testing
         _ body: (KeySetWatch) async throws -> Void
     ) async throws {
         let watch = KeySetWatch(
-            JWTPolicy(),
+            .open,
             source: KeySetSource(location: location),
             pace: pace,
             logger: logger
@@ -90,6 +90,22 @@ import Testing
         }
     }
 
+    @Test func `a provider that stalls is given up, and asked again`() async throws {
+        let server = try StallingServer()
+        var source = KeySetSource(location: "http://127.0.0.1:\(server.port)/keys")
+        source.requests.silenceLimit = .milliseconds(200)
+        let pace = KeySetWatch.Pace(interval: .seconds(1000), pause: .milliseconds(20))
+        let watch = KeySetWatch(.open, source: source, pace: pace, logger: Self.logger)
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            group.addTask { try await watch.run() }
+            defer { group.cancelAll() }
+            try await Self.wait { server.requests > 2 }
+        }
+        #expect(throws: AccessRefusal.notReady) {
+            try watch.verifier.caller(presenting: "a.b.c", at: 0)
+        }
+    }
+
     @Test func `a file is in force at once, and a changed one soon`() async throws {
         let (old, new) = (try TestIssuer(keyID: "old"), try TestIssuer(keyID: "new"))
         let (first, second) = (try Self.token(old), try Self.token(new))
@@ -104,5 +120,14 @@ import Testing
             try TestIssuer.keySet(new).write(to: file, atomically: true, encoding: .utf8)
             try await Self.wait { Self.isAccepted(second, by: watch) }
         }
+    }
+}
+
+extension JWTPolicy {
+    /// Accepts every issuer and every audience.
+    static var open: JWTPolicy {
+        var policy = JWTPolicy()
+        (policy.issuer, policy.audiences) = (wildcard, [wildcard])
+        return policy
     }
 }

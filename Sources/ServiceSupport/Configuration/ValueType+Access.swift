@@ -9,6 +9,16 @@ extension ValueType where Value == [String] {
             $0.joined(separator: ",")
         }
     }
+
+    /// The names of one or more claims in JSON Web Tokens.
+    static var claims: Self {
+        Self("CLAIMS", "claims, with dots before nested ones, separated by commas", .list) { text in
+            let names = text.split(separator: ",").map { String($0.drop { $0 == " " }) }
+            return names.isEmpty ? nil : names
+        } format: {
+            $0.joined(separator: ",")
+        }
+    }
 }
 
 extension ValueType where Value == [Scope] {

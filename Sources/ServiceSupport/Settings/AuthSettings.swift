@@ -15,6 +15,10 @@ public struct AuthSettings: Sendable, Equatable {
     public var mode = Mode.none
     /// The file or the URL with the keys for JSON Web Tokens; empty if there are none.
     public var jwtKeySet = ""
+    /// Authorities for that URL besides those of the system; empty if there are none.
+    public var jwtKeySetTrustRootsFile = ""
+    /// Has the bearer token for that URL; empty if it needs none.
+    public var jwtKeySetTokenFile = ""
     public var jwt = JWTPolicy()
     public var mesh = MeshAccess()
 
@@ -48,17 +52,39 @@ public struct AuthSettings: Sendable, Equatable {
             """
         ),
         ConfigurationKey(
+            "auth.jwtKeySetTrustRootsFile",
+            \.auth.jwtKeySetTrustRootsFile,
+            .optionalPath,
+            """
+            PEM file with authorities that are trusted for the URL of the key set, besides those of the system. It is \
+            read again for each request.
+            """
+        ),
+        ConfigurationKey(
+            "auth.jwtKeySetTokenFile",
+            \.auth.jwtKeySetTokenFile,
+            .optionalPath,
+            """
+            File with a bearer token for the URL of the key set, as the API server of Kubernetes needs it. It is read \
+            again for each request.
+            """
+        ),
+        ConfigurationKey(
             "auth.jwtIssuer",
             \.auth.jwt.issuer,
             .text,
-            "The `iss` that a JSON Web Token must have; empty accepts every issuer."
+            """
+            The `iss` that a JSON Web Token must have; `*` accepts every issuer. While it is empty, these tokens are \
+            refused.
+            """
         ),
         ConfigurationKey(
             "auth.jwtAudience",
             \.auth.jwt.audiences,
             .texts,
             """
-            `aud` of a JSON Web Token must have one of these. If it is empty, tokens for other services are accepted.
+            `aud` of a JSON Web Token must have one of these; `*` also accepts tokens for other services. While it is \
+            empty, these tokens are refused.
             """
         ),
         ConfigurationKey(
@@ -69,15 +95,30 @@ public struct AuthSettings: Sendable, Equatable {
         ),
         ConfigurationKey(
             "auth.jwtScopeClaim",
-            \.auth.jwt.scopeClaim,
-            .claim(orEmpty: false),
-            "The claim with the scopes, as a list or separated by spaces. Other words in it are ignored."
+            \.auth.jwt.scopeClaims,
+            .claims,
+            """
+            The claims with the scopes, each as a list or separated by spaces. A token has the scopes of all of them; \
+            other words in them are ignored.
+            """
+        ),
+        ConfigurationKey(
+            "auth.jwtScopePrefix",
+            \.auth.jwt.scopePrefix,
+            .text,
+            "What stands before each scope in these claims: with `engram.`, `engram.admin` counts and `admin` does not."
+        ),
+        ConfigurationKey(
+            "auth.jwtScopeSuffix",
+            \.auth.jwt.scopeSuffix,
+            .text,
+            "What stands after each scope in these claims, such as `:metrics` for `read:metrics`."
         ),
         ConfigurationKey(
             "auth.jwtDefaultScopes",
             \.auth.jwt.defaultScopes,
             .scopes,
-            "The scopes of JSON Web Tokens without that claim."
+            "The scopes of JSON Web Tokens without any of these claims."
         ),
         ConfigurationKey(
             "auth.jwtSelectorClaim",
@@ -97,7 +138,8 @@ public struct AuthSettings: Sendable, Equatable {
             .networks,
             """
             The addresses from which the header `x-forwarded-client-cert` is believed: those of the proxies of a \
-            service mesh. It counts for requests without an access token.
+            service mesh. It counts for requests without an access token. If the HTTP server has TLS, it does not \
+            count from loopback.
             """
         ),
         ConfigurationKey(
@@ -111,4 +153,20 @@ public struct AuthSettings: Sendable, Equatable {
             """
         ),
     ]
+}
+
+extension ServiceSettings {
+    /// Warns of clients that the settings name, and that the server refuses all the same.
+    func accessWarnings(sources: [String: ValueSource]) -> [ConfigurationWarning] {
+        var refusals: [(key: String, text: String)] = []
+        if !auth.jwtKeySet.isEmpty, let refusal = auth.jwt.missingSettings {
+            refusals.append(("auth.jwtKeySet", "\(refusal)"))
+        }
+        if !http.tlsCertificateFile.isEmpty, auth.mesh.hasSidecars {
+            refusals.append(("auth.meshProxies", "\(AccessRefusal.sidecarWithTLS)"))
+        }
+        return refusals.map {
+            ConfigurationWarning(key: $0.key, source: sources[$0.key] ?? .standard, text: $0.text)
+        }
+    }
 }

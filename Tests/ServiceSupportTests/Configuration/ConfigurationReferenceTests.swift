@@ -25,7 +25,7 @@ import Testing
         let blocks = try String(contentsOf: access, encoding: .utf8).split(separator: "```yaml\n")
             .dropFirst().compactMap { $0.split(separator: "```").first.map(String.init) }
         let files = blocks.filter { $0.contains("auth:") }
-        #expect(files.count == 2)
+        #expect(files.count == 3)
         for text in files {
             let loaded = try withFile(text) { try load(.engram, ["--config", $0]) }
             #expect(loaded.settings.auth.mode == .token)
