@@ -114,10 +114,7 @@ public struct OverridesAPI: Sendable {
             edit,
             of: try context.tenant,
             expectedVersion: try Self.expectedVersion(request),
-            author: try Self.text(
-                Self.author.flatMap { request.headers[$0] } ?? context.caller?.name,
-                "X-Engram-Author"
-            ),
+            author: try Self.author(of: request, context),
             comment: try Self.text(
                 FormParameters(urlOf: request, context).first("comment"),
                 "comment"
@@ -149,11 +146,18 @@ public struct OverridesAPI: Sendable {
 
     // MARK: Parameters
 
-    private static let author = HTTPField.Name("X-Engram-Author")
+    private static let authorField = HTTPField.Name("X-Engram-Author")
     /// Most bytes of an author's name or a comment.
     private static let maximumTextSize = 1000
 
     static func tag(_ version: Int64) -> String { "\"\(version)\"" }
+
+    /// Who makes a change; a client with a token can write any header, so the name of its token comes first.
+    private static func author(of request: Request, _ context: APIContext) throws -> String {
+        let named = try text(authorField.flatMap { request.headers[$0] }, "X-Engram-Author")
+        guard let caller = context.caller else { return named }
+        return try text(caller.name, "X-Engram-Author") + (named.isEmpty ? "" : " (\(named))")
+    }
 
     private static func text(_ text: String?, _ name: String) throws -> String {
         let text = text ?? ""

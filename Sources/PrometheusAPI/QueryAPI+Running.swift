@@ -79,12 +79,12 @@ extension QueryAPI {
         ) { try await self.answer($0, $1, handler) }
     }
 
-    /// Whether a query reads only tenants that the caller named.
+    /// Whether a query belongs to tenants that the caller named.
     private static func own(
         _ context: APIContext
     ) throws(TenantError) -> @Sendable (TenantSet) -> Bool {
         let tenants = Set(try context.tenants.tenants)
-        return { tenants.isSuperset(of: $0.tenants) }
+        return { tenants.isSuperset(of: $0.owners) }
     }
 
     private func activeQueries(_ isShown: (TenantSet) -> Bool) -> JSONBuffer {
@@ -156,6 +156,10 @@ extension JSONBuffer {
         string(subject.kind)
         raw(",\"tenant\":")
         string(subject.tenants.text)
+        if let tenant = subject.tenants.ruleTenant {
+            raw(",\"rule_tenant\":")
+            string(tenant.name)
+        }
         raw(",\"query\":")
         string(subject.text)
         for (name, time) in [("start", subject.start), ("end", subject.end)]

@@ -6,8 +6,8 @@ public struct TenantSet: Sendable, Equatable {
     public let tenants: [TenantID]
     /// Only series that match all of these are read; empty if the query may read all.
     public let visible: [LabelMatcher]
-    /// Whether series have the label of their tenant, even if there is only one.
-    private var isLabelled = false
+    /// The tenant of a rule that names its source tenants; nil for any other query.
+    package private(set) var ruleTenant: TenantID?
 
     /// The label that holds the tenant of a series in answers for several tenants.
     public static let label = "__tenant_id__"
@@ -36,9 +36,9 @@ public struct TenantSet: Sendable, Equatable {
     }
 
     /// A set for rules, whose results must not depend on the number of tenants.
-    init(labelling tenants: [TenantID]) throws(TenantError) {
+    init(labelling tenants: [TenantID], forRuleOf tenant: TenantID) throws(TenantError) {
         try self.init(tenants)
-        isLabelled = true
+        ruleTenant = tenant
     }
 
     /// Parses `a|b|c`, the form in the header `X-Scope-OrgID`.
@@ -50,7 +50,10 @@ public struct TenantSet: Sendable, Equatable {
         try self.init(names)
     }
 
-    public var isFederated: Bool { tenants.count > 1 || isLabelled }
+    public var isFederated: Bool { tenants.count > 1 || ruleTenant != nil }
+
+    /// The tenants that the query belongs to: whoever has access to all of them may see its text, and cancel it.
+    package var owners: [TenantID] { ruleTenant.map { [$0] } ?? tenants }
 
     /// The tenants that match the matchers on ``label``, and all other matchers for their series.
     ///

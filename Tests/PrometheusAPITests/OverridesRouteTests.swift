@@ -1,3 +1,4 @@
+import AccessControl
 import HTTPTypes
 import MetricsModel
 import NIOCore
@@ -75,6 +76,23 @@ import Testing
     }
 
     private static let path = "/api/v1/user-overrides"
+
+    @Test func `the author begins with the token, whatever the client calls itself`() async throws {
+        let editor = Editor()
+        let caller = Caller(name: "5f0c", tenants: .only([try TenantID("a")]), scopes: [.admin])
+        try await Client.serve(
+            OverridesAPI(editor: editor).routes,
+            authentication: TestTokens(["t": caller]).authentication
+        ) { client async throws in
+            for author in ["the operator", nil] {
+                _ = try await client.send(.delete, Self.path) {
+                    $0[.authorization] = "Bearer t"
+                    if let name = HTTPField.Name("X-Engram-Author") { $0[name] = author }
+                }
+            }
+        }
+        #expect(editor.calls.withLock { $0.map(\.author) } == ["5f0c (the operator)", "5f0c"])
+    }
 
     @Test func `a change has tenant, expected version, author and comment`() async throws {
         let editor = Editor()
