@@ -29,7 +29,7 @@ struct CompactCommand: AsyncParsableCommand {
             if report.takenByOthers > 0 {
                 print("other processes work on \(report.takenByOthers) days")
             }
-            for failure in report.failures { StandardError.write("Error: \(failure)\n") }
+            for failure in report.failures { printError("Error: \(failure)\n") }
             if !report.failures.isEmpty { throw ArgumentParser.ExitCode.failure }
         }
     }

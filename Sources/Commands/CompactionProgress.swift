@@ -40,13 +40,13 @@ final class CompactionProgress: Sendable {
 
     private func finish(_ text: String) {
         shown.withLock { shown in
-            write((shown.isEmpty ? "" : "\r\u{1B}[K") + text + "\n")
+            write((shown.isEmpty ? "" : "\r\u{1B}[K") + TerminalText.field(text) + "\n")
             shown = ""
         }
     }
 
     private func write(_ text: String) {
-        print(text, terminator: "")
+        Swift.print(text, terminator: "")
         fflush(nil)
     }
 

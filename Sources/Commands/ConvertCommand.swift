@@ -65,11 +65,11 @@ struct ConvertCommand: ParsableCommand {
         } catch {
             throw CommandFailure("cannot write \(url.path): \(error.localizedDescription)")
         }
-        Swift.print("Wrote \(url.path)")
+        Commands.print("Wrote \(url.path)")
     }
 
     private static func print(_ lines: [String], below title: String) {
         guard !lines.isEmpty else { return }
-        Swift.print("\n\(title)\n" + lines.map { "  \($0)" }.joined(separator: "\n"))
+        Commands.print("\n\(title)\n" + lines.map { "  \($0)" }.joined(separator: "\n"))
     }
 }

@@ -122,8 +122,9 @@ struct TenantsCommand: AsyncParsableCommand {
             for version in versions {
                 let time = Date(timeIntervalSince1970: Double(version.changedAt) / 1000)
                 text += "version \(version.version)  \(time.formatted(.iso8601))"
-                text += version.author.isEmpty ? "" : "  \(version.author)"
-                text += version.comment.isEmpty ? "\n" : "  \(version.comment)\n"
+                text += version.author.isEmpty ? "" : "  \(TerminalText.field(version.author))"
+                text +=
+                    version.comment.isEmpty ? "\n" : "  \(TerminalText.field(version.comment))\n"
                 for change in version.changes {
                     text +=
                         "    \(change.name): \(change.before ?? "not set") → "

@@ -49,7 +49,7 @@ struct TestPromQLCommand: AsyncParsableCommand {
                 passed += report.passed
                 failed += report.failed
             } catch {
-                StandardError.write("Error: cannot read \(path): \(error)\n")
+                printError("Error: cannot read \(path): \(error)\n")
                 isComplete = false
             }
         }

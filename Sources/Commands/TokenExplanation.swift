@@ -15,7 +15,7 @@ enum TokenExplanation {
         let token = try file.map(TextFile.readToken) ?? readLine() ?? ""
         for (name, part) in zip(["header", "claims"], token.split(separator: ".")) {
             guard let bytes = Base64URL.decode(part.utf8) else { continue }
-            // JSON has no control characters, and none may reach the terminal.
+            // In JSON, these bytes are only layout.
             let text = String(decoding: bytes.filter { $0 >= 0x20 }, as: UTF8.self)
             print("\(name)  \(text)")
         }

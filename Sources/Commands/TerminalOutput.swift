@@ -1,0 +1,39 @@
+internal import ServiceSupport
+
+/// Writes to standard output, with control characters other than line feeds and tabs escaped.
+///
+/// It takes the place of `Swift.print` in all commands. They print names and comments that tenants have written, which
+/// must not move the cursor or change the terminal.
+func print(_ item: Any, terminator: String = "\n") {
+    Swift.print(TerminalText.lines("\(item)"), terminator: terminator)
+}
+
+/// Writes to standard error, escaped in the same way.
+func printError(_ text: String) { StandardError.write(TerminalText.lines(text)) }
+
+/// Escapes control characters as JSON does, so that JSON stays valid and means the same.
+enum TerminalText {
+    /// A text that keeps its line feeds and tabs.
+    static func lines(_ text: String) -> String { escaped(text, keepsLayout: true) }
+
+    /// A name or a comment, which cannot pass for further lines or columns.
+    static func field(_ text: String) -> String { escaped(text, keepsLayout: false) }
+
+    private static func escaped(_ text: String, keepsLayout: Bool) -> String {
+        func isControl(_ value: UInt32) -> Bool {
+            if value == 0x0A || value == 0x09 { return !keepsLayout }
+            return value < 0x20 || 0x7F...0x9F ~= value
+        }
+        // Dumps of blocks are long and almost never have one; each has such a byte in UTF-8.
+        guard text.utf8.contains(where: { isControl(UInt32($0)) }) else { return text }
+        var result = ""
+        for scalar in text.unicodeScalars {
+            if isControl(scalar.value) {
+                result += "\\u" + String(0x1_0000 + scalar.value, radix: 16).dropFirst()
+            } else {
+                result.unicodeScalars.append(scalar)
+            }
+        }
+        return result
+    }
+}
