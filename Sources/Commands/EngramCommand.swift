@@ -20,10 +20,24 @@ public struct EngramCommand: AsyncParsableCommand {
     /// Runs the command in the arguments of the process, and ends the process.
     public static func start() async -> Never {
         do {
-            await main(try arranged(Array(CommandLine.arguments.dropFirst())))
+            var command = try await asyncParseAsRoot(
+                try arranged(Array(CommandLine.arguments.dropFirst()))
+            )
+            if var command = command as? any AsyncParsableCommand {
+                try await command.run()
+            } else {
+                try command.run()
+            }
             exit()
         } catch {
-            exit(withError: error)
+            // Errors quote files and responses, and the parser would print them as they are.
+            let (code, text) = (exitCode(for: error), fullMessage(for: error))
+            if !text.isEmpty, code.isSuccess {
+                print(text)
+            } else if !text.isEmpty {
+                printError(text + "\n")
+            }
+            exit(withError: code)
         }
     }
 

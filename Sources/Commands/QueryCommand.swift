@@ -42,7 +42,7 @@ struct QueryCommand: AsyncParsableCommand {
         var query = try query
         query.token = try server.token
         let output = try await query.run(environment: ProcessInfo.processInfo.environment)
-        StandardError.write(output.standardError)
+        printError(output.standardError)
         print(output.standardOutput, terminator: "")
         guard output.isSuccess else { throw ArgumentParser.ExitCode.failure }
     }

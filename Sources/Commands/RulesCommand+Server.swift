@@ -118,7 +118,7 @@ private struct RuleChange: CustomStringConvertible {
 
     var description: String {
         let sign = document == nil ? "-" : isNew ? "+" : "~"
-        return "\(sign) \(namespace)/\(group)"
+        return TerminalText.field("\(sign) \(namespace)/\(group)")
     }
 
     /// What has to change on a server so that the namespaces of the files have the groups in them.

@@ -35,7 +35,7 @@ struct RulesCommand: ParsableCommand {
                     let count = groups.reduce(0) { $0 + $1.rules.count }
                     print("\(path): groups: \(groups.count), rules: \(count)")
                 } catch {
-                    StandardError.write("\(error)\n")
+                    printError("\(error)\n")
                     isGood = false
                 }
             }
@@ -66,7 +66,7 @@ struct RulesCommand: ParsableCommand {
                     if failures.isEmpty { print("\(path): \(count) checks passed") }
                     isGood = isGood && failures.isEmpty
                 } catch {
-                    StandardError.write("\(error)\n")
+                    printError("\(error)\n")
                     isGood = false
                 }
             }

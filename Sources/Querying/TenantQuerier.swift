@@ -29,7 +29,9 @@ public struct TenantQuerier: ExpressionEvaluator {
         reading sources: [TenantID],
         at time: Int64
     ) async throws -> ExpressionResult {
-        let tenants = sources.isEmpty ? TenantSet(tenant) : try TenantSet(labelling: sources)
+        let tenants =
+            sources.isEmpty
+            ? TenantSet(tenant) : try TenantSet(labelling: sources, forRuleOf: tenant)
         var request = QueryRequest(
             tenants: tenants,
             text: expression,

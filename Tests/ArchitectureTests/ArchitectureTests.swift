@@ -68,7 +68,7 @@ import Testing
                 "AccessControl", "ClusterInterface", "ClusterMembership", "Compaction",
                 "Distribution", "Ingestion", "Querying", "PrometheusAPI", "ClusterTransport",
                 "PostgresStorage", "EmbeddedStorage", "LocalFiles", "Ruling", "ServiceSupport",
-                "StorageSchema",
+                "QueryClient", "StorageSchema",
             ]),
             "Commands": core.union([
                 "AccessControl", "ClusterInterface", "Compaction", "PrometheusAPI",

@@ -66,6 +66,7 @@ public enum Configuration {
             action: .run,
             overrides: overrides,
             warnings: findings.warnings + overrides.warnings
+                + reading.settings.accessWarnings(sources: reading.sources)
         )
         guard flags.wantsCheck else { return loaded }
         var checked = loaded
