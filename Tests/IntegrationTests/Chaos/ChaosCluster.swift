@@ -7,7 +7,10 @@ final class ChaosCluster {
     /// Shown in reports.
     static let blockSeconds = 60
 
-    let postgres: ThrowawayPostgres
+    /// The server that accepts writes.
+    private(set) var postgres: ThrowawayPostgres
+    /// An asynchronous standby; nil if there is none, or if it has taken over.
+    private(set) var standby: ThrowawayPostgres?
     let storeURL: String
     let distributors: [EngramProcess]
     private(set) var ingesters: [EngramProcess]
@@ -20,14 +23,16 @@ final class ChaosCluster {
     /// Starts all processes and waits until they are ready.
     ///
     /// - Parameter host: Runs one of the three ingesters; nil if all run on this host.
-    init(host: IsolatedHost? = nil) throws {
+    init(host: IsolatedHost? = nil, hasStandby: Bool = false) throws {
         self.host = host
         // The other host connects to another address.
         let addresses = ["127.0.0.1"] + [host?.outerAddress].compactMap(\.self)
-        postgres = try ThrowawayPostgres.start(settings: [
-            "listen_addresses=\(addresses.joined(separator: ","))"
-        ])
-        storeURL = try postgres.freshDatabase()
+        let settings = ["listen_addresses=\(addresses.joined(separator: ","))"]
+        let primary = try ThrowawayPostgres.start(settings: settings)
+        let database = try primary.freshDatabase()
+        let standby = hasStandby ? try primary.startStandby(settings: settings) : nil
+        (postgres, self.standby) = (primary, standby)
+        storeURL = standby.map { ThrowawayPostgres.url(database, on: [primary, $0]) } ?? database
         common = [
             "--ring-replication-factor", "3", "--ring-poll-interval", "300ms",
             "--ring-heartbeat-timeout", "15s", "--telemetry-log-format", "text",
@@ -62,8 +67,8 @@ final class ChaosCluster {
     ) throws -> EngramProcess {
         let rpc = "\(host?.address ?? "127.0.0.1"):\(ServerPort.unused())"
         let url = storeURL.replacingOccurrences(
-            of: "@127.0.0.1:",
-            with: "@\(host?.outerAddress ?? "127.0.0.1"):"
+            of: "127.0.0.1:",
+            with: "\(host?.outerAddress ?? "127.0.0.1"):"
         )
         return try EngramProcess(
             .ingester,
@@ -115,6 +120,17 @@ final class ChaosCluster {
 
     func flush() throws {
         for ingester in ingesters where isReachable(ingester) { try ingester.flush() }
+    }
+
+    /// Promotes the standby, which lacks all that was committed during the work.
+    func failOver(losing work: () throws -> Void) throws {
+        guard let standby else { throw TestSupportError("there is no standby") }
+        try standby.catchUp(with: postgres)
+        try standby.cutOff()
+        try work()
+        postgres.stopImmediately()
+        try standby.promote()
+        (postgres, self.standby) = (standby, nil)
     }
 
     /// Samples in blocks of a tenant that queries read and that end before a time, ms.

@@ -17,6 +17,8 @@ final class ChaosRun {
         case cutOffHost
         case reuseAddress
         case loseDisk
+        /// Once in a run, because the former primary must stay down.
+        case failOver
     }
 
     private let cluster: ChaosCluster
@@ -55,6 +57,7 @@ final class ChaosRun {
         case .addIngester: cluster.ingesters.count < 3 + Self.mostAdded
         case .removeIngester: cluster.hasAdded
         case .cutOffHost: cluster.host != nil
+        case .failOver: cluster.standby != nil
         default: true
         }
     }
@@ -113,6 +116,12 @@ final class ChaosRun {
         case .loseDisk:
             report.note("ingester 1 comes back with an empty disk")
             try loseDisk()
+        case .failOver:
+            report.note("a standby takes over that lacks a flush of everything")
+            try cluster.failOver {
+                try cluster.flush()
+                breathe(.random(in: 0...3, using: &random))
+            }
         }
     }
 

@@ -17,7 +17,7 @@ extension IntegrationTests.ChaosTests {
         } catch {
             report.note("no host is cut off, the machine allows no network of its own: \(error)")
         }
-        let cluster = try ChaosCluster(host: host)
+        let cluster = try ChaosCluster(host: host, hasStandby: true)
         let load = ChaosLoad(cluster, tenants: 4)
         report.note("the cluster is ready; seed \(ChaosSettings.seed)")
         let run = ChaosRun(cluster, report, seed: ChaosSettings.seed)
