@@ -11,8 +11,9 @@ struct DoctorCommand: AsyncParsableCommand {
         commandName: "doctor",
         abstract: "Say what is wrong with a running cluster, and what to do.",
         discussion: """
-            Looks at the store, at the ring, and at /ready and /metrics of each ingester.
-            The exit status is 0 if all is well, and 1 if there is a problem.
+            Looks at the store, at the ring, and at /ready and /metrics of each process.
+            The exit status is 0 if all is well, and 1 if there is a problem or if
+            something cannot be examined.
 
             The variable SSL_CERT_FILE names a PEM file with the authorities to trust.
 

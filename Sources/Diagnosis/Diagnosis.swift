@@ -4,13 +4,16 @@ public struct Diagnosis: Sendable, Equatable {
     public let problems: [Problem]
     /// What was looked at, for the sentence that all is well.
     private let scope: String
+    /// A sentence about what a problem has kept from being looked at; nil if there is nothing.
+    private let unexamined: String?
 
-    init(_ problems: [Problem], of scope: String = "") {
+    init(_ problems: [Problem], of scope: String = "", unexamined: String? = nil) {
         // Stable, so that problems of one kind stay in the order of the checks.
         self.problems = problems.enumerated()
             .sorted { ($0.element.severity, $0.offset) < ($1.element.severity, $1.offset) }
             .map(\.element)
         self.scope = scope
+        self.unexamined = unexamined
     }
 
     public var text: String {
@@ -27,6 +30,6 @@ public struct Diagnosis: Sendable, Equatable {
                    \(problem.page)
 
                 """
-            }.joined()
+            }.joined() + (unexamined.map { "\n\($0)\n" } ?? "")
     }
 }

@@ -19,6 +19,9 @@ public struct Examination: Sendable {
     /// Processes that are asked at the same time.
     private static let concurrency = 16
 
+    private static let withoutStore =
+        "Not examined, because the store cannot be read: the ring, the processes, rules, alerts and compaction."
+
     /// What was found, and what was looked at if all is well.
     private typealias Findings = (problems: [Problem], scope: String)
 
@@ -33,7 +36,7 @@ public struct Examination: Sendable {
         do {
             server = try await store.server()
             if let server, !server.forbiddenTables.isEmpty {
-                return Diagnosis(StoreChecks.problems(server))
+                return Diagnosis(StoreChecks.problems(server), unexamined: Self.withoutStore)
             }
             try await store.check()
             let members = try await store.members()
@@ -51,7 +54,10 @@ public struct Examination: Sendable {
             )
         } catch let error as StoreError {
             let others = server.map(StoreChecks.problems) ?? []
-            return Diagnosis([StoreChecks.problem(error, server)] + others)
+            return Diagnosis(
+                [StoreChecks.problem(error, server)] + others,
+                unexamined: Self.withoutStore
+            )
         }
     }
 
@@ -59,7 +65,7 @@ public struct Examination: Sendable {
 
     private func examineSingle(isFile: Bool) async -> Findings {
         onProgress("asking \(singleURL)")
-        let report = await ProcessReport.read(single: singleURL, token: token)
+        let report = await ProcessReport.read(ProcessTarget(single: singleURL), token: token)
         if !isFile, let failure = report.failure { return ([RingChecks.empty(failure)], "") }
         return (
             ProcessChecks(report, now: Date.now.timeIntervalSince1970).problems,
@@ -70,38 +76,45 @@ public struct Examination: Sendable {
     // MARK: A cluster
 
     private func examine(_ members: [RingMember]) async throws -> Findings {
-        let distributors = try await store.distributorCount(
-            timeout: .milliseconds(heartbeatTimeout)
+        let others = ProcessTarget.all(
+            try await store.knownProcesses(heartbeatTimeout: .milliseconds(heartbeatTimeout)),
+            beside: members
         )
+        let distributors = others.count { $0.kind == .other(.distributor) }
+        let queriers = others.count { $0.kind == .other(.querier) }
         let ring = RingChecks(
             members,
             heartbeatTimeout: heartbeatTimeout,
             replicationFactor: replicationFactor
         )
-        let reports = await reports(members.filter { $0.heartbeatAge <= heartbeatTimeout })
+        let living = members.filter { $0.heartbeatAge <= heartbeatTimeout }
+        let reports = await reports(living.map { ProcessTarget($0) } + others)
         let now = Date.now.timeIntervalSince1970
+        let counts = [
+            Words.count(distributors, "distributor"), Words.count(members.count, "ingester"),
+            Words.count(queriers, "querier"),
+        ]
         return (
-            RingChecks.problems(distributors: distributors) + ring.problems
+            RingChecks.problems(distributors: distributors, queriers: queriers) + ring.problems
                 + reports.flatMap { ProcessChecks($0, now: now).problems }
                 + ProcessChecks.versions(of: reports),
-            "the database answers, and \(Words.count(distributors, "distributor")) and "
-                + "\(Words.count(members.count, "ingester")) are active"
+            "the database answers, and \(Words.list(counts)) are active"
         )
     }
 
-    private func reports(_ members: [RingMember]) async -> [ProcessReport] {
+    private func reports(_ targets: [ProcessTarget]) async -> [ProcessReport] {
         await withTaskGroup(of: ProcessReport.self) { group in
-            var rest = members[...]
+            var rest = targets[...]
             var reports: [ProcessReport] = []
             func askNext() {
-                guard let member = rest.popFirst() else { return }
-                group.addTask { [token] in await .read(member, token: token) }
+                guard let target = rest.popFirst() else { return }
+                group.addTask { [token] in await .read(target, token: token) }
             }
             for _ in 0..<Self.concurrency { askNext() }
-            onProgress("asking \(Words.count(members.count, "ingester"))")
+            onProgress("asking the processes")
             for await report in group {
                 reports.append(report)
-                onProgress("asked \(reports.count) of \(members.count) ingesters")
+                onProgress("asked \(reports.count) of \(targets.count) processes")
                 askNext()
             }
             return reports.sorted { $0.name < $1.name }

@@ -26,7 +26,10 @@ struct MetricsPage: Sendable, Equatable {
             guard rest.isEmpty || rest.hasPrefix("{") else { return nil }
             var labels: [String: String] = [:]
             for match in rest.matches(of: /([a-zA-Z_]\w*)="((?:[^"\\]|\\.)*)"/) {
-                labels[String(match.1)] = String(match.2)
+                labels[String(match.1)] =
+                    match.2.replacing(/\\(.)/) {
+                        $0.1 == "n" ? " " : $0.1
+                    }.description
             }
             return Series(labels: labels, value: value)
         }

@@ -24,7 +24,13 @@ public struct Problem: Sendable, Equatable {
     init(_ severity: Severity, _ text: String, remedy: String, page: String) {
         self.severity = severity
         // An error from elsewhere may end as a sentence does.
-        self.text = text.replacing(/([.?!])\.$/) { String($0.1) }
+        let sentence = text.replacing(/([.?!])\.$/) { String($0.1) }
+        // It may also have characters that a terminal would obey.
+        self.text = String(
+            String.UnicodeScalarView(
+                sentence.unicodeScalars.map { $0.properties.generalCategory == .control ? " " : $0 }
+            )
+        )
         self.remedy = remedy
         self.page = page
     }

@@ -16,23 +16,15 @@ struct ProcessChecks {
     }
 
     var problems: [Problem] {
-        [state, store, unstored, memory, clock, limits].compactMap(\.self) + certificates
+        [state, hiddenMetrics, store, flushes ?? unstored, memory, clock, limits].compactMap(\.self)
+            + certificates + RuleChecks(report, now: now).problems
     }
 
     // MARK: State
 
     /// The first reason why it does not do its whole job.
     private var state: Problem? {
-        if let failure = report.failure {
-            return Problem(
-                report.state == nil ? .critical : .notice,
-                "\(name) cannot be examined: \(failure).",
-                remedy: report.state == nil
-                    ? "Start it, or name its address with --http-listen."
-                    : "Run engram doctor on a machine that reaches it.",
-                page: "docs/operations.md#see-what-runs"
-            )
-        }
+        if let failure = report.failure { return unreachable(failure) }
         let reasons = report.reasons.joined(separator: "; ")
         if metrics["engram_ingester_wal_failed"] == 1 {
             return Problem(
@@ -57,8 +49,33 @@ struct ProcessChecks {
                 remedy: "Do not stop another ingester before it has left.",
                 page: "docs/operations.md#scale-down"
             )
-        default: return reasons.isEmpty ? hiddenMetrics : unready(reasons)
+        default: return reasons.isEmpty ? nil : unready(reasons)
         }
+    }
+
+    private func unreachable(_ failure: String) -> Problem {
+        let (severity, text, remedy): (Problem.Severity, String, String) =
+            switch (report.kind, report.isStopped) {
+            case (.single, _):
+                (
+                    .critical, "cannot be examined",
+                    "Start it, or name its address with --http-listen."
+                )
+            case (_, false):
+                (.notice, "cannot be examined", "Run engram doctor on a machine that reaches it.")
+            case (.ingester, true): (.warning, "does not run", "Start it again with its disk.")
+            case (.other, true):
+                (
+                    .warning, "does not run",
+                    "Start it again. If it is gone for good, it is forgotten after ring.heartbeatTimeout."
+                )
+            }
+        return Problem(
+            severity,
+            "\(name) \(text): \(failure).",
+            remedy: remedy,
+            page: "docs/operations.md#see-what-runs"
+        )
     }
 
     private var hiddenMetrics: Problem? {
@@ -98,6 +115,35 @@ struct ProcessChecks {
     }
 
     // MARK: Samples in memory
+
+    private var flushes: Problem? {
+        guard let since = metrics["engram_ingester_flushes_failing_since_timestamp_seconds"] else {
+            return earlierFlushes
+        }
+        guard since > 0 else { return nil }
+        let labels = metrics.series("engram_ingester_flush_error_info").first?.labels ?? [:]
+        let tenant = labels["tenant"].map { " of tenant \($0)" } ?? ""
+        return Problem(
+            .critical,
+            "\(name) has failed to flush samples\(tenant) for \(Words.span(seconds: now - since))"
+                + (labels["error"].map { ": \($0)." } ?? "."),
+            remedy: "Remove the cause; it tries again by itself. Do not delete its disk.",
+            page: "docs/alerts.md#engramflushesfail"
+        )
+    }
+
+    /// A process of an earlier version only counts its failures.
+    private var earlierFlushes: Problem? {
+        let count = Words.whole(metrics["engram_ingester_flush_failures_total"] ?? 0)
+        guard count > 0, unstored == nil else { return nil }
+        return Problem(
+            .notice,
+            "\(name) has had \(Words.count(count, "failure")) of flushes, "
+                + "and its version does not say whether they still fail.",
+            remedy: "Look at its log.",
+            page: "docs/alerts.md#engramflushesfail"
+        )
+    }
 
     /// Windows of two hours are stored some minutes after their end.
     private static let unstoredLimit = 4 * 3600.0

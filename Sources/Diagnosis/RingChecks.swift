@@ -19,7 +19,7 @@ struct RingChecks {
         }
     }
 
-    var problems: [Problem] { availability + size + zones }
+    var problems: [Problem] { availability + sharedAddresses + size + zones }
 
     /// - Parameter failure: Why a single `engram`, which needs no ring, does not answer either.
     static func empty(_ failure: String) -> Problem {
@@ -32,16 +32,21 @@ struct RingChecks {
         )
     }
 
-    static func problems(distributors count: Int) -> [Problem] {
-        guard count == 0 else { return [] }
-        return [
-            Problem(
-                .critical,
-                "No distributor runs, so nobody accepts writes.",
-                remedy: "Start one.",
-                page: "docs/operations.md#start-a-cluster"
-            )
-        ]
+    static func problems(distributors: Int, queriers: Int) -> [Problem] {
+        let page = "docs/operations.md#start-a-cluster"
+        let noDistributor = Problem(
+            .critical,
+            "No distributor runs, so nobody accepts writes.",
+            remedy: "Start one.",
+            page: page
+        )
+        let noQuerier = Problem(
+            .critical,
+            "No querier is known; without one, nobody answers queries or evaluates rules.",
+            remedy: "Start one. A querier of an earlier version is known only with the role rules.",
+            page: page
+        )
+        return (distributors == 0 ? [noDistributor] : []) + (queriers == 0 ? [noQuerier] : [])
     }
 
     /// Failure domains of the members that fit: zones, or members if there are too few zones.
@@ -101,6 +106,25 @@ struct RingChecks {
                     : "docs/operations.md#one-ingester-is-gone"
             )
         ]
+    }
+
+    /// Members at one address: one has started where a dead one was, or their settings are wrong.
+    private var sharedAddresses: [Problem] {
+        Set(members.map(\.address)).sorted().compactMap { address in
+            let sharing = members.filter { $0.address == address }
+            guard sharing.count > 1,
+                let oldest = sharing.max(by: { $0.heartbeatAge < $1.heartbeatAge })
+            else { return nil }
+            return Problem(
+                .critical,
+                "The ingesters \(Words.list(sharing.map(\.instance))) have the same address \(address), "
+                    + "so only one of them can be reached.",
+                remedy: "The last heartbeat of \(oldest.instance) is "
+                    + "\(Words.span(milliseconds: oldest.heartbeatAge)) old. If it is dead, start it again "
+                    + "with its disk; otherwise give each its own ring.advertise.",
+                page: "docs/operations.md#one-ingester-is-gone"
+            )
+        }
     }
 
     private var size: [Problem] {

@@ -2,6 +2,8 @@
 struct FlushBackoff: Equatable {
     /// Failures since the last success.
     private(set) var failures = 0
+    /// nil after a success.
+    private(set) var failing: Failing?
     /// Milliseconds since the Unix epoch.
     private var notBefore: Int64 = .min
 
@@ -15,11 +17,19 @@ struct FlushBackoff: Equatable {
     /// If the clock was set back, the delay is at most ``longest``.
     func isDue(at now: Int64) -> Bool { now >= notBefore || now < notBefore - Self.longest }
 
-    mutating func noteFailure(at now: Int64) {
+    mutating func noteFailure(at now: Int64, cause: String = "") {
+        failing = Failing(since: failing?.since ?? now, cause: cause)
         let wait = min(Self.longest, Self.first << Int64(min(failures, 10)))
         failures += 1
         notBefore = now + wait
     }
 
     mutating func noteSuccess() { self = FlushBackoff() }
+
+    struct Failing: Equatable {
+        /// The time of the first failure, in milliseconds since the Unix epoch.
+        var since: Int64
+        /// The error of the last one.
+        var cause: String
+    }
 }

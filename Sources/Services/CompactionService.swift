@@ -60,7 +60,7 @@ struct CompactionService: Service {
 
     static func settings(_ settings: ServiceSettings) -> CompactionSettings {
         var result = settings.compactor
-        result.holder = settings.http.listen.description
+        result.holder = settings.http.listen.reachable().description
         return result
     }
 

@@ -34,7 +34,7 @@ struct DistributorPresence: Service {
 
     /// A unique name; the address in it helps operators.
     static func name(listening address: NetworkAddress) -> String {
-        "\(address)-" + String(UInt64.random(in: .min ... .max), radix: 16)
+        "\(address.reachable())-" + String(UInt64.random(in: .min ... .max), radix: 16)
     }
 
     func run() async throws {

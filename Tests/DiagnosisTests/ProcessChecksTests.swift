@@ -14,7 +14,7 @@ import Testing
     ) -> [Problem] {
         let report = ProcessReport(
             name: "i1",
-            state: state,
+            kind: state.map { .ingester($0) } ?? .single,
             failure: failure,
             reasons: reasons,
             metrics: MetricsPage(metrics)
@@ -32,6 +32,14 @@ import Testing
             engram_ingester_oldest_unstored_timestamp_seconds 1799993000
             engram_store_clock_offset_seconds -0.02
             engram_rpc_tls_certificate_not_after_seconds 1.8005e+09
+            engram_ingester_flush_failures_total 7
+            engram_ingester_flushes_failing_since_timestamp_seconds 0
+            engram_rules_failures_total 7
+            engram_rules_failing 0
+            engram_rules_alerts_waiting{webhook="http://w"} 3
+            engram_rules_alerts_sent_total{webhook="http://w"} 9
+            engram_rules_alert_failures_total{webhook="http://w"} 7
+            engram_rules_alerts_failing_since_timestamp_seconds{webhook="http://w"} 0
             engram_overrides_reload_failed 0
             engram_overrides_store_refused_tenants 0
             """
@@ -74,6 +82,53 @@ import Testing
                 "engram_overrides_store_refused_tenants 2", .warning,
                 "i1 does not understand the stored limits of 2 tenants and ignores them."
             ),
+            (
+                #"""
+                engram_ingester_flushes_failing_since_timestamp_seconds 1799999920
+                engram_ingester_flush_error_info{error="no room for \"pages\"\nat all",tenant="red"} 1
+                """#, .critical,
+                #"i1 has failed to flush samples of tenant red for 80 s: no room for "pages" at all."#
+            ),
+            (
+                "engram_ingester_flush_failures_total 2", .notice,
+                "i1 has had 2 failures of flushes, and its version does not say whether they still fail."
+            ),
+            (
+                """
+                engram_rules_alerts_waiting{alertmanager="http://am"} 26
+                engram_rules_alerts_failing_since_timestamp_seconds{alertmanager="http://am"} 1799999900
+                """, .critical,
+                "i1 has not delivered alerts to the Alertmanager http://am for 100 s: 26 alerts wait."
+            ),
+            (
+                """
+                engram_rules_alerts_waiting{webhook="http://w"} 1
+                engram_rules_alerts_sent_total{webhook="http://w"} 5
+                engram_rules_alert_failures_total{webhook="http://w"} 4
+                """, .critical,
+                "i1 has not delivered alerts to the webhook http://w: 1 alert waits."
+            ),
+            (
+                #"engram_rules_alerts_waiting{alertmanager="http://typo"} 2"#, .warning,
+                "i1 has not delivered alerts to the Alertmanager http://typo: 2 alerts wait."
+            ),
+            ("engram_rules_failing 1", .warning, "i1 cannot evaluate 1 rule."),
+            (
+                "engram_rules_failures_total 3", .warning,
+                "i1 has failed in 3 evaluations of rules, and its version does not say whether they still fail."
+            ),
+            (
+                "engram_rules_groups_waiting 2", .warning,
+                "i1 postpones 2 rule groups, because ingesters or the database do not answer."
+            ),
+            (
+                "engram_rules_groups_set_aside 1", .warning,
+                "i1 has set aside 1 rule group, during whose evaluation a process died twice."
+            ),
+            (
+                "engram_rules_refused_files 1", .warning,
+                "i1 refuses 1 rule file and uses the rules from before."
+            ),
         ] as [(String, Problem.Severity, String)]
     )
     func `each figure that is wrong is a problem`(
@@ -115,12 +170,29 @@ import Testing
             ]
         )
         #expect(problems(state: nil, failure: "cannot connect").map(\.severity) == [.critical])
-        let hidden = ProcessReport(name: "i1", state: .active, metricsStatus: 401)
+        let hidden = ProcessReport(name: "i1", kind: .ingester(.active), metricsStatus: 401)
         #expect(
             ProcessChecks(hidden, now: Self.now).problems.map(\.text) == [
                 "i1 does not show its metrics: /metrics answers with status 401."
             ]
         )
+    }
+
+    @Test func `a process whose port refuses connections does not run`() {
+        let found = problems(failure: "cannot connect to a:1: connection refused")
+        #expect(
+            found.map(\.text) == ["i1 does not run: cannot connect to a:1: connection refused."]
+        )
+        #expect(found.map(\.remedy) == ["Start it again with its disk."])
+    }
+
+    @Test func `hidden metrics are named beside another problem`() {
+        let report = ProcessReport(name: "i1", kind: .ingester(.readOnly), metricsStatus: 403)
+        #expect(ProcessChecks(report, now: Self.now).problems.count == 2)
+    }
+
+    @Test func `an error cannot send commands to the terminal`() {
+        #expect(problems(failure: "a\u{1B}[2J").map(\.text) == ["i1 cannot be examined: a [2J."])
     }
 
     @Test func `a long start is a warning`() {
@@ -162,6 +234,6 @@ import Testing
             state: .active,
             tokens: []
         )
-        #expect(ProcessReport.address(of: member) == url)
+        #expect(ProcessTarget.address(of: member) == url)
     }
 }

@@ -86,4 +86,28 @@ import Testing
             ]
         )
     }
+
+    @Test func `two members at one address are named, before either counts as dead`() {
+        let members = [("a", 1, 20_000), ("b", 1, 2000), ("c", 3, 2000)].map { name, host, age in
+            RingMember(
+                instance: name,
+                address: "10.0.0.\(host):9021",
+                state: .active,
+                tokens: [UInt32(host + age)],
+                heartbeatAge: Int64(age)
+            )
+        }
+        let found = RingChecks(members, heartbeatTimeout: 60_000, replicationFactor: 3).problems
+        #expect(
+            found.map(\.text) == [
+                "The ingesters a and b have the same address 10.0.0.1:9021, so only one of them can be reached."
+            ]
+        )
+        #expect(found.first?.remedy.hasPrefix("The last heartbeat of a is 20 s old.") == true)
+    }
+
+    @Test func `a cluster needs a distributor and a querier`() {
+        #expect(RingChecks.problems(distributors: 1, queriers: 1) == [])
+        #expect(RingChecks.problems(distributors: 0, queriers: 0).count == 2)
+    }
 }

@@ -1,3 +1,5 @@
+import MetricsModel
+import RemoteWrite
 import TestSupport
 import Testing
 
@@ -7,23 +9,52 @@ extension IntegrationTests {
 }
 
 extension IntegrationTests.DoctorTests {
-    @Test(.timeLimit(.minutes(3)), .enabled(if: ThrowawayPostgres.unavailableReason == nil))
-    func `a cluster is well, and then lacks an ingester`() throws {
+    @Test(.timeLimit(.minutes(5)), .enabled(if: ThrowawayPostgres.unavailableReason == nil))
+    func `a cluster is well, and then its flushes fail and its processes die`() throws {
         let cluster = try LocalCluster()
         let arguments = [
             "doctor", "--store-url", cluster.storeURL,
             // Nothing is asked there, because the ring is not empty.
             "--http-listen", "127.0.0.1:\(ServerPort.unused())",
         ]
-        let well = try CommandRun(arguments)
-        #expect(
-            well.text
-                == "All is well: the database answers, and 2 distributors and 3 ingesters are active.\n",
-            "\(cluster.ingesters[0].log)"
+        func awaitText(_ part: String, status: Int32 = 1) throws {
+            var last = ""
+            try eventually(within: 60, "\(part) in \(last)", every: 0.3) {
+                let run = try CommandRun(arguments)
+                last = run.text
+                return run.status == status && run.text.contains(part)
+            }
+        }
+        let well =
+            "All is well: the database answers, and 2 distributors, 3 ingesters and 2 queriers are active.\n"
+        try awaitText(well, status: 0)
+
+        // The database answers, but takes no blocks.
+        var body = WriteRequestEncoder()
+        body.add(["__name__": "up"], timestamp: Moment.now, value: 1)
+        try cluster.awaitConnections(tenant: "red")
+        #expect(try cluster.send(HTTPRequest.push(body).tenant("red")).status == 204)
+        _ = try cluster.postgres.query(
+            "alter table blocks add constraint no_room check (false)",
+            url: cluster.storeURL
         )
-        #expect(well.status == 0)
+        #expect(throws: (any Error).self) { try cluster.flush() }
+        try awaitText("has failed to flush samples of tenant red for ")
+        try awaitText("no_room")
+        _ = try cluster.postgres.query(
+            "alter table blocks drop constraint no_room",
+            url: cluster.storeURL
+        )
+        try cluster.flush()
+        try awaitText(well, status: 0)
+
+        #expect(try cluster.queriers[0].stop() == 0)
+        try awaitText("3 ingesters and 1 querier are active", status: 0)
+        cluster.queriers[1].killNow()
+        try awaitText("querier at 127.0.0.1:\(cluster.queriers[1].port) does not run")
 
         cluster.ingesters[1].killNow()
+        try awaitText("ingester-b does not run")
         try eventually(within: 60, "a dead ingester", every: 0.5) {
             let ill = try CommandRun(arguments + ["--dead-after", "5"])
             return ill.status == 1
@@ -35,6 +66,7 @@ extension IntegrationTests.DoctorTests {
         let away = try CommandRun(arguments)
         #expect(away.status == 1)
         #expect(away.text.contains("The database does not answer: "), "\(away.text)")
+        #expect(away.text.contains("Not examined, because the store cannot be read"))
     }
 
     @Test(.timeLimit(.minutes(2)))
@@ -52,6 +84,40 @@ extension IntegrationTests.DoctorTests {
         let away = try CommandRun(arguments)
         #expect(away.status == 1)
         #expect(away.text.contains("cannot connect to \(address): connection refused"), "\(away)")
+    }
+
+    @Test(.timeLimit(.minutes(2)))
+    func `alerts that no Alertmanager takes and a rule that fails are named`() throws {
+        let (folder, rules) = (try ScratchFolder("doctor"), try ScratchFolder("rules"))
+        try rules.write(
+            """
+            groups:
+              - name: g
+                interval: 1s
+                rules:
+                  - {alert: Always, expr: vector(1)}
+                  - {record: broken, expr: 'label_replace(vector(1), "a", "b", "c", "(")'}
+            """,
+            to: "rules.yml"
+        )
+        let alertmanager = "http://127.0.0.1:\(ServerPort.unused())"
+        let engram = try EngramProcess(
+            .engram,
+            ["--rules-directory", rules.file(""), "--rules-alertmanagers", alertmanager],
+            dataDirectory: folder.file("data")
+        )
+        try engram.start()
+        let doctor = [
+            "doctor", "--data-directory", folder.file("data"),
+            "--http-listen", "127.0.0.1:\(engram.port)",
+        ]
+        var text = ""
+        try eventually(within: 60, "both problems in \(text)", every: 0.3) {
+            text = try CommandRun(doctor).text
+            return text.contains("has not delivered alerts to the Alertmanager \(alertmanager)")
+                && text.contains(/cannot evaluate 1 rule|has failed in \d+ evaluation/)
+        }
+        #expect(try engram.stop() == 0)
     }
 
     @Test(.timeLimit(.minutes(2)), .enabled(if: TestAuthority.unavailableReason == nil))

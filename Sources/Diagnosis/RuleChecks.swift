@@ -1,0 +1,106 @@
+/// What is wrong with the rules and alerts of a process, by its metrics.
+struct RuleChecks {
+    private let name: String
+    private let metrics: MetricsPage
+    /// Seconds since 1970.
+    private let now: Double
+
+    private static let rulesPage = "docs/rules.md#see-what-rules-do"
+    private static let whereToLook =
+        "Its log, the page Alerts and /prometheus/api/v1/rules name them with their errors."
+
+    init(_ report: ProcessReport, now: Double) {
+        name = report.name
+        metrics = report.metrics
+        self.now = now
+    }
+
+    var problems: [Problem] {
+        undelivered + [failing, waiting, setAside, refusedFiles].compactMap(\.self)
+    }
+
+    /// A problem for each Alertmanager or webhook that does not take alerts.
+    private var undelivered: [Problem] {
+        let failingSince = metrics.series("engram_rules_alerts_failing_since_timestamp_seconds")
+        let failures = metrics.series("engram_rules_alert_failures_total")
+        let sent = metrics.series("engram_rules_alerts_sent_total")
+        let waiting = metrics.series("engram_rules_alerts_waiting")
+        var receivers = waiting.map(\.labels)
+        receivers += failingSince.map(\.labels).filter { !receivers.contains($0) }
+        return receivers.compactMap { labels in
+            func value(_ series: [MetricsPage.Series]) -> Double? {
+                series.first { $0.labels == labels }?.value
+            }
+            let (count, since) = (Words.whole(value(waiting) ?? 0), value(failingSince))
+            // Alerts wait for a moment on their way to a receiver that works, too. An earlier version only counts
+            // failures, and no request fails to a name without an address.
+            let isFailing = since.map { $0 > 0 } ?? (count > 0 && value(failures) ?? 0 > 0)
+            guard isFailing || (count > 0 && value(sent) ?? 0 == 0) else { return nil }
+            let receiver =
+                labels["webhook"].map { "the webhook \($0)" }
+                ?? "the Alertmanager \(labels["alertmanager"] ?? "")"
+            let span = since.flatMap { $0 > 0 ? " for \(Words.span(seconds: now - $0))" : nil }
+            return Problem(
+                isFailing ? .critical : .warning,
+                "\(name) has not delivered alerts to \(receiver)\(span ?? ""): "
+                    + "\(Words.count(count, "alert")) \(count == 1 ? "waits" : "wait").",
+                remedy: "Make sure that it runs and that its name is found; the log has the error.",
+                page: "docs/alerts.md#engramalertsnotsent"
+            )
+        }
+    }
+
+    private var failing: Problem? {
+        guard metrics["engram_rules_failing"] == nil else {
+            return problem("engram_rules_failing", "rule", remedy: Self.whereToLook) {
+                "\(name) cannot evaluate \($0)."
+            }
+        }
+        return problem("engram_rules_failures_total", "evaluation", remedy: Self.whereToLook) {
+            "\(name) has failed in \($0) of rules, and its version does not say whether they still fail."
+        }
+    }
+
+    private var waiting: Problem? {
+        problem(
+            "engram_rules_groups_waiting",
+            "rule group",
+            remedy: "Bring back the ingesters or the database; no new alert of these fires before."
+        ) { "\(name) postpones \($0), because ingesters or the database do not answer." }
+    }
+
+    private var setAside: Problem? {
+        problem(
+            "engram_rules_groups_set_aside",
+            "rule group",
+            remedy: Self.whereToLook + " Any change of a group brings it back."
+        ) { "\(name) has set aside \($0), during whose evaluation a process died twice." }
+    }
+
+    private var refusedFiles: Problem? {
+        problem(
+            "engram_rules_refused_files",
+            "rule file",
+            remedy: "Its log and engram rules check say what is wrong."
+        ) { "\(name) refuses \($0) and uses the rules from before." }
+    }
+
+    /// A warning if a metric that counts things is above 0.
+    ///
+    /// - Parameter text: Gets the number with its noun.
+    private func problem(
+        _ metric: String,
+        _ noun: String,
+        remedy: String,
+        text: (String) -> String
+    ) -> Problem? {
+        let count = Words.whole(metrics[metric] ?? 0)
+        guard count > 0 else { return nil }
+        return Problem(
+            .warning,
+            text(Words.count(count, noun)),
+            remedy: remedy,
+            page: Self.rulesPage
+        )
+    }
+}

@@ -1,0 +1,75 @@
+internal import ClusterInterface
+public import MetricsModel
+
+/// A distributor or a querier that has shown recently that it runs.
+public struct KnownProcess: Sendable, Hashable {
+    public enum Role: String, Sendable, CaseIterable {
+        case distributor
+        case querier
+
+        /// Begins the names of the leases by which processes of this role show that they run.
+        public var leasePrefix: String { KnownProcess.leasePrefix + rawValue + "/" }
+    }
+
+    /// The tenant of these leases; they concern all tenants, but every lease has one.
+    public static let leaseTenant = TenantID.anonymous
+    static let leasePrefix = "processes/"
+
+    public var role: Role
+    /// `HOST:PORT` of its HTTP server; a process of an earlier version may have a wildcard as its host.
+    public var address: String
+    /// `http` or `https`; nil for a process of an earlier version.
+    public var scheme: String?
+
+    public init(_ role: Role, address: String, scheme: String?) {
+        self.role = role
+        self.address = address
+        self.scheme = scheme
+    }
+}
+
+extension SQLStore {
+    /// The distributors and queriers, by role and address.
+    ///
+    /// Each holds a lease whose holder is its URL. Processes of earlier versions hold none, and are found by their
+    /// heartbeats as distributors or by their leases as rule workers. A process that was killed stays in the list until
+    /// its lease ends, also beside its successor at the same address.
+    ///
+    /// - Parameter heartbeatTimeout: Distributors without a heartbeat for longer are left out.
+    public func knownProcesses(heartbeatTimeout: Duration) async throws -> [KnownProcess] {
+        try await read(.allTenants) { connection in
+            func holders(_ prefix: String) throws -> [String] {
+                try connection.query(
+                    """
+                    select holder from leases
+                    where tenant_id = \(KnownProcess.leaseTenant) and name like \(prefix + "%")
+                        and expires_at > \(.now)
+                    """
+                ) { try $0.text(0) }
+            }
+            // The name of a distributor is its address, a hyphen and a random number.
+            let distributors = try connection.query(
+                "select name from distributors where heartbeat_at >= \(.ago(heartbeatTimeout))"
+            ) { row in
+                let name = try row.text(0)
+                return String(name[..<(name.lastIndex(of: "-") ?? name.endIndex)])
+            }
+            let workers = try holders(RuleLeases.prefix + "workers/")
+            return try KnownProcess.Role.allCases.flatMap { role in
+                let current = try holders(role.leasePrefix).map { KnownProcess(role, url: $0) }
+                let earlier = (role == .distributor ? distributors : workers)
+                    .filter { address in !current.contains { $0.address == address } }
+                    .map { KnownProcess(role, address: $0, scheme: nil) }
+                return (current + earlier).sorted { $0.address < $1.address }
+            }
+        }
+    }
+}
+
+extension KnownProcess {
+    fileprivate init(_ role: Role, url: String) {
+        let scheme = ["http", "https"].first { url.hasPrefix($0 + "://") }
+        let address = url.dropFirst(scheme.map { ($0 + "://").count } ?? 0)
+        self.init(role, address: String(address), scheme: scheme)
+    }
+}
