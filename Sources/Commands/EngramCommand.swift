@@ -12,7 +12,9 @@ public struct EngramCommand: AsyncParsableCommand {
             MigrateCommand.self, CapacityCommand.self, ConvertCommand.self, RulesCommand.self,
             TestPromQLCommand.self, ParseCommand.self, VersionCommand.self,
         ],
-        defaultSubcommand: ServeCommand.self
+        defaultSubcommand: ServeCommand.self,
+        // The parser would find a short option -h within other arguments too, such as -1h.
+        helpNames: [.customLong("h", withSingleDash: true), .long]
     )
 
     public init() {}
@@ -59,7 +61,7 @@ public struct EngramCommand: AsyncParsableCommand {
             return ["serve", "--"] + words.drop { $0 == "serve" } + flags
         }
         guard isServer || commandNames.contains(name) else { throw refusal(of: name) }
-        return words + (flags.isEmpty ? [] : ["--"] + flags)
+        return words.map { $0 == "-h" ? "--help" : $0 } + (flags.isEmpty ? [] : ["--"] + flags)
     }
 
     private static var commandNames: [String] {

@@ -10,11 +10,12 @@ struct QueryCommand: AsyncParsableCommand {
         abstract: "Run a PromQL query on a server, and print the result.",
         usage: """
             engram query '<promql>' [<options>]
-            engram query '<promql>' --start TIME --end TIME --step DURATION [<options>]
+            engram query '<promql>' --start TIME [--end TIME] [--step DURATION] [<options>]
             """,
         discussion: """
-            Without a time, the query is evaluated now. A time is seconds since 1970, or
-            RFC 3339. A duration is seconds, or as in queries: 5m. The variables http_proxy, https_proxy, all_proxy and no_proxy
+            Without a time, the query is evaluated now. A time is now, -1h or now-1h, a
+            date, RFC 3339, or seconds since 1970. A duration is seconds, or as in
+            queries: 5m. The variables http_proxy, https_proxy, all_proxy and no_proxy
             choose a proxy; SSL_CERT_FILE names a PEM file with trusted authorities.
             """
     )

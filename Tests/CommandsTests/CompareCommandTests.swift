@@ -27,7 +27,7 @@ import Testing
 
     @Test(arguments: [
         ([], "Missing expected argument '--with"), (["--with", "b"], "--with: \"b\" is not a URL"),
-        (["--with=http://b", "--start=1"], "--start, --end and --step need each other"),
+        (["--with=http://b", "--end=1"], "--end and --step need --start"),
         (["--with=http://b", "--last=0"], "--last needs a number from 1 to 10000"),
         (["--with=http://b", "--tolerance=2"], "--tolerance needs a number from 0 to 1"),
     ])

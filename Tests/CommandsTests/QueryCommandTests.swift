@@ -25,11 +25,50 @@ import Testing
         #expect(query.explains)
     }
 
-    @Test(arguments: ["-up", "-1", "-histogram_quantile(0.9, x)", "- 5", "up - -1", "a=b"])
+    @Test(arguments: ["-up", "-1", "-histogram_quantile(0.9, x)", "- 5", "up - -1", "a=b", "-http"])
     func `a query may begin with a minus sign`(expression: String) throws {
         #expect(try query([expression]) == Query(expression))
         let timed = try query([expression, "--time", "-5"])
         #expect(timed.expression == expression && timed.time == .instant("-5"))
+    }
+
+    @Test(
+        arguments: [
+            (["--start", "-1h"], .range(start: "996400", end: "1000000", step: "15")),
+            (
+                ["--start", "now-2h", "--end", "-1h", "--step", "1m"],
+                .range(start: "992800", end: "996400", step: "1m")
+            ),
+            (["--start", "-10s"], .range(start: "999990", end: "1000000", step: "1")),
+            (
+                ["--start", "1970-01-02", "--end", "1970-01-02T02:00:00+01:00"],
+                .range(start: "86400", end: "1970-01-02T02:00:00+01:00", step: "15")
+            ),
+            (["--time", "-1h30m"], .instant("994600")),
+        ] as [([String], Query.Time)]
+    )
+    func `a time may be relative, and end and step have defaults`(
+        arguments: [String],
+        time: Query.Time
+    ) throws {
+        let command = try EngramCommand.parseAsRoot(
+            try EngramCommand.arranged(["query", "up"] + arguments)
+        )
+        #expect(try #require(command as? QueryCommand).time.value(now: 1_000_000) == time)
+    }
+
+    @Test(arguments: ["-h", "--help"])
+    func `help is still shown if it is asked for`(option: String) {
+        do {
+            var command = try EngramCommand.parseAsRoot(
+                try EngramCommand.arranged(["query", "up", option])
+            )
+            try command.run()
+            Issue.record("no help")
+        } catch {
+            #expect(EngramCommand.exitCode(for: error) == .success)
+            #expect(EngramCommand.fullMessage(for: error).contains("-h, --help"))
+        }
     }
 
     @Test(arguments: [
@@ -37,7 +76,8 @@ import Testing
         (["a", "b"], "expected one query; put it in quotes"),
         (["a", "--x", "1"], "unknown option --x"),
         (["a", "--time"], "Missing value for '--time"),
-        (["a", "--start=1"], "--start, --end and --step need each other"),
+        (["a", "--end=1"], "--end and --step need --start"),
+        (["a", "--start", "yesterday"], "\"yesterday\" is not a time such as -1h"),
         (
             ["a", "--start=1", "--end=2", "--step=1", "--time=1"],
             "--time cannot be used with --start, --end and --step"
