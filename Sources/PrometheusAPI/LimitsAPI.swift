@@ -21,11 +21,19 @@ public struct LimitsAPI: Sendable {
         public var value: Value
         /// Where the value comes from, in one word.
         public var source: String
+        /// Whether ``OverridesAPI`` may change it.
+        public var isChangeable: Bool
 
-        public init(_ name: String, _ value: Value, source: String = "default") {
+        public init(
+            _ name: String,
+            _ value: Value,
+            source: String = "default",
+            isChangeable: Bool = false
+        ) {
             self.name = name
             self.value = value
             self.source = source
+            self.isChangeable = isChangeable
         }
     }
 
@@ -75,20 +83,36 @@ public struct LimitsAPI: Sendable {
                 .init(
                     "sources",
                     "`1` adds where each value comes from: `default`, `file`, `api` or `hard_limit`"
-                )
+                ),
+                .init(
+                    "changeable",
+                    "`1` adds, beside `sources`, whether the API may change each limit"
+                ),
             ],
             answers: [200: "JSON: limits by name; `ETag` is the version of the overrides"]
         ) { request, context in
             let shown = limits(try context.tenant, onlyOverrides)
-            let withSources = FormParameters(urlOf: request, context).first("sources") == "1"
-            var response = Response.json(Self.json(shown.limits, withSources: withSources))
+            let parameters = FormParameters(urlOf: request, context)
+            var response = Response.json(
+                Self.json(
+                    shown.limits,
+                    withSources: parameters.first("sources") == "1",
+                    withChangeable: parameters.first("changeable") == "1"
+                )
+            )
             response.headers[.eTag] = OverridesAPI.tag(shown.version)
             return response
         }
     }
 
-    /// - Parameter withSources: Whether each value has its source beside it.
-    private static func json(_ limits: [Limit], withSources: Bool) -> JSONBuffer {
+    /// - Parameters:
+    ///   - withSources: Whether each value has its source beside it.
+    ///   - withChangeable: Whether each source is followed by ``Limit/isChangeable``.
+    private static func json(
+        _ limits: [Limit],
+        withSources: Bool,
+        withChangeable: Bool
+    ) -> JSONBuffer {
         var json = JSONBuffer()
         json.raw("{")
         for (index, limit) in limits.enumerated() {
@@ -112,6 +136,10 @@ public struct LimitsAPI: Sendable {
             guard withSources else { continue }
             json.raw(",\"source\":")
             json.string(limit.source)
+            if withChangeable {
+                json.raw(",\"changeable\":")
+                json.boolean(limit.isChangeable)
+            }
             json.raw("}")
         }
         json.raw("}")

@@ -65,6 +65,9 @@ static const engram_web_file files[] = {
     {"cluster/state.js", (const unsigned char[]){
 #embed "page/cluster/state.js" suffix(, 0)
     }},
+    {"cluster/troubles.js", (const unsigned char[]){
+#embed "page/cluster/troubles.js" suffix(, 0)
+    }},
     {"data/buckets.js", (const unsigned char[]){
 #embed "page/data/buckets.js" suffix(, 0)
     }},
@@ -119,6 +122,9 @@ static const engram_web_file files[] = {
     {"explore/first-steps.js", (const unsigned char[]){
 #embed "page/explore/first-steps.js" suffix(, 0)
     }},
+    {"explore/graphs.js", (const unsigned char[]){
+#embed "page/explore/graphs.js" suffix(, 0)
+    }},
     {"explore/hints.js", (const unsigned char[]){
 #embed "page/explore/hints.js" suffix(, 0)
     }},
@@ -142,6 +148,9 @@ static const engram_web_file files[] = {
     }},
     {"explore/page.js", (const unsigned char[]){
 #embed "page/explore/page.js" suffix(, 0)
+    }},
+    {"explore/pinned.js", (const unsigned char[]){
+#embed "page/explore/pinned.js" suffix(, 0)
     }},
     {"explore/progress.js", (const unsigned char[]){
 #embed "page/explore/progress.js" suffix(, 0)
@@ -271,6 +280,9 @@ static const engram_web_file files[] = {
     }},
     {"promql/unit.js", (const unsigned char[]){
 #embed "page/promql/unit.js" suffix(, 0)
+    }},
+    {"promql/windows.js", (const unsigned char[]){
+#embed "page/promql/windows.js" suffix(, 0)
     }},
     {"queries/page.js", (const unsigned char[]){
 #embed "page/queries/page.js" suffix(, 0)

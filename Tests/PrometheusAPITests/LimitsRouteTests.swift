@@ -18,6 +18,9 @@ import Testing
             #expect(own.headers[.eTag] == "\"7\"" && all.headers[.eTag] == "\"0\"")
             let sources = try await client.get("/api/v1/user-overrides?sources=1", tenant: "b")
             #expect(sources.body == #"{"of":{"value":"b","source":"api"}}"#)
+            let path = "/api/v1/user-overrides?sources=1&changeable=1"
+            let changeable = try await client.get(path, tenant: "b")
+            #expect(changeable.body == #"{"of":{"value":"b","source":"api","changeable":false}}"#)
             for path in ["/api/v1/user_limits", "/api/v1/user-overrides"] {
                 #expect(try await client.get(path).status == 401)
                 #expect(try await client.get(path, tenant: "a|b").status == 400)

@@ -1,18 +1,21 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { flattened, matches } from "../../Sources/WebInterface/page/alerts/rows.js";
-import { ruleWithout } from "../../Sources/WebInterface/page/cardinality/rules.js";
+import { flattened, matches, timing } from "../../Sources/WebInterface/page/alerts/rows.js";
+import { addition, ruleWithout } from "../../Sources/WebInterface/page/cardinality/rules.js";
 import { trace } from "../../Sources/WebInterface/page/chart/lines.js";
 import { logScale, stepFor, timeTicks, valueScale } from "../../Sources/WebInterface/page/chart/scale.js";
 import { stateOf } from "../../Sources/WebInterface/page/cluster/state.js";
+import { troubles } from "../../Sources/WebInterface/page/cluster/troubles.js";
 import { bucketsOf } from "../../Sources/WebInterface/page/data/buckets.js";
-import { columns } from "../../Sources/WebInterface/page/data/range.js";
+import { columns, lastValue } from "../../Sources/WebInterface/page/data/range.js";
 import { stacked } from "../../Sources/WebInterface/page/data/stack.js";
 import { lastUse } from "../../Sources/WebInterface/page/metrics/last-use.js";
-import { best } from "../../Sources/WebInterface/page/editor/ranking.js";
+import { best, similar } from "../../Sources/WebInterface/page/editor/ranking.js";
+import { colourKeeper } from "../../Sources/WebInterface/page/explore/line-colours.js";
 import { namesOf } from "../../Sources/WebInterface/page/explore/names.js";
 import { gridOf, readState, writeState } from "../../Sources/WebInterface/page/explore/state.js";
 import { grouped } from "../../Sources/WebInterface/page/promql/grouped.js";
+import { senderRule } from "../../Sources/WebInterface/page/tenants/advice.js";
 import { refusedByTenant, usageByTenant } from "../../Sources/WebInterface/page/tenants/usage.js";
 
 const grid = { start: 100, step: 10, count: 5 };
@@ -121,8 +124,8 @@ test("the last use of a metric is that of any of its members", () => {
 });
 
 test("rules without labels add up series that become one", () => {
-  assert.match(ruleWithout("a_total", ["pod"], "counter", true).text, /target_label: pod/);
-  const { text } = ruleWithout("a_total", ["pod", "b"], "counter", false);
+  assert.match(ruleWithout("a_total", ["pod"], "rates", true)?.text ?? "", /target_label: pod/);
+  const text = ruleWithout("a_total", ["pod", "b"], "rates", false)?.text ?? "";
   assert.match(text, /expr: "sum without \(pod, b\) \(rate\(a_total\[5m\]\)\)"/);
 });
 
@@ -167,4 +170,110 @@ test("series are named by the labels in which they differ, and else by their que
   assert.deepEqual(names([{}], ["sum(up)"]), ["sum(up)"]);
   assert.deepEqual(names([{ pod: "a" }, { pod: "b" }, {}], ["up", "up", "sum(up)"]), ["a", "b", "sum(up)"]);
   assert.deepEqual(names([a, b, a], ["up", "up", "down"]), ["a · up", "b", "a · down"]);
+});
+
+test("a series that has ended has no current value, but one that is NaN has not ended", () => {
+  /** @type {[number, string][][]} */
+  const lines = [[[100, "5"], [110, "5"]], [[130, "1"], [140, "NaN"]], []];
+  const result = lines.map((values) => ({ metric: {}, values }));
+  const frame = /** @type {any} */ ({ ...grid, ...columns({ result }, grid) });
+  assert.deepEqual(lines.map((_, series) => lastValue(frame, series)), [
+    { value: 5, endedAt: 110 },
+    { value: NaN, endedAt: undefined },
+    undefined,
+  ]);
+});
+
+test("two queries with the same labels have two colours", () => {
+  const frame = /** @type {any} */ ({ labels: [{ a: "b" }, { a: "b" }], summaries: [{ mean: 2 }, { mean: 1 }] });
+  assert.deepEqual([0, 1].map(colourKeeper()(frame, "both", [0, 1])), [0, 1]);
+});
+
+test("a name has only labels that its series has", () => {
+  /** @type {Record<string, string>[]} */
+  const labels = [{ __name__: "x", a: "1" }, { __name__: "y", b: "2", c: "3", d: "4" }];
+  assert.equal(namesOf(labels, ["q", "q"]).of(0), 'x{a="1"}');
+});
+
+test("the name with the fewest typing errors is offered first", () => {
+  const names = ["istio_request_bytes_sum", "istio_request_tcp", "istio_requests_total", "up"];
+  assert.equal(similar(names, "istio_request_total")[0], "istio_requests_total");
+  assert.deepEqual(similar(["200", "404", "500"], "503")[0], "500");
+});
+
+test("a cluster is not called well if a part of it was not seen", () => {
+  const parts = { members: [], compaction: undefined, readiness: "" };
+  assert.equal(stateOf({ ...parts, unseen: ["the ring"] }).summary, "This page cannot tell whether all is well.");
+  assert.match(stateOf({ ...parts, isAlone: false }).summary, /^This querier sees no problem/);
+  const members = ["a", "b"].map((instance) => ({
+    instance,
+    address: "x:1",
+    state: "ACTIVE",
+    zone: "",
+    heartbeat_age_ms: 0,
+  }));
+  assert.deepEqual(stateOf({ ...parts, members, troubles: ["t"] }).problems, [
+    "a and b have the same address x:1.",
+    "t",
+  ]);
+});
+
+test("failing flushes, alerts that are not delivered and failing rules are troubles", () => {
+  /** @type {[string, number, Record<string, string>?][]} */
+  const lines = [
+    ["rules_failing", 2],
+    ["rules_groups_waiting", 0],
+    ["rules_alerts_waiting", 26, { alertmanager: "http://a" }],
+    ["rules_alerts_failing_since_timestamp_seconds", 70, { alertmanager: "http://a" }],
+    ["rules_alerts_waiting", 1, { webhook: "http://w" }],
+    ["rules_alerts_sent_total", 9, { webhook: "http://w" }],
+    ["ingester_flushes_failing_since_timestamp_seconds", 50],
+    ["ingester_flush_error_info", 1, { error: "no space" }],
+  ];
+  const samples = lines.map(([name, value, labels = {}]) => ({ name: `engram_${name}`, value, labels }));
+  assert.deepEqual(troubles(samples, String), [
+    "Flushes fail since 50: no space",
+    "Alerts are not delivered to the Alertmanager http://a since 70: 26 wait.",
+    "2 rules cannot be evaluated.",
+  ]);
+});
+
+test("the time in which an alert was pending does not count as firing", () => {
+  const alerts = ["firing", "pending"].map((state) => ({ labels: { state }, state, activeAt: "1970-01-01T01:00:00Z" }));
+  const rule = { type: "alerting", name: "a", query: "x", duration: 600, health: "err", lastError: "no", alerts };
+  const [broken, firing, pending] = flattened([{ name: "g", rules: [rule] }]);
+  assert.equal(broken.problem, "no");
+  assert.deepEqual(timing(firing, 4201), { short: "now", long: "now, true for 10 min" });
+  assert.deepEqual(timing(firing, 4380), { short: "3 min", long: "for 3 min, true for 13 min" });
+  assert.equal(timing(pending, 3960).short, "fires in 4 min");
+});
+
+test("series are added up only if that is known to be right", () => {
+  const type = (/** @type {string} */ type) => [{ type, help: "" }];
+  const metadata = { gc: type("summary"), heat: type("gauge"), open_count: type("gauge"), used_bytes: type("gauge") };
+  for (
+    const [metric, label] of [["gc", "quantile"], ["x", "quantile"], ["heat"], ["open_count"], ["x_count"], ["a:b:p99"]]
+  ) {
+    assert.equal(addition(metric, [label], metadata), undefined, metric);
+  }
+  assert.equal(ruleWithout("gc", ["pod"], undefined, false), undefined);
+  assert.deepEqual(
+    ["gc_count", "x_total", "x_bucket", "used_bytes", "a:x_bucket:rate5m"].map((name) =>
+      addition(name, ["le"], metadata)
+    ),
+    ["rates", "rates", "rates", "values", "values"],
+  );
+});
+
+test("a rule for the sender matches only what is refused anyway", () => {
+  const refusal = { series: 'a{path="x…', count: 1, lastTime: 0 };
+  const message = 'value of label "path" has 3000 bytes, limit 2048';
+  const rule = senderRule({ ...refusal, reason: "label_value_too_long", message }) ?? "";
+  assert.match(rule, /source_labels: \[__name__, path\]\n.*\n +action: drop\n$/);
+  const pattern = new RegExp(`^${rule.match(/regex: '(.*)'/)?.[1]}$`);
+  const texts = ["a;" + "x".repeat(2049), "a;" + "x".repeat(2048), "b;" + "x".repeat(2049), "a;"];
+  assert.deepEqual(texts.map((text) => pattern.test(text)), [true, false, false, false]);
+  for (const reason of ["per_user_series_limit", "per_metric_series_limit", "max_label_names_per_series"]) {
+    assert.equal(senderRule({ ...refusal, reason, message: "limit 5" }), undefined);
+  }
 });

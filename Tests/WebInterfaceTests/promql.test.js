@@ -3,11 +3,12 @@ import { test } from "node:test";
 import { adviceOn } from "../../Sources/WebInterface/page/promql/advice.js";
 import { contextAt } from "../../Sources/WebInterface/page/promql/context.js";
 import { located } from "../../Sources/WebInterface/page/promql/errors.js";
-import { isSplitBy, toggleLabel } from "../../Sources/WebInterface/page/promql/grouping.js";
+import { canSplitBy, isSplitBy, toggleLabel } from "../../Sources/WebInterface/page/promql/grouping.js";
 import { restrict, selectors, seriesText } from "../../Sources/WebInterface/page/promql/selector.js";
 import { suggestedQuery, typeOf } from "../../Sources/WebInterface/page/promql/suggested.js";
 import { tokens } from "../../Sources/WebInterface/page/promql/tokens.js";
 import { unitOf } from "../../Sources/WebInterface/page/promql/unit.js";
+import { shortWindows, widened } from "../../Sources/WebInterface/page/promql/windows.js";
 
 test("every character of an expression belongs to one word", () => {
   for (const text of ['sum by (a) (rate(x{a="b\\"", c=~\'d\'}[5m])) > 1e3 # why', '"open', "ä{ö=", "1h30m 0x1F .5"]) {
@@ -48,7 +49,7 @@ test("the cursor decides what can be completed", () => {
   }
 });
 
-test("a label is added to the first aggregation, and taken away again", () => {
+test("a label is added to an aggregation, and taken away again", () => {
   for (
     const [before, after] of [
       ["sum(rate(a[5m]))", "sum by (x) (rate(a[5m]))"],
@@ -106,8 +107,72 @@ test("likely mistakes are offered a way out", () => {
       ["histogram_quantile(0.9, sum(rate(a_bucket[5m])))", "histogram_quantile(0.9, sum by (le) (rate(a_bucket[5m])))"],
       ["rate(a_total[5m])", undefined],
       ["a_gauge", undefined],
+      ["histogram_quantile(0.9, sum without (pod) (rate(a_bucket[5m])))", undefined],
     ]
   ) {
     assert.equal(adviceOn(query ?? "", {})?.query, better);
   }
+});
+
+test("both sides of a share are split and joined alike", () => {
+  for (
+    const [before, after] of [
+      ['sum(rate(a{c="5"}[5m])) / sum(rate(a[5m]))', 'sum by (x) (rate(a{c="5"}[5m])) / sum by (x) (rate(a[5m]))'],
+      ["sum by (j) (a) / on (j) sum by (j) (b)", "sum by (j, x) (a) / on (j, x) sum by (j, x) (b)"],
+      ["sum(a) by (j) / sum(b) by (j)", "sum(a) by (j, x) / sum(b) by (j, x)"],
+      ["sum(a) / scalar(sum(b))", "sum by (x) (a) / scalar(sum(b))"],
+      ["topk(5, sum(a))", "topk(5, sum by (x) (a))"],
+      ["sum without (x) (a)", "sum without () (a)"],
+      ["max(sum by (x) (a))", "max by (x) (sum by (x) (a))"],
+    ]
+  ) {
+    assert.equal(toggleLabel(before, "x"), after);
+    assert.equal(toggleLabel(after, "x"), before);
+  }
+  assert.equal(toggleLabel("max(sum by (p) (a))", "x"), "max by (x) (sum by (p, x) (a))");
+});
+
+test("no split is offered that takes buckets away, or adds up shares or quantiles", () => {
+  const quantile = "histogram_quantile(0.9, sum by (le) (rate(a_bucket[5m])))";
+  assert.ok(!canSplitBy(quantile, "le") && canSplitBy(quantile, "pod") && canSplitBy("a_duration_seconds", "pod"));
+  for (const query of ["a / b", "histogram_quantile(0.9, a_bucket)", "job:a:ratio_rate5m", "job:a:p99_rate5m"]) {
+    assert.ok(!canSplitBy(query, "pod"), query);
+  }
+});
+
+test("a unit is shown only where it is known, also for recordings", () => {
+  for (
+    const [query, meaning] of [
+      ["count_over_time(a_bytes_total[10m])", ""],
+      ["changes(a_seconds[10m])", ""],
+      ["a_bytes > bool 5", ""],
+      ["count by (job) (a_bytes)", ""],
+      ["sum by (count) (a_bytes)", "bytes"],
+      ["rate(a_bytes_bucket[1m])", "/s"],
+      ["node_boot_time_seconds", "time"],
+      ["workload:istio_request_duration_milliseconds:p99_rate5m", "milliseconds"],
+      ["workload:istio_request_errors:ratio_rate5m", "ratio"],
+      ["sum(workload:istio_tcp_sent_bytes:rate5m)", "bytes/s"],
+      ["workload:istio_request_duration_milliseconds_bucket:rate5m", "/s"],
+      ["histogram_quantile(0.99, workload:istio_request_duration_milliseconds_bucket:rate5m)", "milliseconds"],
+      ["job:a_bytes:count", ""],
+    ]
+  ) {
+    const { unit, isRate } = unitOf(query);
+    assert.equal(unit + (isRate ? "/s" : ""), meaning, query);
+  }
+});
+
+test("recorded buckets open as a heatmap, and a summary with a line for each quantile", () => {
+  const name = "workload:a_seconds_bucket:rate5m";
+  assert.equal(suggestedQuery(name, typeOf(name, undefined)), `sum by (le) (${name})`);
+  assert.equal(suggestedQuery("a", "summary"), "max by (quantile) (a)");
+});
+
+test("windows that leave out time between steps are found and widened", () => {
+  const query = 'rate(a{b="[1m]"}[5m]) / rate(c[1d])';
+  assert.deepEqual(shortWindows(query, 7200).map(({ seconds }) => seconds), [300]);
+  assert.equal(widened(query, 7200), 'rate(a{b="[1m]"}[2h]) / rate(c[1d])');
+  assert.deepEqual(shortWindows(query, 300), []);
+  assert.deepEqual(shortWindows("max_over_time(rate(a[5m])[2h:1m])", 7200), []);
 });

@@ -4,6 +4,7 @@ import datetime
 import re
 
 import pytest
+from remote_write import send, series
 from servers import wait_for
 
 TOTAL = "sum by (destination_workload) (rate(istio_requests_total[5m]))"
@@ -186,3 +187,67 @@ def test_other_views_answer(engram, open_page, view):
     page.locator("main").get_by_text(
         "delivery" if view == "table" else "rate(istio_requests_total[5m])"
     ).last.wait_for()
+
+
+def test_queries_with_different_units_have_a_graph_each(engram, open_page):
+    quantile = "histogram_quantile(0.5, sum by (le) (rate(istio_request_duration_milliseconds_bucket[5m])))"
+    page = open_page(engram.base + "/ui/explore", {"q": [quantile, TOTAL], "start": engram.end - 3000, "end": engram.end})
+    drawn(page, "5 series")
+    assert page.get_by_role("img", name="Graph").count() == 2
+    assert "Last" in page.locator(".legend thead").inner_text()
+    requests = page.locator(".legend tbody tr", has_text="delivery").inner_text()
+    assert "/s" in requests and " ms" not in requests
+    assert " ms" in page.locator(".legend tbody tr", has_text="histogram_quantile").inner_text()
+
+
+def test_a_series_that_has_ended_has_no_value_now(engram, open_page):
+    page = open_page(engram.base + "/ui/explore", {"q": "gauge_once"})
+    drawn(page)
+    assert re.fullmatch(r"–, ended [\d -]*\d\d:\d\d", page.locator(".legend td.last").inner_text())
+
+
+def test_a_refused_query_has_one_message_and_no_graph_in_colour(engram, open_page):
+    page = open_page(engram.base + "/ui/explore", {"q": TOTAL})
+    drawn(page)
+    page.locator("textarea").fill("sum(up) +* 2")
+    page.get_by_role("button", name="Run").click()
+    page.locator(".result.outdated").wait_for()
+    page.locator("#query-error").wait_for()
+    assert page.locator("main").inner_text().count("unexpected") == 1
+    assert page.locator("#status").inner_text() == ""
+    page.go_back()
+    drawn(page)
+    assert page.locator(".outdated").count() == 0 and page.locator("#query-error").is_hidden()
+
+
+def test_a_long_range_says_what_its_window_leaves_out(engram, open_page):
+    page = open_page(engram.base + "/ui/explore", {"q": TOTAL, "range": "30d"})
+    page.get_by_text("Each point looks at 5 min of 2 h").wait_for()
+    page.get_by_role("button", name="Look at all 2 h").click()
+    page.locator(".gaps").wait_for(state="hidden")
+    assert "[2h]" in page.locator("textarea").input_value()
+
+
+def test_a_click_on_a_line_shows_its_labels_in_sight_and_they_stay(engram, open_page):
+    page = open_page(engram.base + "/ui/explore", {"q": "istio_requests_total", "live": "1", "step": "2s"}, width=1366)
+    page.set_viewport_size({"width": 1366, "height": 768})
+    drawn(page)
+    row = page.locator(".legend tbody tr").nth(1).bounding_box()
+    assert row["y"] + row["height"] <= 768
+    page.get_by_role("img", name="Graph").click(position={"x": 600, "y": 200})
+    labels = page.get_by_role("dialog", name="Labels of the line")
+    box = labels.bounding_box()
+    assert 0 <= box["y"] and box["y"] + box["height"] <= 768
+    for _ in range(2):
+        with page.expect_response(lambda one: "stats=1" in (one.request.post_data or "")):
+            pass
+    labels.locator("dl > div", has_text="response_code").get_by_role("button", name="Only these").click()
+    drawn(page, "12 series")
+    assert labels.is_hidden()
+
+
+def test_samples_after_the_last_step_are_not_said_to_be_missing(engram, open_page):
+    last = engram.end // 600 * 600 - 600
+    assert send(engram.base, [series({"__name__": "after_step"}, [(last + 60, 1.0)])]) == 204
+    page = open_page(engram.base + "/ui/explore", {"q": "after_step", "start": last - 1800, "end": last + 90, "step": "600s"})
+    page.get_by_text("The samples are newer than the last step").wait_for()

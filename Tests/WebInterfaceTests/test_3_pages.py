@@ -1,5 +1,6 @@
 """Every page: what it shows, for everybody, whatever the names are."""
 
+import time
 import urllib.request
 
 import mesh
@@ -38,9 +39,9 @@ def test_metrics_are_found_with_their_type_and_open_a_graph(engram, open_page):
 
 
 def test_leaving_out_labels_says_what_is_left(engram, open_page):
-    page = open_page(engram.base + "/ui/cardinality", {"metric": "istio_requests_total"})
+    page = open_page(engram.base + "/ui/cardinality", {"metric": "istio_requests_total", "period": "1d"})
     labels = page.locator(".card")
-    labels.get_by_text("36 series now").wait_for()
+    labels.get_by_text("36 series in the last 24 hours").wait_for()
     labels.get_by_label("instance").check()
     labels.get_by_text("36 series would be left").wait_for()
     labels.get_by_label("pod").check()
@@ -58,10 +59,33 @@ def test_leaving_out_labels_says_what_is_left(engram, open_page):
     assert abs(value(f"sum({expression})") / value("sum(rate(istio_requests_total[5m]))") - 1) < 1e-9
 
 
+def test_list_and_panel_count_the_same_period(engram, open_page):
+    now = time.time()
+    pods = [("old", now - 3000, 6), ("new", now, 2)]
+    parts = [mesh.series({"__name__": "churn", "pod": f"{name}{n}"}, [(at, 1.0)]) for name, at, count in pods for n in range(count)]
+    assert mesh.send(engram.base, parts) == 204
+    page = open_page(engram.base + "/ui/cardinality", {"metric": "churn"})
+    page.get_by_label("Find a metric").fill("churn")
+    for period, count in (("last 20 minutes", "2"), ("last 24 hours", "8")):
+        page.get_by_role("button", name=period).click()
+        page.get_by_text(f"{count} series in the {period}").wait_for()
+        assert page.locator("table.long td.number").inner_text() == count
+        assert page.locator(".card tr", has_text="pod").locator("td.number").first.inner_text() == count
+
+
+def test_no_rule_adds_up_quantiles(engram, open_page):
+    names = [{"__name__": "gc_seconds", "pod": pod, "quantile": quantile} for pod in "ab" for quantile in ("0.5", "1")]
+    assert mesh.send(engram.base, [mesh.series(one, [(time.time(), 1.0)]) for one in names]) == 204
+    panel = open_page(engram.base + "/ui/cardinality", {"metric": "gc_seconds"}).locator(".card")
+    panel.get_by_label("pod").check()
+    panel.get_by_text("no rule is offered").wait_for()
+    assert panel.get_by_label("quantile").count() == panel.get_by_role("button", name="Show the rule").count() == 0
+
+
 def test_the_days_of_a_metric_are_below_each_other(engram, open_page):
     midnight = engram.end // 86_400 * 86_400
-    for time, number in ((midnight - 1, 3), (engram.end, 5)):
-        parts = [mesh.series({"__name__": "daily", "n": str(one)}, [(time, 1.0)]) for one in range(number)]
+    for moment, number in ((midnight - 1, 3), (engram.end, 5)):
+        parts = [mesh.series({"__name__": "daily", "n": str(one)}, [(moment, 1.0)]) for one in range(number)]
         assert mesh.send(engram.base, parts) == 204
     page = open_page(engram.base + "/live")
     # The counts of past days are those of blocks.

@@ -140,6 +140,29 @@ def test_a_token_for_all_tenants_shows_the_largest_one_or_asks(folder, open_page
         engram.stop()
 
 
+def test_a_token_that_may_not_look_is_told_so(folder, open_page):
+    data = folder / "scopes"
+    admin = tokens(data, "create", "--all-tenants", "--scope", "admin")
+    reader = tokens(data, "create", "--tenant", "red", "--scope", "read")
+    engram = Engram(data, "--auth-mode", "token")
+    try:
+        page = open_page(engram.base + "/ui/cluster")
+        field = page.get_by_label("Access token")
+        field.fill(admin)
+        page.keyboard.press("Enter")
+        for _ in range(2):
+            page.get_by_text("This token lacks the scope read.").wait_for()
+            page.reload()
+        field.press("Escape")
+        page.locator("main").get_by_role("button", name="Sign in").click()
+        field.fill(reader)
+        page.keyboard.press("Enter")
+        page.get_by_text("This page cannot tell whether all is well.").wait_for()
+        page.get_by_text("the ingesters. That needs a token for all tenants with the scope admin.").wait_for()
+    finally:
+        engram.stop()
+
+
 def test_a_token_is_asked_for_and_kept_in_the_tab(folder, open_page):
     data = folder / "tokens"
     first, second = (tokens(data, "create", "--tenant", "red", "--scope", "read") for _ in range(2))

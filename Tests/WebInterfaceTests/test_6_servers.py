@@ -2,6 +2,7 @@
 
 import os
 import pathlib
+import re
 import signal
 import subprocess
 import time
@@ -70,11 +71,11 @@ def test_a_querier_lists_tenants_that_have_no_blocks_yet(cluster, open_page):
 def test_a_killed_ingester_is_named_first_until_it_is_back(cluster, open_page):
     page = open_page(cluster.base + "/ui/cluster")
     sentence = page.locator("h1")
-    sentence.get_by_text("All is well. 3 ingesters in 3 zones").wait_for()
+    sentence.get_by_text("This querier sees no problem. 3 ingesters in 3 zones").wait_for()
     cluster.kill("ingester-2")
     sentence.get_by_text("ingester-2").wait_for(timeout=15_000)
     cluster.run("start", "ingester-2")
-    sentence.get_by_text("All is well. 3 ingesters in 3 zones").wait_for(timeout=60_000)
+    sentence.get_by_text("This querier sees no problem. 3 ingesters in 3 zones").wait_for(timeout=60_000)
 
 
 def rules(folder):
@@ -123,5 +124,31 @@ def test_ten_thousand_rules_are_listed_and_filtered_at_once(folder, open_page):
         within(50, slowest_key)
         assert page.get_by_label("Find a rule").input_value() == "alert9999"
         assert rows.count() == 1 and "Alert9999" in rows.inner_text()
+    finally:
+        engram.stop()
+
+
+def test_alerts_that_are_not_delivered_are_named_and_can_be_read_on_a_phone(folder, open_page):
+    summary = "34.66% of the requests to shop/{{ $labels.workload }} fail"
+    lines = ["groups:", "- name: mesh", "  interval: 1s", "  rules:"]
+    for name, wait in (("ratings-v2", "0s"), ("reviews-v3", "10m")):
+        lines += ["  - alert: IstioRequestsFail", f"    for: {wait}", f"    annotations: {{summary: '{summary}'}}"]
+        lines += [f"    expr: label_replace(vector(1), 'workload', '{name}', '', '')"]
+    (folder / "mesh-rules").mkdir()
+    (folder / "mesh-rules/rules.yml").write_text("\n".join(lines) + "\n")
+    alertmanager = f"http://127.0.0.1:{free_port()}"
+    options = ["--rules-directory", folder / "mesh-rules", "--rules-alertmanagers", alertmanager]
+    engram = Engram(folder / "undelivered", *options)
+    try:
+        sentence = f"Alerts are not delivered to the Alertmanager {alertmanager}"
+        open_page(engram.base + "/ui/cluster").locator("h1", has_text=sentence).wait_for()
+        page = open_page(engram.base + "/ui/alerts")
+        page.get_by_text(sentence).wait_for()
+        page.locator("tbody tr", has_text=re.compile(r"fires in \d min")).get_by_role("button").click()
+        page.get_by_text("It fires after 10 min").wait_for()
+        phone = open_page(engram.base + "/ui/alerts", width=390)
+        row = phone.locator("tbody tr", has_text="shop/ratings-v2")
+        assert row.get_by_text("IstioRequestsFail").evaluate("(name) => name.scrollWidth <= name.clientWidth")
+        assert row.locator("td.metric small").bounding_box()["width"] > 320
     finally:
         engram.stop()

@@ -1,8 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { csv } from "../../Sources/WebInterface/page/text/csv.js";
-import { number, rough } from "../../Sources/WebInterface/page/text/numbers.js";
-import { ago, durationText, isoText, parseDuration, parseTime } from "../../Sources/WebInterface/page/text/times.js";
+import { measure, number, rough } from "../../Sources/WebInterface/page/text/numbers.js";
+import {
+  ago,
+  clockText,
+  durationText,
+  isoText,
+  parseDuration,
+  parseTime,
+} from "../../Sources/WebInterface/page/text/times.js";
 import { visible } from "../../Sources/WebInterface/page/text/visible.js";
 
 test("numbers have a unit and few digits", () => {
@@ -52,4 +59,28 @@ test("a table of text is not taken for formulas", () => {
 test("characters that nobody sees are shown as their code", () => {
   assert.equal(visible("a\u202eb\u0000c"), "a\\u202eb\\u0000c");
   assert.equal(visible("Grüße <b>"), "Grüße <b>");
+});
+
+test("rough amounts are right on both sides of each prefix", () => {
+  const texts = [9999, 1e4, 204_002, 999_499, 999_999, 1e6, 999e6, 1e9, 999e9, 1e12, 999e12, 1e15, 999e15, 1e18, -2e4];
+  assert.equal(
+    texts.map(rough).join("; "),
+    "9,999; 10 k; 204 k; 999 k; 1 M; 1 M; 999 M; 1 G; 999 G; 1 T; 999 T; 1 P; 999 P; 1 E; -20 k",
+  );
+  assert.deepEqual([number(1e19), number(1e30), number(2 ** 50, "bytes")], ["10 E", "1.00e+30", "1 PiB"]);
+});
+
+test("rates are per second, and times since 1970 are dates", () => {
+  assert.equal(measure(283_136, { unit: "bytes", isRate: true }), "276.5 KiB/s");
+  assert.equal(number(1_798_249_200, "time"), "2026-12-26 01:40:00 UTC");
+  assert.equal(number(0.25, "time"), "250 ms");
+  assert.equal(clockText(1_798_249_440, 1_798_250_000, "UTC"), "01:44");
+  assert.equal(clockText(1_798_249_440, 1_798_350_000, "UTC"), "2026-12-26 01:44");
+});
+
+test("a cell stays one cell, whatever splits cells", () => {
+  assert.equal(
+    csv([["1\n", "a;=1+1", "a\tb", " =1", "0x10", "-1.5e-7"]]),
+    '"1\n","a;=1+1","a\tb",\' =1,0x10,-1.5e-7\r\n',
+  );
 });

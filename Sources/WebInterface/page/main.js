@@ -1,13 +1,15 @@
 import { forgetCatalog } from "./data/catalog.js";
-import { ask } from "./data/client.js";
+import { ask, ServerError } from "./data/client.js";
+import { fill, h } from "./frame/elements.js";
+import { facts } from "./frame/facts.js";
 import { startHeader } from "./frame/header.js";
 import { listenForKeys } from "./frame/keys.js";
 import { notices } from "./frame/notices.js";
 import { place } from "./frame/router.js";
 import { applyTheme, onChange } from "./frame/settings.js";
-import { askForTenant } from "./frame/sign-in.js";
+import { askForTenant, signIn } from "./frame/sign-in.js";
 import { chooseTenant, currentTenant, hasTenants, knownTenants, setOwnTenants } from "./frame/tenant.js";
-import { token } from "./frame/token.js";
+import { setToken, token } from "./frame/token.js";
 
 /**
  * A page of the interface; it is made when it is first shown.
@@ -75,14 +77,48 @@ async function largestTenant() {
   return first?.userID ?? "";
 }
 
+/** Who the caller is; asks again until the server accepts somebody. */
+async function caller() {
+  for (;;) {
+    try {
+      return await ask("ui/caller");
+    } catch (error) {
+      const status = error instanceof ServerError && facts.authentication === "token" ? error.status : 0;
+      const { message } = /** @type {Error} */ (error);
+      if (status !== 401 && status !== 403) {
+        await pressed(`The page cannot start: ${message}.`, "Try again");
+        continue;
+      }
+      const reason = /scope read/.test(message) ? "This token lacks the scope read." : message;
+      if (status === 403 && await signIn(reason)) continue;
+      setToken("");
+      await pressed("This page needs an access token with the scope read.", "Sign in");
+    }
+  }
+}
+
+/**
+ * Shows a sentence and a button in the place of a page, until the button is pressed.
+ * @param {string} sentence
+ * @param {string} label
+ */
+async function pressed(sentence, label) {
+  await new Promise((click) => {
+    fill(main, h("h1.sentence", {}, sentence), h("p", {}, h("button.primary", { type: "button", click }, label)));
+  });
+  fill(main);
+}
+
 async function start() {
   applyTheme();
   main.before(notices());
   if (hasTenants()) {
-    setOwnTenants((await ask("ui/caller")).tenants);
+    setOwnTenants((await caller()).tenants);
     chooseTenant(place().parameters.get("tenant") ?? knownTenants()[0] ?? "");
     if (token() && !currentTenant()) chooseTenant(await largestTenant());
-    if (token() && !currentTenant()) await askForTenant();
+    while (token() && !currentTenant() && !(await askForTenant())) {
+      await pressed("The access token is for all tenants.", "Choose a tenant");
+    }
   }
   header = startHeader();
   addEventListener("popstate", show);

@@ -7,7 +7,8 @@ import { addressOf } from "../frame/router.js";
 import { zone } from "../frame/settings.js";
 import { unitOf } from "../promql/unit.js";
 import { number } from "../text/numbers.js";
-import { ago, isoText } from "../text/times.js";
+import { ago, isoText, spokenDuration } from "../text/times.js";
+import { timing } from "./rows.js";
 
 /** @typedef {import("./rows.js").Row} Row */
 
@@ -51,7 +52,15 @@ export function ruleDetails() {
       fill(
         text,
         h("h2", {}, row.name),
-        h("p", { className: `state ${row.state}` }, row.state, row.since > 0 && ` since ${isoText(row.since, zone())}`),
+        h(
+          "p",
+          { className: `state ${row.state}` },
+          row.state,
+          row.state === "pending" ? ", " : " ",
+          timing(row, Date.now() / 1000).long,
+        ),
+        row.since > 0 && h("p.grey", {}, `The condition became true at ${isoText(row.since, zone())}.`),
+        row.pendingSeconds > 0 && h("p.grey", {}, `It fires after ${spokenDuration(row.pendingSeconds)} (for).`),
         row.problem && h("p.red", {}, row.problem),
         Object.entries(row.annotations).map(([name, value]) => h("p", {}, h("span.grey", {}, `${name}: `), value)),
         row.labels && h("p.grey", {}, row.labels),

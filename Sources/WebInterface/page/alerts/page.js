@@ -1,13 +1,16 @@
+import { undelivered } from "../cluster/troubles.js";
 import { data, ServerError } from "../data/client.js";
+import { ownMetrics } from "../data/exposition.js";
 import { fill, h } from "../frame/elements.js";
 import { longTable } from "../frame/long-table.js";
 import { refreshed } from "../frame/refreshed.js";
 import { go } from "../frame/router.js";
+import { zone } from "../frame/settings.js";
 import { number } from "../text/numbers.js";
-import { ago } from "../text/times.js";
+import { clockText } from "../text/times.js";
 import { ruleDetails } from "./details.js";
 import { firstRule } from "./first-rule.js";
-import { flattened, matches } from "./rows.js";
+import { flattened, matches, timing } from "./rows.js";
 
 /** @typedef {import("./rows.js").Row} Row */
 
@@ -27,11 +30,13 @@ export function alertsPage() {
   });
   const states = h("div.choices", { role: "group", "aria-label": "State" });
   const message = h("div.empty", { role: "status" });
+  const delivery = h("div", { role: "status" });
   const details = ruleDetails();
   /** The row that is open, by its key. */
   let chosen = "";
   const table = longTable({
     name: "Rules",
+    height: 61,
     head: () => [
       h("th.state", { scope: "col" }, "State"),
       h("th", { scope: "col" }, "Rule"),
@@ -41,20 +46,23 @@ export function alertsPage() {
       h(
         "tr",
         { "aria-selected": String(row.key === chosen) },
-        h("td", { className: `state ${row.state}` }, row.state, row.since > 0 && h("span.grey", {}, ` ${since(row)}`)),
+        h("td", { className: `state ${row.state}` }, row.state, h("small", {}, timing(row, Date.now() / 1000).short)),
         h(
-          "td",
+          "td.metric",
           {},
-          h("button.series", {
-            type: "button",
-            click: () => choose(row),
-          }, h("span", {}, row.name, " ", h("span.grey", {}, row.problem || row.labels))),
+          h(
+            "button.series",
+            { type: "button", click: () => choose(row) },
+            h("span", {}, row.name),
+            h("span", { className: `state narrow-only ${row.state}` }, row.state),
+          ),
+          h("small", {}, row.problem || [row.summary, row.labels].filter(Boolean).join(" · ")),
         ),
         h("td.number", {}, row.value === undefined ? "" : number(row.value)),
       ),
   });
   const columns = h("div.columns", {}, table.element, details.element);
-  const element = h("div", {}, h("div.filters", {}, find, states), message, columns);
+  const element = h("div.alerts", {}, delivery, h("div.filters", {}, find, states), message, columns);
 
   /** @param {Row} row */
   function choose(row) {
@@ -96,7 +104,12 @@ export function alertsPage() {
     fill(message, rows.length === 0 && (problem || firstRule()));
     table.element.hidden = rows.length === 0;
     find.parentElement?.toggleAttribute("hidden", rows.length === 0);
-    if (!signal.aborted) filter();
+    if (signal.aborted) return;
+    filter();
+    // Only a caller who may read the metrics of the process learns this.
+    const own = await ownMetrics(signal, true).catch(() => []);
+    const clock = (/** @type {number} */ time) => clockText(time, Date.now() / 1000, zone());
+    fill(delivery, undelivered(own, clock).map((sentence) => h("p.red", {}, sentence)));
   }
 
   const turns = refreshed(10, load);
@@ -117,6 +130,3 @@ export function alertsPage() {
     },
   };
 }
-
-/** @param {Row} row */
-const since = (row) => ago(Date.now() / 1000 - row.since).replace(" ago", "");

@@ -9,7 +9,7 @@ import { suggestedQuery, typeOf } from "../promql/suggested.js";
 import { count } from "../text/numbers.js";
 import { timeText } from "../text/times.js";
 import { dayByDay } from "./days.js";
-import { dropRule, ruleWithout } from "./rules.js";
+import { addition, dropRule, ruleWithout } from "./rules.js";
 
 /**
  * @typedef {object} Label
@@ -40,22 +40,28 @@ export function labelPanel() {
 
   /**
    * @param {{name: string, value: number}} metric
+   * @param {import("./page.js").Period} period
    * @param {import("../metrics/last-use.js").Uses} [uses]
    */
-  async function show(metric, uses) {
+  async function show(metric, period, uses) {
     asking?.abort();
     asking = new AbortController();
     const { signal } = asking;
     const selector = selectorText(metric.name);
     const [answer, help] = await Promise.all([
-      ask("prometheus/api/v1/cardinality/label_names", { selector, limit: 100 }, { signal }),
+      ask("prometheus/api/v1/cardinality/label_names", {
+        selector,
+        start: Math.floor(Date.now() / 1000) - period.seconds,
+        limit: 100,
+      }, { signal }),
       metadata(),
     ]);
     const type = typeOf(metric.name, help[metric.name]?.[0]);
+    const adding = addition(metric.name, answer.cardinality.map((/** @type {any} */ one) => one.label_name), help);
     /** @type {Label[]} */
     const labels = answer.cardinality
-      // Without its buckets, a histogram has no meaning.
-      .filter((/** @type {any} */ { label_name: name }) => name !== "__name__" && name !== "le")
+      // Without its buckets a histogram has no meaning, and neither has a summary without its quantiles.
+      .filter((/** @type {any} */ { label_name: name }) => !["__name__", "le", "quantile"].includes(name))
       .filter((/** @type {any} */ label) => label.label_values_count > 1)
       .map((/** @type {any} */ label) => ({
         name: label.label_name,
@@ -67,10 +73,8 @@ export function labelPanel() {
     const outcome = h("div.outcome", { role: "status" });
     const rule = h("div");
     const days = h("div");
-    // A metric that has ended still has the series of today.
-    const active = await left(selector, [], signal);
-    const series = active > 0 ? selector : `last_over_time(${selector}[1d])`;
-    const now = active || metric.value;
+    const series = `last_over_time(${selector}[${period.seconds}s])`;
+    const now = await left(series, [], signal);
 
     function paint() {
       fill(
@@ -105,7 +109,8 @@ export function labelPanel() {
       if (chosen.length === 0) return fill(outcome, h("p.grey", {}, "Tick labels to see what would be left."));
       const rest = await left(series, chosen, signal);
       if (signal.aborted) return;
-      const less = Math.round((1 - rest / now) * 100);
+      const offered = ruleWithout(metric.name, chosen, adding, rest === now);
+      const less = Math.round((1 - rest / (now || 1)) * 100);
       fill(
         outcome,
         h(
@@ -115,11 +120,8 @@ export function labelPanel() {
           " series would be left ",
           less > 0 && h("span.gain", {}, `−${less} %`),
         ),
-        h("p.grey", {}, adviceOn(chosen, rest === now, type)),
-        h("button.primary", {
-          type: "button",
-          click: () => showRule(ruleWithout(metric.name, chosen, type, rest === now)),
-        }, "Show the rule"),
+        h("p.grey", {}, adviceOn(chosen, rest === now, adding)),
+        offered && h("button.primary", { type: "button", click: () => showRule(offered) }, "Show the rule"),
       );
     }
 
@@ -136,7 +138,7 @@ export function labelPanel() {
     fill(
       element,
       h("h2.mono", {}, metric.name),
-      h("p.grey", {}, `${count(now)} series now. Which labels are worth them?`),
+      h("p.grey", {}, `${count(now)} series in the ${period.name}. Which labels are worth them?`),
       h(
         "table",
         {},
@@ -179,21 +181,35 @@ export function labelPanel() {
     }
   }
 
-  return { element, show };
+  return {
+    element,
+    /** @type {(...parts: Parameters<typeof show>) => void} */
+    show(...parts) {
+      show(...parts).catch((error) => {
+        if (error.name === "AbortError") return;
+        element.hidden = false;
+        fill(element, h("h2.mono", {}, parts[0].name), h("p.red", {}, error.message));
+      });
+    },
+  };
 }
 
 /**
  * @param {string[]} chosen
  * @param {boolean} isSame Whether no two series become one.
- * @param {string} type
+ * @param {ReturnType<typeof addition>} adding
  */
-function adviceOn(chosen, isSame, type) {
+function adviceOn(chosen, isSame, adding) {
   if (isSame) {
     return chosen.length === 1
       ? "Alone, this saves nothing: other labels say the same."
-      : "These repeat what other labels say, so nothing is lost and nothing is saved.";
+      : "In this period, these repeat what other labels say, so nothing is saved.";
   }
-  return type === "gauge"
+  if (!adding) {
+    return "Series that differ only in these labels would have to be added up. That is wrong for quantiles, shares, " +
+      "times and many other gauges, so no rule is offered.";
+  }
+  return adding === "values"
     ? "Series that differ only in these labels are added up."
     : "Series that differ only in these labels are added up, so totals and rates stay right.";
 }

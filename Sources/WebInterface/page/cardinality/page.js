@@ -9,6 +9,15 @@ import { labelPanel } from "./labels.js";
 
 /** @typedef {{name: string, value: number}} Metric */
 
+/** @typedef {{key: string, seconds: number, name: string}} Period */
+
+/** All numbers of the page count the series that have a sample in one of these. */
+/** @type {Period[]} */
+const periods = [
+  { key: "20m", seconds: 1200, name: "last 20 minutes" },
+  { key: "1d", seconds: 86400, name: "last 24 hours" },
+];
+
 /** What costs, and what could be left out. */
 export function cardinalityPage() {
   /** @type {Metric[]} */
@@ -16,6 +25,9 @@ export function cardinalityPage() {
   /** @type {import("../metrics/last-use.js").Uses | undefined} */
   let uses;
   let chosen = "";
+  /** The period that the address names; empty if it names none. */
+  let wanted = "";
+  const choices = h("div.choices", { role: "group", "aria-label": "Period" });
   const title = h("h1");
   const growth = h("span.grey");
   const find = h("input", {
@@ -54,7 +66,7 @@ export function cardinalityPage() {
   const element = h(
     "div",
     {},
-    h("div.title", {}, h("div", {}, title, growth), find),
+    h("div.title", {}, h("div", {}, title, growth), choices, find),
     h("div.columns", {}, table.element, panel.element),
   );
 
@@ -65,42 +77,72 @@ export function cardinalityPage() {
 
   /** @param {string} name */
   function choose(name) {
-    go("cardinality", { metric: name });
+    go("cardinality", { metric: name, period: wanted });
   }
 
-  async function load() {
-    const { headStats, seriesCountByMetricName } = await seriesCounts();
+  /**
+   * The period in the address; without one, the shortest that has series to show.
+   * @param {string | null} metric
+   */
+  async function periodFor(metric) {
+    const named = periods.find(({ key }) => key === wanted);
+    if (named) return named;
+    const active = (await seriesCounts(periods[0].seconds)).seriesCountByMetricName;
+    return active.some(({ name }) => !metric || name === metric) ? periods[0] : periods[1];
+  }
+
+  /** @param {Period} period */
+  async function load(period) {
+    const { headStats, seriesCountByMetricName } = await seriesCounts(period.seconds);
     metrics = seriesCountByMetricName;
     title.textContent = `${count(headStats.numSeries)} series`;
-    growth.textContent = `${count(metrics.length)} metrics`;
+    const text = `of ${count(metrics.length)} metrics in the ${period.name}`;
+    growth.textContent = text;
+    fill(
+      choices,
+      periods.map(({ key, name }) =>
+        h("button", {
+          type: "button",
+          "aria-pressed": String(key === period.key),
+          click: () => go("cardinality", { metric: chosen, period: key }),
+        }, name)
+      ),
+    );
     uses = await metricUses(metrics.map(({ name }) => name)).catch(() => undefined);
-    growth.textContent += await weekAgo(headStats.numSeries).catch(() => "");
+    // The past is counted by days.
+    if (period === periods[1]) growth.textContent = text + await weekAgo(headStats.numSeries).catch(() => "");
   }
 
-  let isLoaded = false;
+  /** @type {Period | undefined} */
+  let loaded;
+  /** Counts changes of the address, so that only the last one is shown. */
+  let turns = 0;
   return {
     title: "Cardinality",
     element,
     /** @param {URLSearchParams} parameters */
     async show(parameters) {
-      if (!isLoaded) {
-        isLoaded = true;
-        try {
-          await load();
-        } catch (error) {
-          isLoaded = false;
-          return fill(title, /** @type {Error} */ (error).message);
-        }
+      const turn = ++turns;
+      wanted = parameters.get("period") ?? "";
+      let period;
+      try {
+        period = await periodFor(parameters.get("metric"));
+        if (turn === turns && period !== loaded) await load(period);
+      } catch (error) {
+        return fill(title, /** @type {Error} */ (error).message);
       }
+      loaded = turn === turns ? period : undefined;
+      if (!loaded) return;
       // Where the panel would hide the list, it waits for a choice.
       const first = matchMedia("(max-width: 900px)").matches ? "" : metrics[0]?.name ?? "";
       chosen = parameters.get("metric") ?? first;
       filter();
       const metric = metrics.find(({ name }) => name === chosen);
-      if (metric) panel.show(metric, uses).catch(() => {});
+      if (metric) panel.show(metric, period, uses);
+      else panel.element.hidden = true;
     },
     leave() {
-      isLoaded = false;
+      loaded = undefined;
     },
   };
 }

@@ -1,7 +1,34 @@
 import { quoted } from "../promql/tokens.js";
 import { labelName, selectorText } from "../promql/selector.js";
+import { recorded } from "../promql/unit.js";
 
 /** @typedef {{where: string, text: string}} Rule */
+
+/**
+ * How series of a metric can be added up: as `rates`, as they are (`values`), or not at all.
+ *
+ * The original is no longer stored after such a rule, so a guess is not enough.
+ * @param {string} metric
+ * @param {string[]} labels The names of its labels.
+ * @param {Record<string, import("../promql/suggested.js").Metadata[]>} metadata
+ * @returns {"rates" | "values" | undefined}
+ */
+export function addition(metric, labels, metadata) {
+  if (labels.includes("quantile")) return undefined;
+  const { metric: source, operations } = recorded(metric);
+  if (operations.length > 0) {
+    return operations.every((one) => /^(sum|i?rate|increase)(\d+[smhdw])?$/.test(one)) &&
+        (operations.some((one) => !one.startsWith("sum")) || source.endsWith("_bytes"))
+      ? "values"
+      : undefined;
+  }
+  const known = (/** @type {string} */ name) => metadata[name]?.[0]?.type.replace("unknown", "");
+  const family = known(metric.replace(/_(bucket|sum|count|total)$/, ""));
+  const type = known(metric) || (family === "gauge" ? "" : family);
+  if (type === "counter" || type === "histogram" || type === "summary") return "rates";
+  if (!type && (metric.endsWith("_total") || (metric.endsWith("_bucket") && labels.includes("le")))) return "rates";
+  return type === "gauge" && metric.endsWith("_bytes") ? "values" : undefined;
+}
 
 /**
  * Rules for Prometheus that store a metric without some labels.
@@ -10,11 +37,11 @@ import { labelName, selectorText } from "../promql/selector.js";
  * because a sum of counters is wrong whenever one of them begins again.
  * @param {string} metric
  * @param {string[]} labels
- * @param {string} type
+ * @param {ReturnType<typeof addition>} adding
  * @param {boolean} isSame Whether no two series become one.
- * @returns {Rule}
+ * @returns {Rule | undefined} Undefined if series become one that cannot be added up.
  */
-export function ruleWithout(metric, labels, type, isSame) {
+export function ruleWithout(metric, labels, adding, isSame) {
   if (isSame) {
     return {
       where: "In prometheus.yml, in the job that scrapes it:",
@@ -23,14 +50,15 @@ export function ruleWithout(metric, labels, type, isSame) {
         ...labels.flatMap((label) => [
           "  - source_labels: [__name__]",
           `    regex: ${pattern(metric)}`,
-          `    target_label: ${label}`,
+          `    target_label: ${labelName(label)}`,
           '    replacement: ""',
         ]),
       ].join("\n") + "\n",
     };
   }
+  if (!adding) return undefined;
   const without = `sum without (${labels.map(labelName).join(", ")})`;
-  const isGauge = type === "gauge";
+  const isGauge = adding === "values";
   const name = metric.replace(/[^\w:]/g, "_") + (isGauge ? ":sum" : ":rate5m");
   const expression = isGauge
     ? `${without} (${selectorText(metric)})`

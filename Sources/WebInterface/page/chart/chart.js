@@ -1,5 +1,5 @@
 import { h } from "../frame/elements.js";
-import { number as valueText } from "../text/numbers.js";
+import { isDate, number as valueText } from "../text/numbers.js";
 import { colour, linePalette } from "./colours.js";
 import { inSlices, shade, trace } from "./lines.js";
 import { pointer } from "./pointer.js";
@@ -27,20 +27,21 @@ import { createTooltip } from "./tooltip.js";
  * @typedef {object} Handlers
  * @property {(start: number, end: number) => void} zoom
  * @property {(series: number | undefined) => void} hover
- * @property {(time: number, series: number) => void} pin
+ * @property {(time: number, series: number, place?: {x: number, y: number}) => void} pin
  */
 
 /**
  * A graph of many lines.
  * @param {Partial<Handlers>} handlers
+ * @param {string} [id] Of its description; no other element of the page may have it.
  */
-export function createChart(handlers) {
+export function createChart(handlers, id = "chart-summary") {
   const surface = createSurface(["axes", "lines", "top"]);
   const tooltip = createTooltip();
-  const summary = h("p.unseen", { id: "chart-summary" });
+  const summary = h("p.unseen", { id });
   const element = h(
     "div.chart",
-    { tabIndex: 0, role: "img", "aria-label": "Graph", "aria-describedby": "chart-summary" },
+    { tabIndex: 0, role: "img", "aria-label": "Graph", "aria-describedby": id },
     surface.element,
     tooltip.element,
   );
@@ -203,7 +204,7 @@ export function createChart(handlers) {
       tooltip.hide();
     },
     zoom: (start, end) => handlers.zoom?.(start, end),
-    pin: (time, series) => handlers.pin?.(time, series),
+    pin: (time, series, place) => handlers.pin?.(time, series, place),
   });
   new ResizeObserver(paint).observe(surface.element);
 
@@ -227,7 +228,7 @@ export function createChart(handlers) {
  * The lowest and the highest value that is drawn.
  * @param {Drawing} drawing
  */
-function extremes({ frame, before, heights, threshold = NaN }) {
+function extremes({ frame, before, heights, unit, threshold = NaN }) {
   const all = [...frame.summaries, ...(before?.summaries ?? [])];
   let lowest = all.reduce((least, { lowest }) => lowest < least ? lowest : least, Infinity);
   let highest = all.reduce((most, { highest }) => highest > most ? highest : most, -Infinity);
@@ -235,6 +236,8 @@ function extremes({ frame, before, heights, threshold = NaN }) {
     if (value > highest) highest = value;
     if (value < lowest) lowest = value;
   }
+  // An axis of dates must not begin in 1970.
+  if (unit === "time" && !heights && lowest === highest && isDate(lowest)) return [lowest - 1, highest + 1];
   return heights ? [Math.min(0, lowest), Math.max(0, highest)] : [lowest, highest];
 }
 

@@ -1,14 +1,15 @@
 /** Colours for lines; further lines begin again. */
 export const lineColours = 8;
 
-const probe = document.createElement("span");
-probe.hidden = true;
+/** @type {HTMLElement | undefined} */
+let probe;
 
 /**
  * A colour of the style sheet, in the theme that is shown.
  * @param {string} name Such as `--grey`.
  */
 export function colour(name) {
+  probe ??= Object.assign(document.createElement("span"), { hidden: true });
   if (!probe.isConnected) document.body.append(probe);
   probe.style.color = `var(${name})`;
   return getComputedStyle(probe).color;

@@ -6,6 +6,7 @@ import { ago } from "../text/times.js";
  * @property {string} instance
  * @property {string} state
  * @property {string} zone
+ * @property {string} [address]
  * @property {number} heartbeat_age_ms
  * @property {number} [ownership] The share of all series that are its own, from 0 to 1.
  * @property {number} [unstored_age_ms] Age of its oldest sample that is in no block.
@@ -17,12 +18,20 @@ const latestBlock = 4 * 3600 * 1000;
 
 /**
  * The state of a cluster in sentences.
- * @param {{members: Member[], compaction: any, readiness: string, hasStore?: boolean}} parts `readiness` has the reasons
- *   of a process that is not ready, and `hasStore` is false while the database does not answer.
+ * @param {object} parts
+ * @param {Member[]} parts.members
+ * @param {any} parts.compaction
+ * @param {string} parts.readiness The reasons of a process that is not ready.
+ * @param {boolean} [parts.hasStore] False while the database does not answer.
+ * @param {string[]} [parts.troubles] What the metrics of this process say is wrong.
+ * @param {string[]} [parts.unseen] A sentence for each part that could not be read.
+ * @param {boolean} [parts.isAlone] False for a querier, which does not see the metrics of other processes.
  * @returns {{summary: string, problems: string[]}} The worst problem comes first.
  */
-export function stateOf({ members, compaction, readiness, hasStore = true }) {
-  const problems = [];
+export function stateOf(
+  { members, compaction, readiness, hasStore = true, troubles = [], unseen = [], isAlone = true },
+) {
+  const problems = [...troubles];
   for (const { instance, state, heartbeat_age_ms: age, unreachable } of members) {
     if (state === "ACTIVE" && !unreachable) continue;
     const heard = `it was heard ${ago(age / 1000)}`;
@@ -30,6 +39,10 @@ export function stateOf({ members, compaction, readiness, hasStore = true }) {
     if (unreachable) problems.unshift(`${instance} cannot be reached: ${unreachable}; ${heard}.`);
     else if (state === "UNHEALTHY") problems.unshift(`${instance} does not answer: ${heard}.`);
     else problems.push(`${instance} is ${state.toLowerCase().replace("_", " ")}.`);
+  }
+  for (const [address, sharing] of Map.groupBy(members, (member) => member.address)) {
+    if (!address || sharing.length < 2) continue;
+    problems.unshift(`${sharing.map(({ instance }) => instance).join(" and ")} have the same address ${address}.`);
   }
   if (!hasStore) problems.unshift("The database does not answer. New samples wait in the ingesters.");
   for (const { instance, unstored_age_ms: age = 0 } of members) {
@@ -42,8 +55,10 @@ export function stateOf({ members, compaction, readiness, hasStore = true }) {
   const amount = members.length === 1 ? "1 ingester" : `${members.length} ingesters`;
   const queue = compaction?.queue_days ?? 0;
   const merges = queue > 0 ? `${queue} days wait to be merged` : "nothing waits to be merged";
+  if (unseen.length > 0) return { summary: "This page cannot tell whether all is well.", problems };
+  const verdict = isAlone ? "All is well" : "This querier sees no problem";
   return {
-    summary: `All is well. ${amount}${zones > 1 ? ` in ${zones} zones` : ""}${compaction ? `, ${merges}` : ""}.`,
+    summary: `${verdict}. ${amount}${zones > 1 ? ` in ${zones} zones` : ""}${compaction ? `, ${merges}` : ""}.`,
     problems,
   };
 }

@@ -26,7 +26,8 @@ function parseMetrics(text) {
 /**
  * What the process says about itself.
  * @param {AbortSignal} [signal]
+ * @param {boolean} [isOptional] See `signedIn`.
  */
-export async function ownMetrics(signal) {
-  return parseMetrics(await ask("metrics", {}, { isText: true, signal }));
+export async function ownMetrics(signal, isOptional) {
+  return parseMetrics(await ask("metrics", {}, { isText: true, signal, isOptional }));
 }

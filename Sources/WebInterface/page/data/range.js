@@ -7,6 +7,7 @@
  * @property {Record<string, string>[]} labels Of each series.
  * @property {Float64Array} values All values of the first series, then of the second one; NaN where there is none.
  * @property {Summary[]} summaries Of each series.
+ * @property {number[]} lastColumns Of each series, where it has its last value, also one that is NaN; -1 if nowhere.
  * @property {Buckets | undefined} buckets Of native histograms.
  * @property {string[]} warnings
  * @property {number} samplesRead
@@ -33,7 +34,7 @@
 /**
  * @param {{result: {metric: Record<string, string>, values?: [number, string][], histograms?: any[]}[]}} data
  * @param {{start: number, step: number, count: number}} grid
- * @returns {Pick<Frame, "labels" | "values" | "summaries" | "buckets">}
+ * @returns {Pick<Frame, "labels" | "values" | "summaries" | "lastColumns" | "buckets">}
  */
 export function columns(data, { start, step, count }) {
   const values = new Float64Array(data.result.length * count).fill(NaN);
@@ -47,6 +48,9 @@ export function columns(data, { start, step, count }) {
     labels: data.result.map((series) => series.metric),
     values,
     summaries: data.result.map((_, index) => summary(values.subarray(index * count, (index + 1) * count))),
+    lastColumns: data.result.map(({ values }) => {
+      return values?.length ? Math.round((values[values.length - 1][0] - start) / step) : -1;
+    }),
     buckets: buckets(data, { start, step, count }),
   };
 }
@@ -87,6 +91,7 @@ export function joined(frames) {
     values,
     labels: frames.flatMap((frame) => frame.labels),
     summaries: frames.flatMap((frame) => frame.summaries),
+    lastColumns: frames.flatMap((frame) => frame.lastColumns),
     warnings: frames.flatMap((frame) => frame.warnings),
     buckets: frames.find((frame) => frame.buckets)?.buckets,
     samplesRead: frames.reduce((sum, frame) => sum + frame.samplesRead, 0),
@@ -120,4 +125,17 @@ function buckets(data, { start, step, count }) {
   const counts = new Float64Array(sorted.length * count);
   sorted.forEach((row, index) => counts.set(row.counts, index * count));
   return { lower: sorted.map((row) => row.lower), upper: sorted.map((row) => row.upper), counts };
+}
+
+/**
+ * The last value of a series.
+ * @param {Frame} frame
+ * @param {number} series
+ * @returns {{value: number, endedAt: number | undefined} | undefined} `endedAt` is its time, unless that is the end of
+ *   the range; undefined if the series has no value.
+ */
+export function lastValue({ start, step, count, values, lastColumns }, series) {
+  const column = lastColumns[series];
+  if (column < 0) return undefined;
+  return { value: values[series * count + column], endedAt: column < count - 1 ? start + column * step : undefined };
 }

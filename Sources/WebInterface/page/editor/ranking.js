@@ -19,3 +19,40 @@ export function best(words, typed) {
   // Of the words that fit alike, the shortest are the most general.
   return ranks.flatMap((rank) => rank.sort((a, b) => a.length - b.length)).slice(0, maximum);
 }
+
+/** Characters of a word that count for its distance to another. */
+const comparedLength = 100;
+
+/**
+ * Words that may be meant by one that does not exist: those with few typing errors first, then those that begin alike.
+ * @param {string[]} words
+ * @param {string} wanted
+ */
+export function similar(words, wanted) {
+  const allowed = Math.max(1, Math.floor(Math.min(wanted.length, comparedLength) / 4));
+  const near = words.filter((word) => Math.abs(word.length - wanted.length) <= allowed)
+    .map((word) => ({ word, edits: distance(word.slice(0, comparedLength), wanted.slice(0, comparedLength)) }))
+    .filter(({ edits }) => edits <= allowed).sort((a, b) => a.edits - b.edits).map(({ word }) => word);
+  for (let length = Math.min(wanted.length, comparedLength); length > 1; length -= 1) {
+    const found = best(words, wanted.slice(0, length));
+    if (found.length > 0) return [...new Set([...near, ...found])];
+  }
+  return [...new Set([...near, ...words])];
+}
+
+/**
+ * The fewest insertions, removals and replacements that turn one word into another.
+ * @param {string} from
+ * @param {string} to
+ */
+function distance(from, to) {
+  let above = Array.from({ length: to.length + 1 }, (_, index) => index);
+  for (let row = 0; row < from.length; row++) {
+    const own = [row + 1];
+    for (let column = 0; column < to.length; column++) {
+      own.push(Math.min(own[column] + 1, above[column + 1] + 1, above[column] + Number(from[row] !== to[column])));
+    }
+    above = own;
+  }
+  return above[to.length];
+}

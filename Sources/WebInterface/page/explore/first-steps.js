@@ -21,7 +21,7 @@ export function howToSend() {
   return h(
     "section",
     {},
-    h("h2", {}, "Send it yours, in prometheus.yml:"),
+    h("h2", {}, "To send your metrics, add this to prometheus.yml:"),
     h("div.code", {}, h("pre", { textContent: text }), copyButton("Copy", () => text)),
     h("p.waiting", { role: "status" }, "Waiting for the first sample …"),
   );
@@ -37,7 +37,7 @@ export async function whereToStart() {
   });
   return [
     queryList("Start with", largest),
-    queryList("Go on with", recentQueries().slice(0, maximum).map((query) => ({ name: query, query }))),
+    queryList("Recent queries", recentQueries().slice(0, maximum).map((query) => ({ name: query, query }))),
   ];
 }
 

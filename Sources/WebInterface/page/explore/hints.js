@@ -2,7 +2,7 @@ import { metadata } from "../data/catalog.js";
 import { ask, data } from "../data/client.js";
 import { fill, h } from "../frame/elements.js";
 import { adviceOn } from "../promql/advice.js";
-import { isSplitBy, toggleLabel } from "../promql/grouping.js";
+import { canSplitBy, isSplitBy, toggleLabel } from "../promql/grouping.js";
 import { selectors, selectorText } from "../promql/selector.js";
 import { rough } from "../text/numbers.js";
 
@@ -11,6 +11,9 @@ const inMemory = 3 * 3600 / 15;
 
 /** Labels that are shown before *more*. */
 const shortList = 6;
+
+/** Selectors of a query whose labels are asked for. */
+const maximumSelectors = 4;
 
 /**
  * What a query will read.
@@ -54,7 +57,8 @@ export function hints(change) {
    * @param {{label_name: string, label_values_count: number}[]} labels
    */
   function showLabels(query, labels) {
-    const useful = labels.filter((label) => label.label_name !== "__name__" && label.label_values_count > 1);
+    const useful = labels.filter((label) => label.label_name !== "__name__" && label.label_values_count > 1)
+      .filter((label) => canSplitBy(query, label.label_name));
     const shown = isLong ? useful : useful.slice(0, shortList);
     fill(
       splits,
@@ -87,6 +91,9 @@ export function hints(change) {
     showCost({ series, samples, isExact }) {
       reads.textContent = `Reads ${rough(series)} series, ${isExact ? "" : "up to "}${rough(samples)} samples`;
     },
+    clearCost() {
+      reads.textContent = "";
+    },
     /**
      * Offers changes of a query.
      * @param {string} query
@@ -99,13 +106,21 @@ export function hints(change) {
       advice.hidden = !offer;
       advice.textContent = offer?.text ?? "";
       advice.onclick = () => offer && change(offer.query);
-      const [first] = selectors(query);
-      if (!first || asking.signal.aborted) return fill(splits);
-      const selector = selectorText(first.name, first.matchers);
-      const answer = await ask("prometheus/api/v1/cardinality/label_names", { selector, ...span, limit: 40 }, {
-        signal: asking.signal,
-      }).catch(() => undefined);
-      if (answer) showLabels(query, answer.cardinality);
+      const { signal } = asking;
+      const texts = [...new Set(selectors(query).map(({ name, matchers }) => selectorText(name, matchers)))];
+      if (texts.length === 0 || signal.aborted) return fill(splits);
+      const answers = await Promise.all(
+        texts.slice(0, maximumSelectors).map((selector) =>
+          ask("prometheus/api/v1/cardinality/label_names", { selector, ...span, limit: 40 }, { signal })
+        ),
+      ).catch(() => undefined);
+      if (!answers) return;
+      /** @type {{label_name: string, label_values_count: number}[][]} */
+      const [first, ...others] = answers.map((answer) => answer.cardinality).filter((labels) => labels.length > 0);
+      // Two sides match only by a label that both have.
+      const isShared = (/** @type {string} */ name) =>
+        others.every((labels) => labels.some((label) => label.label_name === name));
+      showLabels(query, (first ?? []).filter((label) => isShared(label.label_name)));
     },
     clear() {
       asking?.abort();

@@ -1,10 +1,21 @@
 import { swatch } from "../chart/swatch.js";
+import { lastValue } from "../data/range.js";
 import { fill, h } from "../frame/elements.js";
-import { current } from "../frame/settings.js";
-import { count, number } from "../text/numbers.js";
+import { current, zone } from "../frame/settings.js";
+import { count, measure } from "../text/numbers.js";
+import { clockText } from "../text/times.js";
 import { seriesDetails } from "./details.js";
 
-/** @typedef {import("../chart/chart.js").Drawing} Drawing */
+/**
+ * What the legend lists.
+ * @typedef {object} Listing
+ * @property {import("../data/range.js").Frame} frame
+ * @property {import("./names.js").Names} names
+ * @property {(series: number) => number} colour
+ * @property {(series: number) => import("../promql/unit.js").Meaning} meaning
+ * @property {boolean} endsNow Whether the range goes up to now.
+ * @property {boolean} isCurrent Whether its last step is recent as well.
+ */
 
 /** Rows of the legend; the largest series are shown. */
 const maximum = 100;
@@ -23,19 +34,25 @@ export function createLegend(handlers) {
   const tools = h("div.legend-tools");
   const shared = h("p.shared.grey");
   const table = h("table.legend");
-  const element = h("section", { "aria-label": "Series" }, tools, shared, table);
-  /** @type {Drawing | undefined} */
-  let drawing;
-  /** @type {import("./names.js").Names} */
-  let names;
+  const element = h("section", { "aria-label": "Series" }, h("div.legend-head", {}, tools, shared), table);
+  /** @type {Listing | undefined} */
+  let listing;
   /** @type {number | undefined} */
   let open;
 
   function list() {
-    if (!drawing) return;
-    const { frame, unit } = drawing;
-    /** @param {number} value */
-    const text = (value) => Number.isNaN(value) ? "–" : current().raw ? String(value) : number(value, unit);
+    if (!listing) return;
+    const { frame, names, colour, meaning, endsNow, isCurrent } = listing;
+    /** @type {(series: number, value: number) => string} */
+    const text = (series, value) => current().raw ? String(value) : measure(value, meaning(series));
+    /** @param {number} series */
+    const last = (series) => {
+      const found = lastValue(frame, series);
+      if (!found) return "–";
+      if (found.endedAt === undefined || !endsNow) return text(series, found.value);
+      const ended = h("span.grey", {}, `, ended ${clockText(found.endedAt, Date.now() / 1000, zone())}`);
+      return [isCurrent ? "–" : text(series, found.value), ended];
+    };
     const words = filter.value.toLowerCase().split(/\s+/).filter(Boolean);
     const found = frame.summaries.map((summary, series) => ({ ...summary, series, name: names.of(series) }))
       .filter(({ name }) => words.every((word) => name.toLowerCase().includes(word)))
@@ -50,7 +67,7 @@ export function createLegend(handlers) {
           "tr",
           {},
           h("th", { scope: "col" }, head),
-          ["Now", "Mean", "Highest"].map((title) => {
+          [isCurrent ? "Now" : "Last", "Mean", "Highest"].map((title) => {
             return h("th.number", { scope: "col" }, title);
           }),
         ),
@@ -58,7 +75,7 @@ export function createLegend(handlers) {
       h(
         "tbody",
         {},
-        found.slice(0, maximum).flatMap(({ series, name, last, mean, highest }) =>
+        found.slice(0, maximum).flatMap(({ series, name, mean, highest }) =>
           [
             h(
               "tr",
@@ -77,11 +94,12 @@ export function createLegend(handlers) {
                     click: () => toggle(series),
                     focus: () => handlers.highlight(series),
                   },
-                  swatch(drawing?.colour(series) ?? 0),
+                  swatch(colour(series)),
                   h("span", {}, name),
                 ),
               ),
-              [last, mean, highest].map((value) => h("td.number", {}, text(value))),
+              h("td.number.last", {}, last(series)),
+              [mean, highest].map((value) => h("td.number", {}, Number.isNaN(value) ? "–" : text(series, value))),
             ),
             open === series &&
             h("tr.details", {}, h("td", { colSpan: 4 }, seriesDetails(frame.labels[series], handlers.change))),
@@ -109,24 +127,16 @@ export function createLegend(handlers) {
 
   return {
     element,
-    /**
-     * @param {Drawing} next
-     * @param {import("./names.js").Names} own
-     */
-    draw(next, own) {
-      drawing = next;
-      names = own;
+    /** @param {Listing} next */
+    draw(next) {
+      listing = next;
       open = undefined;
       element.hidden = next.frame.labels.length === 0;
-      const texts = own.differing.length > 0
-        ? own.shared.filter(([name]) => name !== "__name__").map(([name, value]) => `${name}: ${value}`)
+      const texts = next.names.differing.length > 0
+        ? next.names.shared.filter(([name]) => name !== "__name__").map(([name, value]) => `${name}: ${value}`)
         : [];
       shared.textContent = texts.join(", ");
       list();
-    },
-    /** @param {number} series */
-    unfold(series) {
-      if (open !== series) toggle(series);
     },
   };
 }

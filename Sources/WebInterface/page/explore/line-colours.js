@@ -12,12 +12,13 @@ export function colourKeeper() {
   /**
    * @param {import("../data/range.js").Frame} frame
    * @param {string} query
+   * @param {number[]} [owners] For each series, the number of its query; several can have the same labels.
    * @returns {(series: number) => number}
    */
-  return (frame, query) => {
+  return (frame, query, owners = []) => {
     if (query !== known) colours = new Map();
     known = query;
-    const names = frame.labels.map(seriesText);
+    const names = frame.labels.map((labels, series) => `${owners[series] ?? 0} ${seriesText(labels)}`);
     const order = names.map((_, series) => series)
       .sort((a, b) => (frame.summaries[b].mean || 0) - (frame.summaries[a].mean || 0));
     for (const series of order) {

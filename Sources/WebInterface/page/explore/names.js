@@ -27,7 +27,9 @@ export function namesOf(labels, queries) {
     const own = labels[series];
     if (Object.keys(own).length === 0) return queries[series];
     if (differing.length === 0) return seriesText(own);
-    if (differing.length > 4) return seriesText(Object.fromEntries(differing.map((name) => [name, own[name] ?? ""])));
+    if (differing.length > 4) {
+      return seriesText(Object.fromEntries(differing.filter((name) => own[name]).map((name) => [name, own[name]])));
+    }
     return differing.map((name) => own[name] || "–").join(" · ");
   }
 

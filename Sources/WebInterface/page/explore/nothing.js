@@ -1,6 +1,6 @@
 import { labelWords, metricNames } from "../data/catalog.js";
 import { data } from "../data/client.js";
-import { best } from "../editor/ranking.js";
+import { similar } from "../editor/ranking.js";
 import { fill, h } from "../frame/elements.js";
 import { selectors, selectorText } from "../promql/selector.js";
 
@@ -44,13 +44,20 @@ export function nothingFound(change) {
   /**
    * @param {string} query
    * @param {{start: number, end: number}} span
+   * @param {number} lastStep The last time at which the query was evaluated.
    * @param {AbortSignal} signal
    */
-  async function explain(query, span, signal) {
+  async function explain(query, span, lastStep, signal) {
     fill(element, h("p", {}, "No series in this time range."));
     for (const selector of selectors(query)) {
       const { name, matchers: others } = selector;
-      if (await exists(selectorText(name, others), span, signal)) continue;
+      if (await exists(selectorText(name, others), { ...span, end: lastStep }, signal)) continue;
+      if (await exists(selectorText(name, others), span, signal)) {
+        return fill(
+          element,
+          h("p", {}, "The samples are newer than the last step of this graph: choose a shorter range."),
+        );
+      }
       if (name && !(await exists(selectorText(name), span, signal))) {
         const names = await metricNames();
         const isKnown = names.includes(name);
@@ -90,17 +97,4 @@ export function nothingFound(change) {
 async function exists(selector, { start, end }, signal) {
   const found = await data("series", { "match[]": selector, start, end, limit: 1 }, { method: "POST", signal });
   return found.length > 0;
-}
-
-/**
- * Words that have something in common with the one that does not exist.
- * @param {string[]} words
- * @param {string} wanted
- */
-function similar(words, wanted) {
-  for (let length = wanted.length; length > 1; length -= 1) {
-    const found = best(words, wanted.slice(0, length));
-    if (found.length > 0) return found;
-  }
-  return words;
 }

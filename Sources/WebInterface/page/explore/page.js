@@ -1,7 +1,7 @@
 import { stepFor } from "../chart/scale.js";
 import { ServerError, Unreachable } from "../data/client.js";
 import { copyButton } from "../frame/copy.js";
-import { h } from "../frame/elements.js";
+import { fill, h } from "../frame/elements.js";
 import { addressOf, go } from "../frame/router.js";
 import { rough } from "../text/numbers.js";
 import { costOf, hints } from "./hints.js";
@@ -42,7 +42,14 @@ export function explorePage() {
   const status = h("span.grey", { id: "status", role: "status" });
   const menu = rangeMenu(() => state, change);
   const view = resultView({ zoom, pin, edit });
-  const start = startView((query) => change({ queries: [query], range: "15m", isLive: true }));
+  const arrival = h("h1.sentence.arrival", { role: "status", hidden: true });
+  /** The query that shows the first samples; the sentence about them stays as long as it does. */
+  let firstQuery = "";
+  const start = startView((query, sentence) => {
+    firstQuery = query;
+    fill(arrival, sentence);
+    change({ queries: [query], range: "15m", isLive: true });
+  });
   const tabButtons = tabs.map(([view, title]) =>
     h("button", { type: "button", role: "tab", "aria-selected": "false", click: () => change({ view }) }, title)
   );
@@ -66,7 +73,15 @@ export function explorePage() {
     ),
   );
   const runButton = h("button.primary", { type: "button", click: run }, "Run");
-  const element = h("div", {}, h("div.ask", {}, fields.element, runButton), hint.element, result, start.element);
+  const element = h(
+    "div",
+    {},
+    arrival,
+    h("div.ask", {}, fields.element, runButton),
+    hint.element,
+    result,
+    start.element,
+  );
 
   /** @param {Partial<State>} next */
   function change(next) {
@@ -144,6 +159,7 @@ export function explorePage() {
     const { signal } = controller;
     const grid = gridOf(shownSpan(), stepOf());
     const shown = writtenState();
+    let isAnswered = false;
     try {
       const samples = estimate(grid, signal);
       // An error of the query itself comes with its answer.
@@ -155,6 +171,8 @@ export function explorePage() {
       result.classList.add("stale");
       const outcome = await view.draw(state, grid, signal);
       answered = shown;
+      isAnswered = true;
+      fields.accept();
       say(outcome.message ?? "");
       status.textContent = outcome.status ?? "";
       tabButtons.forEach((tab, index) => tab.setAttribute("aria-selected", String(tabs[index][0] === outcome.view)));
@@ -164,12 +182,16 @@ export function explorePage() {
         addEventListener("reachable", () => running === controller && update(true), { once: true });
       }
       if (!(error instanceof ServerError)) return;
-      say(error.message);
+      say("");
+      hint.clearCost();
       fields.refuse(error.message);
     } finally {
       if (running === controller) {
         waiting.stop();
         result.classList.remove("stale");
+        // What is still shown answers another question.
+        result.classList.toggle("outdated", !isAnswered);
+        if (!isAnswered) status.textContent = answered = "";
         if (state.isLive) timer = setTimeout(live, Math.max(2000, grid.step * 1000));
       }
     }
@@ -210,6 +232,7 @@ export function explorePage() {
       state = readState(parameters);
       const text = state.queries.join("\n");
       result.hidden = text === "";
+      arrival.hidden = text === "" || text !== firstQuery;
       start.element.hidden = text !== "";
       menu.update();
       if (fields.values.join("\n") !== text) fields.values = state.queries;

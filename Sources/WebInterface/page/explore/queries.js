@@ -22,6 +22,8 @@ export function queryFields(handlers) {
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   let timer;
   let checks = 0;
+  /** Whether the problem that is shown came from running the queries, not from typing. */
+  let isRefused = false;
 
   function add() {
     let recalled = 0;
@@ -64,6 +66,7 @@ export function queryFields(handlers) {
   function clear() {
     clearTimeout(timer);
     checks += 1;
+    isRefused = false;
     problem.hidden = true;
   }
 
@@ -72,14 +75,8 @@ export function queryFields(handlers) {
     // Whoever is still choosing a word need not hear that it is missing.
     if (editor.isCompleting) return void (timer = setTimeout(() => check(editor), pause));
     const own = ++checks;
-    const query = editor.value;
-    if (query.trim() !== "") {
-      try {
-        await ask("prometheus/api/v1/parse_query", { query }, { method: "POST" });
-      } catch (error) {
-        if (own === checks && error instanceof ServerError) show(editor, error.message);
-      }
-    }
+    const error = await parseError(editor.value);
+    if (error && own === checks) show(editor, error);
     if (own === checks) handlers.changed();
   }
 
@@ -122,14 +119,36 @@ export function queryFields(handlers) {
      * Shows what the server says about the queries.
      * @param {string} message
      */
-    refuse(message) {
-      const { index } = located(message, "");
-      // With several fields, the message belongs to the first that the parser refuses.
-      if (index !== undefined) { for (const editor of editors) check(editor); }
-      else show(editors[0], message);
+    async refuse(message) {
+      const own = ++checks;
+      let editor = editors[0];
+      // With several fields, a message with a place belongs to the first that the parser refuses.
+      if (editors.length > 1 && located(message, "").index !== undefined) {
+        const errors = await Promise.all(editors.map((one) => parseError(one.value)));
+        const index = errors.findIndex(Boolean);
+        if (index >= 0) [editor, message] = [editors[index], errors[index]];
+      }
+      if (own !== checks) return;
+      show(editor, message);
+      isRefused = true;
+    },
+    /** Takes back what `refuse` has shown. */
+    accept() {
+      if (isRefused) clear();
     },
     focus() {
       editors[0].focus();
     },
   };
+}
+
+/**
+ * What the parser of the server says about a text; empty if it takes it, or cannot be asked.
+ * @param {string} query
+ * @returns {Promise<string>}
+ */
+async function parseError(query) {
+  if (query.trim() === "") return "";
+  return await ask("prometheus/api/v1/parse_query", { query }, { method: "POST" })
+    .then(() => "", (error) => error instanceof ServerError ? error.message : "");
 }

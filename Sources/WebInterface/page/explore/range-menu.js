@@ -62,8 +62,8 @@ export function rangeMenu(state, change) {
         ),
       ),
       toggle("Logarithmic axis", isLog, (isLog) => change({ isLog, isStacked: false })),
-      toggle("Put lines one on the other", isStacked, (isStacked) => change({ isStacked, isLog: false })),
-      range ? toggle("Go on with new samples", isLive, (isLive) => change({ isLive })) : false,
+      toggle("Stacked", isStacked, (isStacked) => change({ isStacked, isLog: false })),
+      range ? toggle("Live", isLive, (isLive) => change({ isLive })) : false,
     ];
   });
   return {

@@ -1,24 +1,20 @@
-import { createChart } from "../chart/chart.js";
 import { createHeatmap } from "../chart/heatmap.js";
 import { bucketsOf, trimmed } from "../data/buckets.js";
 import { exemplars } from "../data/exemplars.js";
 import { queryRange } from "../data/query.js";
 import { joined } from "../data/range.js";
-import { canStack, stacked } from "../data/stack.js";
 import { fill, h } from "../frame/elements.js";
 import { selectors } from "../promql/selector.js";
-import { unitOf, unitOfName } from "../promql/unit.js";
+import { unitOfName } from "../promql/unit.js";
+import { shortWindows, widened } from "../promql/windows.js";
 import { count, number } from "../text/numbers.js";
 import { parseDuration, spokenDuration } from "../text/times.js";
 import { explainView } from "./explain.js";
-import { createLegend } from "./legend.js";
-import { colourKeeper } from "./line-colours.js";
-import { namesOf } from "./names.js";
+import { lineGraphs } from "./graphs.js";
 import { nothingFound } from "./nothing.js";
 import { tableView } from "./table.js";
 
 /** @typedef {import("./state.js").State} State */
-/** @typedef {import("../data/range.js").Frame} Frame */
 /** @typedef {{start: number, step: number, count: number}} Grid */
 
 /**
@@ -37,16 +33,9 @@ import { tableView } from "./table.js";
  * @param {(edit: (query: string) => string) => void} handlers.edit Changes all queries.
  */
 export function resultView({ zoom, pin, edit }) {
-  const colours = colourKeeper();
-  const chart = createChart({
-    zoom,
-    pin(time, series) {
-      legend.unfold(series);
-      pin(time);
-    },
-  });
+  const lines = lineGraphs({ zoom, pin, edit });
   const heatmap = createHeatmap({ zoom });
-  const legend = createLegend({ highlight: chart.highlight, change: edit });
+  const gaps = h("p.gaps", { hidden: true });
   const table = tableView();
   const explanation = explainView((part) => edit(() => part));
   const nothing = nothingFound(edit);
@@ -69,7 +58,7 @@ export function resultView({ zoom, pin, edit }) {
     const [query] = queries;
     const end = grid.start + grid.step * (grid.count - 1);
     if (view === "table") {
-      await table.load(queries, state.time || end, unitOf(query).unit, signal);
+      await table.load(queries, state.time || end, signal);
       show(table.element);
       return { view };
     }
@@ -80,6 +69,7 @@ export function resultView({ zoom, pin, edit }) {
     }
     const frames = await Promise.all(queries.map((query) => queryRange(query, grid, signal)));
     const frame = joined(frames);
+    showGaps(queries, grid.step);
     const outcome = {
       view: /** @type {"graph"} */ ("graph"),
       status: `${count(frame.labels.length)} series in ${number(frame.seconds, "seconds", 2)}, every ` +
@@ -87,13 +77,14 @@ export function resultView({ zoom, pin, edit }) {
       message: frame.warnings.join(" "),
     };
     if (frame.labels.length === 0) {
-      show(nothing.element);
-      nothing.explain(query, { start: grid.start, end }, signal).catch(() => {});
+      show(gaps, nothing.element);
+      nothing.explain(query, { start: grid.start, end: state.range ? Date.now() / 1000 : state.end }, end, signal)
+        .catch(() => {});
       return outcome;
     }
     const buckets = bucketsOf(frame);
     if (buckets && view !== "graph") {
-      show(heatmap.element);
+      show(gaps, heatmap.element);
       heatmap.draw(frame, trimmed(buckets, frame.count), unitOfName(selectors(query)[0]?.name ?? ""));
       exemplars(query, { start: grid.start, end }, signal).then(heatmap.mark, () => {});
       return { ...outcome, view: "heatmap" };
@@ -101,35 +92,28 @@ export function resultView({ zoom, pin, edit }) {
     if (view === "heatmap") {
       outcome.message = "A heatmap needs a native histogram, or buckets such as sum by (le) (rate(…_bucket[5m])).";
     }
-    const names = namesOf(frame.labels, frames.flatMap(({ labels }, index) => labels.map(() => queries[index])));
-    await drawLines(state, grid, frame, names, signal);
+    const earlier = parseDuration(state.before) ?? 0;
+    const past = earlier > 0 ? await queryRange(query, { ...grid, start: grid.start - earlier }, signal) : undefined;
+    show(gaps, lines.element);
+    lines.draw(state, frames, past);
     return outcome;
   }
 
   /**
-   * @param {State} state
-   * @param {Grid} grid
-   * @param {Frame} frame
-   * @param {import("./names.js").Names} names
-   * @param {AbortSignal} signal
+   * Says so if the windows of the queries leave out time between two steps.
+   * @param {string[]} queries
+   * @param {number} step
    */
-  async function drawLines({ queries, isLog, isStacked, before }, grid, frame, names, signal) {
-    const earlier = parseDuration(before) ?? 0;
-    const past = earlier > 0
-      ? await queryRange(queries[0], { ...grid, start: grid.start - earlier }, signal)
-      : undefined;
-    const drawing = {
-      frame,
-      before: past,
-      heights: isStacked && canStack(frame) ? stacked(frame) : undefined,
-      ...unitOf(queries[0]),
-      isLog,
-      name: names.of,
-      colour: colours(frame, queries.join()),
-    };
-    show(chart.element, legend.element);
-    chart.draw(drawing);
-    legend.draw(drawing, names);
+  function showGaps(queries, step) {
+    const shortest = Math.min(...queries.flatMap((query) => shortWindows(query, step)).map(({ seconds }) => seconds));
+    gaps.hidden = shortest === Infinity;
+    if (gaps.hidden) return;
+    const text = spokenDuration(step);
+    fill(
+      gaps,
+      `Each point looks at ${spokenDuration(shortest)} of ${text}; what happens in between is not shown. `,
+      h("button.plain", { type: "button", click: () => edit((query) => widened(query, step)) }, `Look at all ${text}`),
+    );
   }
 
   return { element, draw };

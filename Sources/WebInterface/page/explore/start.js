@@ -1,19 +1,26 @@
 import { metricNames } from "../data/catalog.js";
 import { data } from "../data/client.js";
 import { fill, h } from "../frame/elements.js";
-import { suggestedQuery, typeOf } from "../promql/suggested.js";
+import { selectorText } from "../promql/selector.js";
+import { count } from "../text/numbers.js";
 import { howToSend, whereToStart } from "./first-steps.js";
 import { ownGraph } from "./own-graph.js";
 
 /** Everything that is not from Engram itself. */
 const foreign = '{__name__!="", job!="engram"}';
 
+/** Names among which `up` is looked for. */
+const maximumNames = 10_000;
+
 /** Milliseconds between two looks at the server. */
 const pause = 2000;
 
+/** Seconds by which the last step of the first graph may lie in the past. */
+const firstStep = 10;
+
 /**
  * What people see before they have asked for anything.
- * @param {(query: string) => void} open Shows the first metric that came.
+ * @param {(query: string, sentence: string) => void} open Shows the first samples that came.
  */
 export function startView(open) {
   const graph = ownGraph();
@@ -36,10 +43,19 @@ export function startView(open) {
   async function look() {
     const start = Math.floor(Date.now() / 1000) - 300;
     /** @type {string[]} */
-    const names = await data("label/__name__/values", { "match[]": foreign, start, limit: 200 });
+    const names = await data("label/__name__/values", { "match[]": foreign, start, limit: maximumNames });
     if (names.length === 0 || !isShown) return;
-    const first = names.find((name) => name.endsWith("_total")) ?? names[0];
-    open(suggestedQuery(first, typeOf(first, undefined), "1m"));
+    const time = Math.floor(Date.now() / 1000) - firstStep;
+    const options = { method: "POST", isOverview: true };
+    // A rate would need two samples, and the second one may be a minute away.
+    const query = names.includes("up") ? 'up{job!="engram"}' : `count(${selectorText(names[0])})`;
+    if ((await data("query", { query, time }, options)).result.length === 0) return;
+    /** @type {{result: {metric: {job?: string}, value: [number, string]}[]}} */
+    const { result } = await data("query", { query: `count by (job) (${foreign})` }, options);
+    const series = result.reduce((sum, { value }) => sum + Number(value[1]), 0);
+    const jobs = result.flatMap(({ metric }) => metric.job ?? []);
+    const source = jobs.length === 0 ? "" : jobs.length === 1 ? ` from job ${jobs[0]}` : ` from ${jobs.length} jobs`;
+    if (isShown) open(query, `Your first ${series === 1 ? "" : `${count(series)} `}series arrived${source}.`);
   }
 
   async function showSteps() {

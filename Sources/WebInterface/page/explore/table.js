@@ -4,8 +4,9 @@ import { longTable } from "../frame/long-table.js";
 import { save } from "../frame/save.js";
 import { current, zone } from "../frame/settings.js";
 import { seriesText } from "../promql/selector.js";
+import { unitOf } from "../promql/unit.js";
 import { csv } from "../text/csv.js";
-import { count, number } from "../text/numbers.js";
+import { count, measure } from "../text/numbers.js";
 import { timeText } from "../text/times.js";
 
 /**
@@ -13,6 +14,7 @@ import { timeText } from "../text/times.js";
  * @property {Record<string, string>} labels
  * @property {string} text The labels as a selector.
  * @property {string} value
+ * @property {import("../promql/unit.js").Meaning} meaning That of its query.
  */
 
 /** Columns of labels, before the labels are shown as text. */
@@ -24,7 +26,6 @@ export function tableView() {
   let rows = [];
   /** @type {string[]} */
   let columns = [];
-  let unit = /** @type {import("../text/numbers.js").Unit} */ ("");
   const filter = h("input", { type: "search", placeholder: "Filter", "aria-label": "Filter rows", input: show });
   const note = h("span.grey");
   const table = longTable({
@@ -40,7 +41,11 @@ export function tableView() {
         {},
         columns.map((name) => h("td", {}, row.labels[name] ?? "")),
         columns.length === 0 && h("td", {}, h("code", {}, row.text)),
-        h("td.number", {}, current().raw ? row.value : number(Number(row.value.replace("Inf", "Infinity")), unit)),
+        h(
+          "td.number",
+          {},
+          current().raw ? row.value : measure(Number(row.value.replace("Inf", "Infinity")), row.meaning),
+        ),
       ),
   });
   const element = h(
@@ -79,15 +84,14 @@ export function tableView() {
     /**
      * @param {string[]} queries
      * @param {number} time
-     * @param {import("../text/numbers.js").Unit} own
      * @param {AbortSignal} signal
      */
-    async load(queries, time, own, signal) {
+    async load(queries, time, signal) {
       const answers = await Promise.all(
         queries.map((query) => data("query", { query, time, limit: 10_000 }, { method: "POST", signal })),
       );
-      unit = own;
-      rows = answers.flatMap(rowsOf).sort((a, b) => Number(b.value) - Number(a.value));
+      rows = answers.flatMap((answer, index) => rowsOf(answer, unitOf(queries[index])))
+        .sort((a, b) => Number(b.value) - Number(a.value));
       const names = [...new Set(rows.flatMap(({ labels }) => Object.keys(labels)))];
       const differing = names.filter((name) => new Set(rows.map(({ labels }) => labels[name])).size > 1);
       const wanted = differing.length > 0 ? differing : names;
@@ -100,12 +104,16 @@ export function tableView() {
 
 /**
  * @param {{resultType: string, result: any}} answer
+ * @param {Row["meaning"]} meaning
  * @returns {Row[]}
  */
-function rowsOf({ resultType, result }) {
-  if (resultType === "scalar" || resultType === "string") return [{ labels: {}, text: resultType, value: result[1] }];
+function rowsOf({ resultType, result }, meaning) {
+  if (resultType === "scalar" || resultType === "string") {
+    return [{ labels: {}, text: resultType, value: result[1], meaning }];
+  }
   return result.map((/** @type {any} */ { metric, value, values, histogram }) => ({
     labels: metric,
+    meaning,
     text: seriesText(metric),
     value: value?.[1] ?? values?.at(-1)[1] ?? `${histogram?.[1]?.count ?? ""}`,
   }));

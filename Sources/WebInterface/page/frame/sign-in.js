@@ -4,6 +4,8 @@ import { go, place } from "./router.js";
 import { chooseTenant } from "./tenant.js";
 import { setToken, token } from "./token.js";
 
+const creation = "engram tokens create --tenant NAME --scope read";
+
 /** @type {Promise<boolean> | undefined} */
 let open;
 
@@ -44,14 +46,16 @@ function show(reason, needsToken) {
       h("label", { htmlFor: "credential" }, needsToken ? "Access token" : "Tenant"),
       input,
       note,
-      h("button.primary", {}, needsToken ? "Sign in" : "Show its data"),
+      needsToken && h("p.grey", {}, "An operator makes one with ", h("code", {}, creation), "."),
+      h("button.primary", { value: "submitted" }, needsToken ? "Sign in" : "Show its data"),
     ),
   );
   document.body.append(dialog);
   dialog.showModal();
   return new Promise((resolve) => {
     dialog.addEventListener("close", () => {
-      const value = input.value.trim();
+      // Escape closes it too.
+      const value = dialog.returnValue ? input.value.trim() : "";
       dialog.remove();
       if (value && needsToken) {
         setToken(value);

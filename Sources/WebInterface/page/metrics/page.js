@@ -2,7 +2,7 @@ import { metadata, metricNames, metricUses, seriesCounts } from "../data/catalog
 import { fill, h } from "../frame/elements.js";
 import { longTable } from "../frame/long-table.js";
 import { addressOf, go } from "../frame/router.js";
-import { suggestedQuery, typeOf } from "../promql/suggested.js";
+import { isRecordedBuckets, suggestedQuery, typeOf } from "../promql/suggested.js";
 import { count } from "../text/numbers.js";
 import { grouped } from "../promql/grouped.js";
 import { lastUse } from "./last-use.js";
@@ -23,7 +23,15 @@ const types = ["all types", "counter", "gauge", "histogram", "summary", "info"];
 
 /** What the small graph of a type shows. */
 /** @type {Record<string, string>} */
-const meanings = { counter: "per second", histogram: "p95", info: "series" };
+const meanings = { counter: "per second", histogram: "p95", summary: "highest", info: "series" };
+
+/**
+ * The query for the one line of the small graph.
+ * @param {Metric} metric
+ */
+function lineOf({ name, type, query }) {
+  return isRecordedBuckets(name) ? `histogram_quantile(0.95, ${query})` : type === "summary" ? `max(${query})` : query;
+}
 
 /** Browses what is there. */
 export function metricsPage() {
@@ -58,7 +66,7 @@ export function metricsPage() {
         ),
         h("td.number", {}, metric.series === undefined ? "" : count(metric.series)),
         h("td.wide-only.grey", {}, metric.use),
-        h("td.wide-only.spark", {}, sparkline(metric.query), h("small", {}, meanings[metric.type] ?? "mean")),
+        h("td.wide-only.spark", {}, sparkline(lineOf(metric)), h("small", {}, meanings[metric.type] ?? "mean")),
       ),
   });
   const element = h("div", {}, h("div.filters", {}, find, type, amount), table.element);

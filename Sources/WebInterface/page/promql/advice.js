@@ -1,4 +1,4 @@
-import { grouping, toggleLabel } from "./grouping.js";
+import { groupings, keeps, toggleLabel } from "./grouping.js";
 import { selectors } from "./selector.js";
 import { typeOf } from "./suggested.js";
 
@@ -24,8 +24,9 @@ export function adviceOn(query, metadata) {
   if (/\b(rate|irate|increase)\s*\($/.test(query.slice(0, first.from)) && !hasRange) {
     return { text: "Add a range", query: replaced(`${selector}[5m]`) };
   }
-  if (/\bhistogram_quantile\b/.test(query) && name.endsWith("_bucket") && !grouping(query)?.labels.includes("le")) {
-    return grouping(query) && { text: "Keep the buckets apart", query: toggleLabel(query, "le") };
+  if (/^\s*histogram_quantile\b/.test(query) && name.endsWith("_bucket")) {
+    const [outer] = groupings(query);
+    if (outer && !keeps(outer, "le")) return { text: "Keep the buckets apart", query: toggleLabel(query, "le") };
   }
   const isCounter = typeOf(name, metadata[name]?.[0]) === "counter";
   if (isCounter && !hasRange && !ofRanges.test(query)) {

@@ -1,4 +1,5 @@
 import { selectorText } from "./selector.js";
+import { recorded } from "./unit.js";
 
 /** @typedef {{type: string, help: string}} Metadata */
 
@@ -9,8 +10,17 @@ import { selectorText } from "./selector.js";
  */
 export function typeOf(name, metadata) {
   if (metadata?.type && metadata.type !== "unknown") return metadata.type;
-  if (/_bucket$/.test(name)) return "histogram";
+  if (/_bucket$/.test(name) || isRecordedBuckets(name)) return "histogram";
   return /_(total|sum|count)$/.test(name) ? "counter" : "gauge";
+}
+
+/**
+ * Whether a rule has recorded the buckets of a histogram, which are rates already.
+ * @param {string} name
+ */
+export function isRecordedBuckets(name) {
+  const { metric, operations } = recorded(name);
+  return metric.endsWith("_bucket") && operations.some((operation) => /^(i?rate|increase)/.test(operation));
 }
 
 /**
@@ -21,6 +31,7 @@ export function typeOf(name, metadata) {
  */
 export function suggestedQuery(name, type, range = "5m") {
   const selector = selectorText(name);
+  if (isRecordedBuckets(name)) return `sum by (le) (${selector})`;
   switch (type) {
     case "counter":
       return `sum(rate(${selector}[${range}]))`;
@@ -29,6 +40,9 @@ export function suggestedQuery(name, type, range = "5m") {
       return name.endsWith("_bucket")
         ? `histogram_quantile(0.95, sum by (le) (rate(${selector}[${range}])))`
         : `histogram_quantile(0.95, sum(rate(${selector}[${range}])))`;
+    case "summary":
+      // An average of different quantiles means nothing.
+      return `max by (quantile) (${selector})`;
     case "info":
       return `count(${selector})`;
     default:

@@ -1,31 +1,95 @@
 import { selectors } from "./selector.js";
+import { meaningful } from "./tokens.js";
 
 /** @typedef {import("../text/numbers.js").Unit} Unit */
+/** @typedef {{unit: Unit, isRate: boolean}} Meaning */
+
+/** @type {Meaning} */
+const plain = { unit: "", isRate: false };
+
+const rates = ["rate", "irate", "deriv"];
+/** These turn a histogram into a value like its observations. */
+const observations = ["histogram_quantile", "histogram_avg", "histogram_stddev"];
+/** Words before a parenthesis that leave the unit as it is; after any other one, it is not known. */
+const keepers = new Set(
+  ("by without on ignoring and or unless sum avg min max topk bottomk quantile stddev increase delta idelta " +
+    "predict_linear abs ceil floor round clamp clamp_min clamp_max sort sort_desc label_replace label_join " +
+    "histogram_sum sum_over_time avg_over_time min_over_time max_over_time last_over_time quantile_over_time " +
+    "stddev_over_time").split(" "),
+);
 
 /**
- * The unit that a metric's name ends with.
+ * The parts of a name of the form `level:metric:operations`, which recording rules usually have.
  * @param {string} name
+ * @returns {{metric: string, operations: string[]}} Any other name is a metric without operations.
+ */
+export function recorded(name) {
+  const parts = name.split(":");
+  const last = parts[parts.length - 1];
+  // In `level:metric` the metric comes last.
+  if (parts.length < 2 || (parts.length === 2 && unitAtEnd(last) && !/^ratio/.test(last))) {
+    return { metric: last, operations: [] };
+  }
+  return { metric: parts[parts.length - 2], operations: last.split("_") };
+}
+
+/**
+ * @param {string} metric
  * @returns {Unit}
  */
-export function unitOfName(name) {
-  const match = name.match(/_(milliseconds|seconds|bytes|ratio)(_total|_sum|_bucket)?$/);
-  return /** @type {Unit} */ (match?.[1] ?? "");
+function unitAtEnd(metric) {
+  if (/_time(stamp)?_seconds$/.test(metric)) return "time";
+  return /** @type {Unit} */ (metric.match(/_(milliseconds|seconds|bytes|ratio)(_total|_sum|_bucket)?$/)?.[1] ?? "");
 }
+
+/**
+ * The unit of a metric's samples; for a histogram, that of its observations.
+ * @param {string} name
+ */
+export const unitOfName = (name) => unitAtEnd(recorded(name).metric);
 
 /**
  * What the values of an expression are: the unit of its metric, carried through rates and sums.
  * @param {string} query
- * @returns {{unit: Unit, isRate: boolean}}
+ * @returns {Meaning}
  */
 export function unitOf(query) {
-  const names = selectors(query).map(({ name }) => name);
-  const plain = { unit: /** @type {Unit} */ (""), isRate: false };
-  // A quotient or a number of series has another unit.
-  const bare = query.replace(/"(\\.|[^"\\])*"|\{[^}]*\}|\[[^\]]*\]/g, "");
-  if (names.length !== 1 || /[*/^%]|\b(count|group|histogram_count)\b/.test(bare)) return plain;
-  const unit = unitOfName(names[0]);
-  if (/\bhistogram_quantile\b/.test(bare)) return { unit, isRate: false };
-  if (!/\b(rate|irate|deriv)\b/.test(bare)) return names[0].endsWith("_bucket") ? plain : { unit, isRate: false };
+  const found = selectors(query);
+  if (found.length !== 1) return plain;
+  const words = meaningful(query);
+  // A quotient or a truth value has another unit.
+  if (words.some(({ text }) => /^([*/^%]|bool|atan2)$/i.test(text))) return plain;
+  const calls = words
+    .filter(({ kind }, index) => kind === "name" && /^(\(|by|without)$/i.test(words[index + 1]?.text ?? ""))
+    .map(({ text }) => text.toLowerCase()).filter((call) => !keepers.has(call));
+  if (!calls.every((call) => rates.includes(call) || observations.includes(call))) return plain;
+  const { name } = found[0];
+  if (calls.some((call) => observations.includes(call))) return { unit: unitOfName(name), isRate: false };
+  const own = meaningOfName(name);
+  return calls.length === 0 ? own : own.isRate || calls.length > 1 ? plain : perSecond(own.unit);
+}
+
+/**
+ * @param {string} name
+ * @returns {Meaning}
+ */
+function meaningOfName(name) {
+  const { metric, operations } = recorded(name);
+  const has = (/** @type {RegExp} */ pattern) => operations.some((operation) => pattern.test(operation));
+  if (has(/^ratio/)) return { unit: "ratio", isRate: false };
+  if (has(/^(p\d+|median|quantile)$/)) return { unit: unitAtEnd(metric), isRate: false };
+  // Buckets count observations.
+  const unit = metric.endsWith("_bucket") ? "" : unitAtEnd(metric);
+  const rest = operations.filter((operation) => !/^(sum|avg|mean|min|max|increase)(\d+[smhdw])?$/.test(operation));
+  if (rest.length === 0) return { unit, isRate: false };
+  return rest.length === 1 && /^i?rate(\d+[smhdw])?$/.test(rest[0]) ? perSecond(unit) : plain;
+}
+
+/**
+ * @param {Unit} unit
+ * @returns {Meaning}
+ */
+function perSecond(unit) {
   // Seconds in a second are a plain number, such as processors in use.
-  return unit === "seconds" ? plain : { unit: unit === "bytes" ? unit : "", isRate: true };
+  return unit === "seconds" || unit === "time" ? plain : { unit: unit === "bytes" ? unit : "", isRate: true };
 }

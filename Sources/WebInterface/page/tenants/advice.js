@@ -1,24 +1,37 @@
 import { selectors } from "../promql/selector.js";
 
+/** The most repetitions that a regular expression of Prometheus can name at once. */
+const maximumRepeat = 1000;
+/** The longest limit for which a rule is still readable. */
+const maximumLength = 20 * maximumRepeat;
+
 /**
- * Lines for the Prometheus that sends a refused series, after which it is accepted; undefined if only its program can
- * be mended.
+ * Lines for the Prometheus that sends a refused series, after which it no longer sends such series.
+ *
+ * The rule matches only series that are refused anyway. One that removed or shortened the label would mix series that
+ * differ only in it, and one for the whole metric would drop series that are stored today.
  * @param {import("./refusals.js").Refusal} refusal
- * @returns {string | undefined}
+ * @returns {string | undefined} Undefined if no rule can tell the refused series from the others.
  */
 export function senderRule({ reason, series = "", message }) {
-  const label = message.match(/label "((?:[^"\\]|\\.)*)"/)?.[1];
-  const metric = selectors(series)[0]?.name;
-  if (/^label_(value|name)_too_long$/.test(reason) && label && /^[a-zA-Z_]\w*$/.test(label)) {
-    return ["write_relabel_configs:", `  - regex: ${label}`, "    action: labeldrop"].join("\n") + "\n";
-  }
-  if (/series_limit|max_label_names|labels_size/.test(reason) && metric && /^[\w:]+$/.test(metric)) {
-    return [
-      "write_relabel_configs:",
-      "  - source_labels: [__name__]",
-      `    regex: ${metric}`,
-      "    action: drop",
-    ].join("\n") + "\n";
-  }
-  return undefined;
+  const [, label, limit] = message.match(/"([a-zA-Z_]\w*)" has \d+ bytes, limit (\d+)$/) ?? [];
+  const metric = refusedMetric(series);
+  if (!label || !/^[\w:]+$/.test(metric)) return undefined;
+  const isValue = reason === "label_value_too_long" && Number(limit) <= maximumLength;
+  if (!isValue && reason !== "label_name_too_long") return undefined;
+  const longest = isValue ? Number(limit) : 0;
+  const value = `.{${maximumRepeat}}`.repeat(Math.floor(longest / maximumRepeat)) +
+    (longest % maximumRepeat > 0 ? `.{${longest % maximumRepeat}}` : "");
+  return [
+    "write_relabel_configs:",
+    `  - source_labels: [__name__, ${label}]`,
+    `    regex: '${metric};(?s:${value}.+)'`,
+    "    action: drop",
+  ].join("\n") + "\n";
 }
+
+/**
+ * The metric of a refused series; empty if it has none.
+ * @param {string} series
+ */
+export const refusedMetric = (series) => selectors(series)[0]?.name ?? "";

@@ -35,7 +35,7 @@ export function limitForm(name, value, close) {
     comment,
     h("button.primary", {}, "Save"),
     h("button", { type: "button", click: () => save(null) }, "Default"),
-    h("button.plain", { type: "button", click: () => close(false) }, "Leave it"),
+    h("button.plain", { type: "button", click: () => close(false) }, "Cancel"),
     problem,
   );
 }

@@ -1,9 +1,10 @@
 import { ask, ServerError } from "../data/client.js";
 import { copyButton } from "../frame/copy.js";
 import { fill, h } from "../frame/elements.js";
+import { addressOf } from "../frame/router.js";
 import { count } from "../text/numbers.js";
 import { ago } from "../text/times.js";
-import { senderRule } from "./advice.js";
+import { refusedMetric, senderRule } from "./advice.js";
 
 /**
  * A series that was refused.
@@ -49,10 +50,18 @@ export function refusals() {
       h(
         "div",
         {},
-        h("h3", {}, "Mend the sender"),
-        rule
-          ? h("div.code", {}, h("pre", { textContent: rule }), copyButton("Copy", () => rule))
-          : h("p", {}, "The message says what is wrong with the samples."),
+        h("h3", {}, "Fix it in the sender"),
+        rule && [
+          h("p", {}, "Its program should send a shorter label. Until then, this keeps only the refused series back:"),
+          h("div.code", {}, h("pre", { textContent: rule }), copyButton("Copy", () => rule)),
+        ],
+        !rule && h(
+          "p",
+          {},
+          reason.endsWith("series_limit")
+            ? h("a", { href: addressOf("cardinality", { metric: refusedMetric(series) }) }, "See what has many series")
+            : "The message says what is wrong with the samples.",
+        ),
         limit && h("h3", {}, "Or raise the limit"),
         limit &&
           h("p", {}, "An operator can set ", h("code", {}, limit), " for this tenant; it counts within seconds."),

@@ -10,7 +10,8 @@ export function csv(rows) {
 
 /** @param {string | number} value */
 function cell(value) {
-  if (typeof value === "number" || (value !== "" && Number.isFinite(Number(value)))) return String(value);
-  const text = /^[=+\-@\t\r]/.test(value) ? "'" + value : value;
-  return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+  if (typeof value === "number" || /^[+-]?\d+(\.\d+)?(e[+-]?\d+)?$/i.test(value)) return String(value);
+  const text = /^(\s*[=+\-@]|[\t\r\n])/.test(value) ? "'" + value : value;
+  // Some programs split cells at semicolons or tabs.
+  return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }

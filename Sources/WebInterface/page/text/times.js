@@ -102,6 +102,17 @@ export function isoText(time, zone) {
   return `${year}-${month}-${day} ${hour}:${minute}:${second}`;
 }
 
+/**
+ * A time as in `01:44`, with its date unless that is today.
+ * @param {number} time
+ * @param {number} now
+ * @param {string} zone
+ */
+export function clockText(time, now, zone) {
+  const text = isoText(time, zone);
+  return text.slice(text.slice(0, 10) === isoText(now, zone).slice(0, 10) ? 11 : 0, 16);
+}
+
 const months = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(" ");
 
 /**

@@ -1,0 +1,109 @@
+import { createChart } from "../chart/chart.js";
+import { swatch } from "../chart/swatch.js";
+import { joined } from "../data/range.js";
+import { canStack, stacked } from "../data/stack.js";
+import { fill, h } from "../frame/elements.js";
+import { zone } from "../frame/settings.js";
+import { unitOf } from "../promql/unit.js";
+import { measure } from "../text/numbers.js";
+import { timeText } from "../text/times.js";
+import { createLegend } from "./legend.js";
+import { colourKeeper } from "./line-colours.js";
+import { namesOf } from "./names.js";
+import { pinnedLabels } from "./pinned.js";
+
+/** @typedef {import("../data/range.js").Frame} Frame */
+
+/** With a longer step, in seconds, the last value of a graph is too old to be called *Now*. */
+const longestCurrentStep = 60;
+
+/**
+ * The lines of all queries: a graph for each unit, and one legend.
+ * @param {object} handlers
+ * @param {(start: number, end: number) => void} handlers.zoom
+ * @param {(time: number) => void} handlers.pin
+ * @param {(edit: (query: string) => string) => void} handlers.edit Changes all queries.
+ */
+export function lineGraphs({ zoom, pin, edit }) {
+  const colours = colourKeeper();
+  const pinned = pinnedLabels(edit);
+  const legend = createLegend({ highlight, change: edit });
+  const stack = h("div.graphs");
+  /** @type {ReturnType<typeof createChart>[]} */
+  const charts = [];
+  /** What each chart shows, and the numbers that its series have in the legend. */
+  /** @type {{drawing: import("../chart/chart.js").Drawing, series: number[]}[]} */
+  let graphs = [];
+  let shownQueries = "";
+
+  /** @param {number | undefined} series */
+  function highlight(series) {
+    graphs.forEach((graph, index) => {
+      const own = graph.series.indexOf(series ?? -1);
+      charts[index].highlight(own < 0 ? undefined : own);
+    });
+  }
+
+  /** @param {number} index */
+  function chartAt(index) {
+    return charts[index] ??= createChart({
+      zoom,
+      pin(time, series, place = { x: 0, y: 0 }) {
+        const { drawing } = graphs[index];
+        const { frame } = drawing;
+        const value = frame.values[series * frame.count + Math.round((time - frame.start) / frame.step)];
+        const { left, top } = charts[index].element.getBoundingClientRect();
+        const title = [
+          swatch(drawing.colour(series)),
+          h("strong", {}, measure(value, drawing)),
+          h("span.grey", {}, timeText(time, zone())),
+        ];
+        pinned.show(title, frame.labels[series], { x: left + place.x, y: top + place.y });
+        pin(time);
+      },
+    }, `graph-summary-${index}`);
+  }
+
+  return {
+    element: h("div", {}, stack, pinned.element, legend.element),
+    /**
+     * @param {import("./state.js").State} state
+     * @param {Frame[]} frames The answer of each query.
+     * @param {Frame} [before] The answer of the first query at an earlier time.
+     */
+    draw({ queries, range, isLog, isStacked }, frames, before) {
+      if (queries.join("\n") !== shownQueries) pinned.hide();
+      shownQueries = queries.join("\n");
+      const all = joined(frames);
+      const owners = frames.flatMap(({ labels }, query) => labels.map(() => query));
+      const names = namesOf(all.labels, owners.map((query) => queries[query]));
+      const colour = colours(all, shownQueries, owners);
+      const meanings = queries.map(unitOf);
+      const byUnit = Map.groupBy(new Set(owners), (query) => JSON.stringify(meanings[query]));
+      graphs = [...byUnit.values()].map((own) => {
+        const frame = own.length === frames.length ? all : joined(own.map((query) => frames[query]));
+        const series = [...owners.keys()].filter((series) => own.includes(owners[series]));
+        const drawing = {
+          frame,
+          before: own.includes(0) ? before : undefined,
+          heights: isStacked && canStack(frame) ? stacked(frame) : undefined,
+          ...meanings[own[0]],
+          isLog,
+          name: (/** @type {number} */ index) => names.of(series[index]),
+          colour: (/** @type {number} */ index) => colour(series[index]),
+        };
+        return { drawing, series };
+      });
+      if (stack.children.length !== graphs.length) fill(stack, graphs.map((_, index) => chartAt(index).element));
+      graphs.forEach(({ drawing }, index) => charts[index].draw(drawing));
+      legend.draw({
+        frame: all,
+        names,
+        colour,
+        meaning: (series) => meanings[owners[series]],
+        endsNow: range !== "",
+        isCurrent: range !== "" && all.step <= longestCurrentStep,
+      });
+    },
+  };
+}
