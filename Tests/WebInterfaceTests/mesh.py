@@ -44,7 +44,8 @@ def durations(now):
     for number, bound in enumerate(BOUNDS):
         names = {"__name__": "istio_request_duration_milliseconds_bucket", "job": "mesh", "le": bound}
         samples = [(time, (time - times[0]) * (number + 1) ** 2) for time in times]
-        traces = [(now - 1800, 600.0, "4bf92f3577b34da6a3ce929d0e0e4736")] if bound == "1000" else []
+        # An exemplar is refused once its window is flushed, some minutes after each even hour.
+        traces = [(now - 60, 600.0, "4bf92f3577b34da6a3ce929d0e0e4736")] if bound == "1000" else []
         yield series(names, samples, traces)
 
 
@@ -62,7 +63,8 @@ def write(base, now, headers=None):
         series({"__name__": "gauge_once", "job": "mesh"}, [(now - 1800, 7.0), (now - 1790, stale)]),
         metadata("istio_requests_total", 1, "Requests by workload"),
     ]
-    assert send(base, parts, headers) == 204
+    status = send(base, parts, headers)
+    assert status == 204, status
     for text in [*HOSTILE, HIDDEN]:
         names = {"__name__": "hostile", "job": text, "le": text}
         more = {"__name__": text, "job": "mesh"}

@@ -24,7 +24,7 @@ def test_a_fresh_server_shows_a_graph_that_moves(fresh, open_page):
     page = open_page(fresh.base)
     wait_for(lambda: page.evaluate(PAINTED) > 100, "a line")
     assert "ui/explore" in page.url
-    assert "Engram runs" in page.locator("h1").inner_text()
+    assert "Engram runs" in page.locator(".start h1").inner_text()
     before = page.locator("#chart-summary").inner_text()
     wait_for(lambda: page.locator("#chart-summary").inner_text() != before, "new samples")
 
@@ -38,7 +38,7 @@ def test_the_offered_lines_bring_the_graph_of_a_prometheus(fresh, folder, open_p
     try:
         page.wait_for_url("**/explore#q=*", timeout=60_000)
         page.locator(".legend tbody tr").first.wait_for()
-        assert "series arrived from job prometheus" in page.locator("h1").first.inner_text()
+        assert "series arrived from job prometheus" in page.locator(".arrival").inner_text()
     finally:
         program.stop()
 

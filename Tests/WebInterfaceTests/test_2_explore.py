@@ -244,6 +244,8 @@ def test_a_click_on_a_line_shows_its_labels_in_sight_and_they_stay(engram, open_
     labels.locator("dl > div", has_text="response_code").get_by_role("button", name="Only these").click()
     drawn(page, "12 series")
     assert labels.is_hidden()
+    page.get_by_role("img", name="Graph").click(position={"x": 600, "y": 200})
+    labels.wait_for()
 
 
 def test_samples_after_the_last_step_are_not_said_to_be_missing(engram, open_page):

@@ -130,7 +130,8 @@ def test_a_tap_shows_a_value(engram, open_page):
     drawn(page)
     box = page.get_by_role("img", name="Graph").bounding_box()
     page.touchscreen.tap(box["x"] + 200, box["y"] + 100)
-    assert "per second" in page.locator(".view .tooltip").inner_text()
+    text = page.get_by_role("dialog", name="Labels of the line").inner_text()
+    assert "/s" in text and "destination_workload" in text
 
 
 def test_a_graph_is_read_by_keyboard(engram, open_page):

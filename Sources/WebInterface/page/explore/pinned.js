@@ -9,8 +9,11 @@ const gap = 12;
  * @param {(edit: (query: string) => string) => void} change
  */
 export function pinnedLabels(change) {
-  const element = h("div.panel.pinned", { popover: "auto", role: "dialog", "aria-label": "Labels of the line" });
+  const element = h("div.panel.pinned", { popover: "manual", role: "dialog", "aria-label": "Labels of the line" });
   const hide = () => element.matches(":popover-open") && element.hidePopover();
+  // An automatic popover would be closed by the end of the click that opens it.
+  addEventListener("pointerdown", ({ target }) => element.contains(/** @type {Node} */ (target)) || hide());
+  addEventListener("keydown", ({ key }) => key === "Escape" && hide());
   return {
     element,
     hide,
