@@ -76,10 +76,10 @@ public struct Examination: Sendable {
     // MARK: A cluster
 
     private func examine(_ members: [RingMember]) async throws -> Findings {
-        let others = ProcessTarget.all(
-            try await store.knownProcesses(heartbeatTimeout: .milliseconds(heartbeatTimeout)),
-            beside: members
+        let known = try await store.knownProcesses(
+            heartbeatTimeout: .milliseconds(heartbeatTimeout)
         )
+        let others = ProcessTarget.all(known, beside: members)
         let distributors = others.count { $0.kind == .other(.distributor) }
         let queriers = others.count { $0.kind == .other(.querier) }
         let ring = RingChecks(
@@ -95,7 +95,11 @@ public struct Examination: Sendable {
             Words.count(queriers, "querier"),
         ]
         return (
-            RingChecks.problems(distributors: distributors, queriers: queriers) + ring.problems
+            RingChecks.problems(
+                distributors: distributors,
+                queriers: queriers,
+                hasEarlierVersion: known.contains { $0.scheme == nil }
+            ) + ring.problems
                 + reports.flatMap { ProcessChecks($0, now: now).problems }
                 + ProcessChecks.versions(of: reports),
             "the database answers, and \(Words.list(counts)) are active"

@@ -32,7 +32,12 @@ struct RingChecks {
         )
     }
 
-    static func problems(distributors: Int, queriers: Int) -> [Problem] {
+    /// - Parameter hasEarlierVersion: Whether a process of a version without leases of presence runs.
+    static func problems(
+        distributors: Int,
+        queriers: Int,
+        hasEarlierVersion: Bool = false
+    ) -> [Problem] {
         let page = "docs/operations.md#start-a-cluster"
         let noDistributor = Problem(
             .critical,
@@ -40,12 +45,21 @@ struct RingChecks {
             remedy: "Start one.",
             page: page
         )
-        let noQuerier = Problem(
-            .critical,
-            "No querier is known; without one, nobody answers queries or evaluates rules.",
-            remedy: "Start one. A querier of an earlier version is known only with the role rules.",
-            page: page
-        )
+        let noQuerier =
+            hasEarlierVersion
+            ? Problem(
+                .notice,
+                "Queriers cannot be examined: those of an earlier version are found only while they evaluate rules.",
+                remedy: "Look at /ready of each querier, or upgrade them.",
+                page: "docs/operations.md#upgrade"
+            )
+            : Problem(
+                .critical,
+                "No querier is known; without one, nobody answers queries or evaluates rules.",
+                remedy:
+                    "Start one. One of an earlier version is found only while it evaluates rules.",
+                page: page
+            )
         return (distributors == 0 ? [noDistributor] : []) + (queriers == 0 ? [noQuerier] : [])
     }
 

@@ -109,5 +109,7 @@ import Testing
     @Test func `a cluster needs a distributor and a querier`() {
         #expect(RingChecks.problems(distributors: 1, queriers: 1) == [])
         #expect(RingChecks.problems(distributors: 0, queriers: 0).count == 2)
+        let earlier = RingChecks.problems(distributors: 1, queriers: 0, hasEarlierVersion: true)
+        #expect(earlier.map(\.severity) == [.notice])
     }
 }
