@@ -152,9 +152,10 @@ struct RingCommand: AsyncParsableCommand {
         let dead = members.filter { $0.heartbeatAge > heartbeatTimeout }
         if !force, let living = members.first(where: { $0.heartbeatAge <= heartbeatTimeout }) {
             throw CommandFailure(
-                "\(living.instance) may be running: its last heartbeat is \(living.heartbeatAge / 1000) s old. "
-                    + "If it does not run, wait until that is \(heartbeatTimeout / 1000) s. If it does, and this "
-                    + "database was restored from a backup, --force removes the other ingesters that do not run"
+                "the last heartbeat of \(living.instance) is \(living.heartbeatAge / 1000) s old, so it may be running. "
+                    + "If this database was restored from a backup, wait until the heartbeat is "
+                    + "\(heartbeatTimeout / 1000) s old, or use --force, which removes only ingesters with an older one; "
+                    + "otherwise use engram ring forget"
             )
         }
         try await access.skipKnownNumbers()

@@ -72,7 +72,7 @@ extension Ingester {
                 } catch {
                     metrics.flushFailures.increment()
                     report.failures.append((tenant.tenant, String(describing: error)))
-                    tenant.state.withLock { $0.backoff.noteFailure(at: now()) }
+                    tenant.state.withLock { $0.backoff.noteFailure(at: now(), cause: "\(error)") }
                     guard case StoreError.unavailable = error else { continue }
                     failuresInARow += 1
                     if failuresInARow >= Self.patience { break }

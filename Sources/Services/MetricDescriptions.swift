@@ -72,6 +72,10 @@ enum MetricDescriptions {
             "Series that a flush left out because the store already had them, for example from a replica.",
         "engram_ingester_flush_failures_total":
             "Flushes of one tenant that failed; each is tried again.",
+        "engram_ingester_flushes_failing_since_timestamp_seconds":
+            "Time of the first failure of flushes that still fail; 0 if none fails.",
+        "engram_ingester_flush_error_info":
+            "The last error of the flushes that have failed longest, with their tenant; absent if none fails.",
         "engram_ingester_flush_duration_seconds": "Duration of a flush of all tenants.",
         "engram_ingester_wal_replay_duration_seconds":
             "Duration of the replay of the write-ahead log at start.",

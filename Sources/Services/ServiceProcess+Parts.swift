@@ -274,7 +274,8 @@ extension ServiceProcess {
                     LimitsAPI.Limit(
                         $0.name,
                         LimitsAPI.Limit.Value($0.value),
-                        source: $0.source.rawValue
+                        source: $0.source.rawValue,
+                        isChangeable: overrides.isAllowed($0.name)
                     )
                 },
                 version: overrides.storedVersion(of: tenant.name)

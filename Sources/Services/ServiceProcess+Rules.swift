@@ -102,7 +102,7 @@ extension ServiceProcess {
         let address = settings.http.listen
         let leases = WorkerLeases(
             worker: DistributorPresence.name(listening: address),
-            holder: address.description,
+            holder: address.reachable().description,
             store: store.kind,
             clock: { SystemClock().uptime }
         )

@@ -17,6 +17,7 @@ extension ServiceProcess {
     func addMetrics(of ingester: Ingester) {
         telemetry.registry.addCollector {
             var families = Self.usage("engram_ingester_limit_usage_ratio", ingester.limitUsage)
+            families += FlushMetrics.families(ingester.failingFlushes)
             if let time = ingester.unstoredSince {
                 families.append(
                     Self.gauge(

@@ -99,6 +99,9 @@ struct ServiceProcess {
             )
         }
         services += [stored, watch(store)]
+        if let presence = ProcessPresence(configuration, store: store.kind, logger: logger) {
+            services.append(presence)
+        }
         let code: ExitCode
         switch configuration.executable {
         case .engram: code = try await runSingle(store, stored, services)

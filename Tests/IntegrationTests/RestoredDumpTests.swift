@@ -44,7 +44,7 @@ extension IntegrationTests.RestoredDumpTests {
         let clear = ["ring", "clear", "--store-url", new, "--dead-after", "10"]
         let refused = try CommandRun(clear)
         #expect(refused.status == 1)
-        #expect(refused.text.contains("new is running."), "\(refused.text)")
+        #expect(refused.text.contains("the last heartbeat of new is "), "\(refused.text)")
         try eventually(within: 60, "the end of the old ingester", every: 0.5) {
             try CommandRun(clear + ["--force"]).text.contains("removed from the ring: 1")
         }

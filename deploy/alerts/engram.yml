@@ -42,6 +42,17 @@ groups:
           summary: "{{ $labels.instance }} has an empty or damaged log, and counts as missing"
           runbook_url: docs/alerts.md#engramlogreplaced
 
+      - alert: EngramFlushesFail
+        expr: engram_ingester_flushes_failing_since_timestamp_seconds > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            {{ $labels.instance }} cannot store its samples
+            {{- with printf "engram_ingester_flush_error_info{instance=%q}" $labels.instance | query }}:
+            {{ . | first | label "error" }}{{ end }}
+          runbook_url: docs/alerts.md#engramflushesfail
+
       - alert: EngramSamplesNotStored
         # Windows of two hours are stored some minutes after their end.
         expr: time() - engram_ingester_oldest_unstored_timestamp_seconds > 4 * 3600

@@ -129,7 +129,8 @@ extension TenantOverrides {
         }
     }
 
-    private func isAllowed(_ name: String) -> Bool {
+    /// Whether the overrides file lets the API change a limit.
+    public func isAllowed(_ name: String) -> Bool {
         LimitKey.named(name).map { policy.allowed.contains($0.name) } ?? false
     }
 

@@ -11,6 +11,8 @@ tests:
       - {series: 'engram_http_requests_total{job="d", path="/api/v1/push", status="503"}', values: 0+6x600}
       - {series: 'engram_store_up{instance="a"}', values: 1x600}
       - {series: 'engram_ingester_wal_failed{instance="a"}', values: 0x600}
+      # One flush fails, and the next one succeeds.
+      - {series: 'engram_ingester_flushes_failing_since_timestamp_seconds{instance="a"}', values: 0x598 35940 0}
       # Two hours old, always.
       - {series: 'engram_ingester_oldest_unstored_timestamp_seconds{instance="a"}', values: -7200+60x600}
       - {series: 'engram_ring_members{instance="a", state="UNHEALTHY"}', values: 0x600}
@@ -56,6 +58,8 @@ tests:
       - {series: 'engram_store_up{instance="a"}', values: 0x600}
       - {series: 'engram_store_up{instance="b"}', values: 1x600}
       - {series: 'engram_ingester_wal_failed{instance="a"}', values: 1x600}
+      - {series: 'engram_ingester_flushes_failing_since_timestamp_seconds{instance="a"}', values: 1x600}
+      - {series: 'engram_ingester_flush_error_info{instance="a", tenant="t", error="No space left"}', values: 1x600}
       - {series: 'engram_ingester_oldest_unstored_timestamp_seconds{instance="a"}', values: 0x600}
       - {series: 'engram_ring_members{instance="a", state="UNHEALTHY"}', values: 1x600}
       - {series: 'engram_ring_members{instance="b", state="UNHEALTHY"}', values: 1x600}
@@ -99,6 +103,7 @@ tests:
           - {labels: '{alertname="EngramLogFailed"}', value: 1}
           - {labels: '{alertname="EngramDataLost"}', value: 1}
           - {labels: '{alertname="EngramLogReplaced"}', value: 1}
+          - {labels: '{alertname="EngramFlushesFail"}', value: 1}
           - {labels: '{alertname="EngramSamplesNotStored"}', value: 1}
           - {labels: '{alertname="EngramIngesterUnhealthy"}', value: 1}
           - {labels: '{alertname="EngramProcessDown"}', value: 1}
@@ -117,6 +122,13 @@ tests:
           - {labels: '{alertname="EngramRulesFail"}', value: 1}
           - {labels: '{alertname="EngramAlertsNotSent"}', value: 1}
     alert_rule_test:
+      - alertname: EngramFlushesFail
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations:
+              summary: "a cannot store its samples: No space left"
+              runbook_url: docs/alerts.md#engramflushesfail
       - alertname: EngramRequestsFail
         eval_time: 10h
         exp_alerts:
