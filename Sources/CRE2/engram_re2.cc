@@ -36,6 +36,8 @@ bool engram_re2_full_match(const engram_re2 *re, const char *text, size_t size) 
     return re->re.Match(re2::StringPiece(text, size), 0, size, RE2::ANCHOR_BOTH, nullptr, 0);
 }
 
+int engram_re2_instruction_count(const engram_re2 *re) { return re->re.ProgramSize(); }
+
 int engram_re2_group_count(const engram_re2 *re) { return re->re.NumberOfCapturingGroups(); }
 
 int engram_re2_named_group(const engram_re2 *re, const char *name, size_t size) {

@@ -28,9 +28,25 @@ public protocol ExpressionEvaluator: Sendable {
         reading sources: [TenantID],
         at time: Int64
     ) async throws -> ExpressionResult
+
+    /// Runs long work on results, such as templates, on the cores of the queries and when it is the turn of the tenant.
+    ///
+    /// - Parameter work: Calls its argument often, which lets others go first, and throws when the work has to end.
+    func compute<Value: Sendable>(
+        for tenant: TenantID,
+        _ work: @escaping @Sendable (_ check: () throws -> Void) throws -> Value
+    ) async throws -> Value
 }
 
 extension ExpressionEvaluator {
+    /// Runs the work at once, on the caller's thread.
+    public func compute<Value: Sendable>(
+        for tenant: TenantID,
+        _ work: @escaping @Sendable (_ check: () throws -> Void) throws -> Value
+    ) async throws -> Value {
+        try work { try Task.checkCancellation() }
+    }
+
     public func result(
         of expression: String,
         of tenant: TenantID,

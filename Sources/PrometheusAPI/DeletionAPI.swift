@@ -2,13 +2,18 @@ internal import AccessControl
 public import ClusterInterface
 internal import HTTPTypes
 internal import Hummingbird
-internal import MetricsModel
+public import MetricsModel
 internal import Querying
 
 /// Deletion of series, as in Prometheus' administration API.
 ///
 /// Queries leave deleted samples out as soon as the request is answered. Compaction removes their bytes later.
 public struct DeletionAPI: Sendable {
+    /// Ends what would write to a tenant again, such as its rules.
+    ///
+    /// If it throws, nothing is deleted.
+    public var willDeleteTenant: @Sendable (TenantID) async throws -> Void = { _ in }
+
     private let querier: Querier
     private let store: any DeletionStore
     /// Milliseconds since the Unix epoch.
@@ -54,7 +59,7 @@ public struct DeletionAPI: Sendable {
                 [.post],
                 // The names of Cortex and Mimir.
                 ["/purger/delete_tenant", "/compactor/delete_tenant"],
-                "Deletes all samples that the tenant has now.",
+                "Deletes all samples that the tenant has now, and ends its rules.",
                 answers: [200: "the request is stored; queries no longer see the samples"],
                 deleteTenant
             ),
@@ -136,6 +141,7 @@ public struct DeletionAPI: Sendable {
         _ tenant: TenantID,
         _ parameters: QueryParameterReader
     ) async throws -> Response {
+        try await willDeleteTenant(tenant)
         _ = try await store.order(
             [],
             of: tenant,

@@ -102,7 +102,7 @@ extension JSONBuffer {
         raw(",\"query\":")
         string(rule.expression)
         raw(",\"labels\":")
-        object(rule.labelTexts)
+        object(rule.labels)
         if rule.kind == .alerting {
             raw(",\"state\":")
             string(state.alertState)
@@ -111,7 +111,7 @@ extension JSONBuffer {
             raw(",\"keepFiringFor\":")
             seconds(rule.keepFiringTime)
             raw(",\"annotations\":")
-            object(rule.annotationTexts)
+            object(rule.annotations)
             raw(",\"alerts\":")
             if alerts { list(state.alerts.active) { $0.alert($1) } } else { raw("null") }
         }
@@ -167,14 +167,17 @@ extension JSONBuffer {
 
     private mutating func seconds(_ milliseconds: Int64) { number(Double(milliseconds) / 1000) }
 
-    /// An object of texts, sorted by name.
-    private mutating func object(_ texts: [String: String]) {
+    private mutating func object(_ fields: [Rule.Field]) {
+        object(TextMap(fields.map { ($0.name, $0.text) }))
+    }
+
+    private mutating func object(_ texts: TextMap) {
         raw("{")
-        for (index, text) in texts.sorted(by: { $0.key < $1.key }).enumerated() {
+        for (index, (name, text)) in texts.pairs.enumerated() {
             if index > 0 { raw(",") }
-            string(text.key)
+            string(name)
             raw(":")
-            string(text.value)
+            string(text)
         }
         raw("}")
     }

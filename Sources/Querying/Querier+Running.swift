@@ -28,7 +28,15 @@ extension Querier {
         for tenant: TenantID,
         _ work: @escaping @Sendable (_ check: () throws -> Void) throws -> Value
     ) async throws -> Value {
-        let turn = turns.turn(of: tenant, helpers: SerialWorkers())
+        try await compute(for: tenant, isForRule: false, work)
+    }
+
+    func compute<Value: Sendable>(
+        for tenant: TenantID,
+        isForRule: Bool,
+        _ work: @escaping @Sendable (_ check: () throws -> Void) throws -> Value
+    ) async throws -> Value {
+        let turn = turns.turn(of: tenant, isForRule: isForRule, helpers: SerialWorkers())
         let deadline = QueryDeadline(timeout: .milliseconds(settings.timeout))
         return try await withTaskCancellationHandler {
             try await turn.run(on: workers) {

@@ -45,6 +45,10 @@ extension ServiceProcess {
             onChange: stored.poll
         )
         parts.query?.canEditRules = true
+        parts.deletions?.willDeleteTenant = { tenant in
+            try await store.kind.deleteRuleGroups(of: tenant)
+            await stored.poll()
+        }
     }
 
     /// The ruler of this process, and the services that drive it and send its alerts.
@@ -68,6 +72,7 @@ extension ServiceProcess {
                 isTemporary: Self.isTemporary
             ),
             store: store.kind,
+            deletions: store.kind,
             leases: leases,
             logger: logger
         ) { tenant, alerts in

@@ -252,7 +252,7 @@ struct StoryRun {
             return Self.text(
                 Story.Alert(
                     labels: Dictionary(uniqueKeysWithValues: labels),
-                    annotations: alert.annotations.isEmpty ? nil : alert.annotations,
+                    annotations: alert.annotations.isEmpty ? nil : Self.texts(alert.annotations),
                     state: alert.state.rawValue,
                     activeAt: seconds(alert.activeAt),
                     keepFiringSince: alert.keepFiringSince.map(seconds),
@@ -260,6 +260,10 @@ struct StoryRun {
                 )
             )
         }
+    }
+
+    private static func texts(_ texts: TextMap) -> [String: String] {
+        Dictionary(texts.pairs) { first, _ in first }
     }
 
     private static func text(_ alert: Story.Alert) -> String {
@@ -276,7 +280,8 @@ struct StoryRun {
 
     private func compare(_ notifications: [AlertNotification], _ step: Story.Step) {
         let sent = notifications.map {
-            "\($0.labels.sorted { $0.key < $1.key }) \(Self.text($0.annotations)) "
+            "\(Self.texts($0.labels).sorted { $0.key < $1.key }) "
+                + "\(Self.text(Self.texts($0.annotations))) "
                 + "\(seconds($0.startsAt)) \(seconds($0.endsAt)) \($0.generatorURL)"
         }
         let expected = (step.notify ?? []).map {

@@ -62,9 +62,9 @@ import Testing
         }
         let seconds = try #require(Double(one.time ?? "1700000000.123"))
         var context = TemplateContext(
-            labels: one.labels ?? [:],
+            labels: texts(one.labels ?? [:]),
             value: try value(one.value ?? "0"),
-            externalLabels: one.externalLabels ?? ["cluster": "c1", "region": "eu"],
+            externalLabels: texts(one.externalLabels ?? ["cluster": "c1", "region": "eu"]),
             externalURL: one.externalUrl ?? "http://prom.example:9090/base",
             time: Int64((seconds * 1000).rounded())
         )
@@ -74,19 +74,20 @@ import Testing
             case .failed(let reason): return "run: \(reason)"
             case .needs(let query):
                 let known = try #require(one.queries?[query], "\(one.id): \(query)")
-                context.answers[query] = try answer(known)
+                context.answers[bytesOf: query] = try answer(known)
             }
         }
     }
 
     private func answer(_ query: Case.Query) throws -> TemplateContext.Answer {
         if let error = query.error { return .failed(error) }
-        return .elements(
-            try (query.result ?? []).map {
-                TemplateContext.Element(labels: $0.labels, value: try value($0.value))
-            }
-        )
+        let elements = try (query.result ?? []).map {
+            TemplateContext.Element(labels: texts($0.labels), value: try value($0.value))
+        }
+        return .elements(TemplateContext.Elements(elements))
     }
+
+    private func texts(_ texts: [String: String]) -> TextMap { TextMap(texts.map { ($0, $1) }) }
 
     private func value(_ text: String) throws -> SampleValue {
         let points = text.replacing("+Inf", with: "Inf")

@@ -1,3 +1,4 @@
+import MetricsModel
 import PromQL
 import Ruling
 import Testing
@@ -6,7 +7,7 @@ import Testing
     private func expand(
         _ text: String,
         value: Double = 95,
-        answers: [String: TemplateContext.Answer] = [:]
+        answers: [ByteString: TemplateContext.Answer] = [:]
     ) throws -> Template.Outcome {
         var context = TemplateContext(
             labels: ["job": "node", "instance": "db-3.example.org:9100"],
@@ -87,7 +88,7 @@ import Testing
         ("{{ define `a` }}{{ template `a` }}{{ end }}{{ template `a` }}", "maximum template depth"),
         (
             "{{ $x := `0123456789` }}{{ range 99 }}{{ $x = print $x $x }}{{ end }}",
-            "functions returned more than 16777216 bytes"
+            "the text is longer than 1048576 bytes"
         ),
     ])
     func `failures are texts, and work has limits`(template: String, reason: String) throws {
@@ -101,11 +102,11 @@ import Testing
     @Test func `a template asks for the results of its queries`() throws {
         let text =
             #"{{ with printf "up{job=%q}" $labels.job | query }}{{ . | first | value }}{{ end }}"#
-        let query = #"up{job="node"}"#
-        #expect(try expand(text) == .needs(query: query))
-        let elements = [TemplateContext.Element(labels: [:], value: .float(3))]
+        let query: ByteString = #"up{job="node"}"#
+        #expect(try expand(text) == .needs(query: query.string))
+        let elements = TemplateContext.Elements([.init(labels: [:], value: .float(3))])
         #expect(try expand(text, answers: [query: .elements(elements)]) == .text("3"))
-        #expect(try expand(text, answers: [query: .elements([])]) == .text(""))
+        #expect(try expand(text, answers: [query: .elements(.init([]))]) == .text(""))
         #expect(
             try expand(text, answers: [query: .failed("away")])
                 == .failed("error calling query: away")

@@ -26,6 +26,9 @@ const char *engram_re2_error_argument(const engram_re2 *re, size_t *size);
 /// Whether the whole text matches. Safe to call from several threads at once.
 bool engram_re2_full_match(const engram_re2 *re, const char *text, size_t size);
 
+/// Number of instructions of the compiled expression.
+int engram_re2_instruction_count(const engram_re2 *re);
+
 /// Number of capturing groups, the whole match not counted.
 int engram_re2_group_count(const engram_re2 *re);
 /// Index of the named group, or -1.

@@ -1,6 +1,11 @@
 internal import CRE2
 
 extension RegularExpression {
+    /// The size of the compiled expression.
+    ///
+    /// In the worst case, a search runs every instruction for each byte.
+    package var instructionCount: Int { Int(engram_re2_instruction_count(engine)) }
+
     /// Whether the expression matches any part of the text.
     package func isFound(in text: String) -> Bool {
         var text = text
@@ -11,18 +16,26 @@ extension RegularExpression {
     ///
     /// An empty match counts, unless it directly follows another match.
     ///
-    /// - Parameter template: Refers to groups as ``ReplacementTemplate`` does.
-    package func replacingMatches(in text: String, with template: String) -> String {
+    /// - Parameters:
+    ///   - template: Refers to groups as ``ReplacementTemplate`` does.
+    ///   - willSearch: Called before each search with the bytes that it may have to read, and with the size of the result
+    ///     so far. Every search may read the whole rest of the text, so the time can be quadratic.
+    package func replacingMatches(
+        in text: String,
+        with template: String,
+        willSearch: (_ restSize: Int, _ resultSize: Int) throws -> Void
+    ) throws -> String {
         let replacement = ReplacementTemplate(template, for: self)
         var text = text
-        return text.withUTF8 { bytes in
+        return try text.withUTF8 { bytes in
             var result: [UInt8] = []
             var copied = 0
             var position = 0
-            while position <= bytes.count,
-                let groups = firstMatch(in: bytes, from: position, groupCount: groupCount),
-                let match = groups[0]
-            {
+            while position <= bytes.count {
+                try willSearch(bytes.count - position, result.count)
+                guard let groups = firstMatch(in: bytes, from: position, groupCount: groupCount),
+                    let match = groups[0]
+                else { break }
                 if !match.isEmpty || match.lowerBound > copied || copied == 0 {
                     result += bytes[copied..<match.lowerBound]
                     let captures = groups.map { range in

@@ -13,7 +13,7 @@ public struct Alert: Sendable, Equatable, Codable {
 
     /// Identify the alert within its rule; with `alertname`.
     public var labels: Labels
-    public var annotations: [String: String]
+    public var annotations: TextMap
     /// The value of the element; 0 for a histogram.
     public var value: Double
     public var state: State
@@ -38,7 +38,7 @@ public struct Alert: Sendable, Equatable, Codable {
 /// An element of the result with expanded labels and annotations.
 struct AlertDraft {
     var labels: Labels
-    var annotations: [String: String]
+    var annotations: TextMap
     var value: Double
 }
 

@@ -14,23 +14,29 @@ public struct AlertList: Sendable, Equatable, Codable {
     /// Pending and firing alerts.
     public var active: [Alert] { alerts.filter { $0.state != .inactive } }
 
+    /// As ``LargeTexts`` counts it.
+    var excess: Int { Self.excess(of: alerts) }
+
     /// Takes the result of an evaluation.
     ///
     /// - Parameters:
     ///   - keepFiringTime: How long alerts go on firing after the condition has ended.
     ///   - limit: The most active alerts; 0 for no limit.
+    ///   - room: For the texts of all alerts, also of those that have ended.
     ///   - time: The evaluation time.
     ///   - earlier: Since when alerts have been active that are new here.
-    /// - Throws: If two elements have the same labels, or if there are too many. Nothing has changed then.
+    /// - Throws: If two elements have the same labels, or if there are too many or too large alerts. Nothing has
+    ///   changed then.
     mutating func update(
         with drafts: [AlertDraft],
         of rule: Rule,
         keepFiringTime: Int64,
         limit: Int,
+        room: LargeTexts.Room,
         at time: Int64,
         earlier: [Labels: Int64] = [:]
     ) throws(RuleFault) {
-        var found = Dictionary(uniqueKeysWithValues: alerts.map { ($0.labels, $0) })
+        var found = Dictionary(alerts.map { ($0.labels, $0) }) { first, _ in first }
         var seen: Set<Labels> = []
         for draft in drafts {
             guard seen.insert(draft.labels).inserted else {
@@ -61,7 +67,12 @@ public struct AlertList: Sendable, Equatable, Codable {
         guard limit == 0 || count <= limit else {
             throw RuleFault(message: "exceeded limit of \(limit) with \(count) alerts")
         }
+        try room.check(Self.excess(of: updated))
         alerts = updated.sorted { $0.labels < $1.labels }
+    }
+
+    private static func excess(of alerts: [Alert]) -> Int {
+        alerts.reduce(0) { $0 + LargeTexts.excess($1.labels, $1.annotations) }
     }
 
     /// The alerts that are due to be sent.

@@ -1,11 +1,9 @@
-internal import MetricsModel
-
 /// An alert as it is sent.
 ///
 /// Times are milliseconds since the Unix epoch.
 public struct AlertNotification: Sendable, Equatable {
-    public var labels: [String: String]
-    public var annotations: [String: String]
+    public var labels: TextMap
+    public var annotations: TextMap
     public var isResolved: Bool
     public var startsAt: Int64
     /// For a firing alert, when it ends if it is not sent again.
@@ -18,14 +16,12 @@ public struct AlertNotification: Sendable, Equatable {
     ///   - validity: How long a firing alert lasts without being sent again, in milliseconds.
     init(
         _ alert: Alert,
-        adding labels: [String: String],
+        adding labels: TextMap,
         at time: Int64,
         validity: Int64,
         generatorURL: String
     ) {
-        self.labels = Dictionary(
-            alert.labels.pairs.map { ($0.name, $0.value) } + labels.map { ($0.key, $0.value) }
-        ) { own, _ in own }
+        self.labels = TextMap(labels.pairs + TextMap(alert.labels).pairs)
         annotations = alert.annotations
         isResolved = alert.state == .inactive
         startsAt = alert.firedAt ?? alert.activeAt
@@ -36,8 +32,7 @@ public struct AlertNotification: Sendable, Equatable {
     /// Identifies the alert by its labels, with the hash that Alertmanager has in its messages: FNV-1a in 16 digits.
     public var fingerprint: String {
         var hash: UInt64 = 0xCBF2_9ce4_8422_2325
-        let labels = labels.sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
-        for (name, value) in labels {
+        for (name, value) in labels.pairs {
             for byte in Array(name.utf8) + [0xFF] + Array(value.utf8) + [0xFF] {
                 hash = (hash ^ UInt64(byte)) &* 0x100_0000_01b3
             }

@@ -8,7 +8,7 @@ public struct AlertQueue: Sendable {
 
     private struct Key: Hashable {
         var tenant: String
-        var labels: [String: String]
+        var labels: TextMap
     }
 
     /// The most alerts of one request.

@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// What a webhook does not know yet of the alerts of all tenants: one message for each rule name.
 ///
 /// A webhook is told when an alert begins to fire and when it is resolved, and again after ``repeatInterval`` while it
@@ -16,7 +18,7 @@ public struct WebhookQueue: Sendable {
 
     private struct Key: Hashable {
         var tenant: String
-        var rule: String
+        var rule: ByteString
     }
 
     private struct Entry {
@@ -27,7 +29,7 @@ public struct WebhookQueue: Sendable {
     /// The alerts of one rule name.
     private struct Group {
         /// By labels.
-        var entries: [[String: String]: Entry] = [:]
+        var entries: [TextMap: Entry] = [:]
         var sentAt: Int64 = 0
         /// Whether it is in ``WebhookQueue/order``.
         var isWaiting = false
@@ -65,7 +67,7 @@ public struct WebhookQueue: Sendable {
 
     public mutating func add(_ alerts: [AlertNotification], of tenant: String) {
         for alert in alerts {
-            let key = Key(tenant: tenant, rule: alert.labels["alertname"] ?? "")
+            let key = Key(tenant: tenant, rule: ByteString(alert.labels["alertname"] ?? ""))
             let old = groups[key]?.entries[alert.labels]
             if old == nil {
                 guard alertCount < capacity else { continue }
@@ -99,7 +101,7 @@ public struct WebhookQueue: Sendable {
         if !group.isWaiting { order.removeFirst() }
         return Message(
             tenant: key.tenant,
-            rule: key.rule,
+            rule: key.rule.string,
             alerts: sent,
             truncatedCount: relevant.count - sent.count
         )
@@ -107,7 +109,7 @@ public struct WebhookQueue: Sendable {
 
     /// Puts back a message that could not be sent; alerts that have changed since stay as they are now.
     public mutating func putBack(_ message: Message) {
-        let key = Key(tenant: message.tenant, rule: message.rule)
+        let key = Key(tenant: message.tenant, rule: ByteString(message.rule))
         for alert in message.alerts { groups[key]?.entries[alert.labels]?.isKnown = false }
         if groups[key]?.hasNews == true { wait(key) }
     }

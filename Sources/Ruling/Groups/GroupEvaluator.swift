@@ -4,6 +4,9 @@ internal import PromQL
 
 /// Evaluates rule groups: queries, writes the results, and says which alerts are to be sent.
 public struct GroupEvaluator: Sendable {
+    /// The longest expression in the link of an alert, in bytes; a request repeats the link for each alert.
+    static let maximumLinkedSize = 16 << 10
+
     let evaluator: any ExpressionEvaluator
     public var writer: any SampleWriter
     public let settings: RulingSettings
@@ -64,11 +67,16 @@ public struct GroupEvaluator: Sendable {
         let offset = group.queryOffset ?? settings.queryOffset
         let interval = group.interval ?? settings.evaluationInterval
         let limits = limits.limits(for: tenant)
+        var excess = zip(group.rules, state.rules).reduce(0) {
+            $0 + LargeTexts.excess(of: $1.0, $1.1)
+        }
         for (index, rule) in group.rules.enumerated() {
+            excess -= LargeTexts.excess(of: rule, state.rules[index])
             let evaluation = RuleEvaluation(
                 context: self,
                 rule: rule,
                 limit: Self.smaller(group.limit, limits.maxRuleEvaluationResults),
+                room: LargeTexts.Room(besides: excess),
                 sources: group.sourceTenants,
                 mayReadSources: limits.allowsRuleFederation,
                 tenant: tenant,
@@ -77,6 +85,7 @@ public struct GroupEvaluator: Sendable {
                 sampleTime: slot - offset
             )
             try await evaluation.run(&state.rules[index])
+            excess += LargeTexts.excess(of: rule, state.rules[index])
             guard !isMadeUp, rule.kind == .alerting else { continue }
             notifications += self.notifications(
                 of: rule,
@@ -111,13 +120,18 @@ public struct GroupEvaluator: Sendable {
         guard state.evaluatedAt != nil, !state.isQueryFailed else { return [] }
         let interval = group.interval ?? settings.evaluationInterval
         let externalLabels = settings.externalLabels(tenant)
-        return state.alerts.takeDue(at: slot, resendDelay: settings.resendDelay).map { alert in
+        let due = state.alerts.takeDue(at: slot, resendDelay: settings.resendDelay)
+        guard !due.isEmpty else { return [] }
+        let isLinked = rule.expression.utf8.count <= Self.maximumLinkedSize
+        let url =
+            settings.externalURL + URLText.graph(isLinked ? rule.expression : "", asTable: true)
+        return due.map { alert in
             AlertNotification(
                 alert,
                 adding: externalLabels,
                 at: slot,
                 validity: 4 * max(interval, settings.resendDelay),
-                generatorURL: settings.externalURL + URLText.graph(rule.expression, asTable: true)
+                generatorURL: url
             )
         }
     }

@@ -7,6 +7,7 @@ public import MetricsModel
 public struct GroupQueue: Sendable {
     private struct Entry {
         var group: RuleGroup
+        var version: GroupVersion
         var state: GroupState
         var schedule: EvaluationSchedule
         let partition: HeldPartition
@@ -14,9 +15,14 @@ public struct GroupQueue: Sendable {
         var retryAt: Int64 = 0
         /// Whether a rule may have had alerts in another group, which are looked for before the next evaluation.
         var awaitsAlerts = false
+        /// Whether this process has completed an evaluation of this version.
+        var isProven = false
+
+        var isSuspect: Bool { state.deathCount > 0 }
 
         /// Prepares the state for the rules of the group.
-        mutating func adapt() {
+        mutating func adapt(at now: Int64) {
+            state.take(version, at: now, latestSlot: schedule.latest(at: now))
             state.adapt(to: group)
             awaitsAlerts = state.rules.contains(where: \.mayHaveEarlierAlerts)
         }
@@ -31,7 +37,8 @@ public struct GroupQueue: Sendable {
 
         func isDue(at now: Int64) -> Bool {
             let waits = retryAt > now && retryAt <= now + GroupQueue.retryInterval
-            return !waits && !awaitsAlerts && schedule.latest(at: now) > last(at: now)
+            return !waits && !awaitsAlerts && !state.isStopped
+                && schedule.latest(at: now) > last(at: now)
         }
     }
 
@@ -42,20 +49,33 @@ public struct GroupQueue: Sendable {
     /// Its evaluations are not repeated; the next ones wait until they are due by the clock of this worker.
     static let clockTolerance: Int64 = 60_000
 
+    /// From this many seconds on, storing a state twice adds little to an evaluation.
+    private static let longEvaluationSeconds = 1.0
+
     private let settings: RulingSettings
     /// All groups in force, whoever evaluates them.
     private var groups: [RuleGroupKey: RuleGroup] = [:]
+    /// When those of the store were written.
+    private var storedAt: [RuleGroupKey: Int64] = [:]
     /// The partitions of this worker, by number.
     private var partitions: [Int: HeldPartition] = [:]
     private var entries: [RuleGroupKey: Entry] = [:]
     private var removed: [RuleGroupKey: RemovedGroup] = [:]
     /// The groups that are being evaluated, perhaps some that are gone.
     private var running: Set<RuleGroupKey> = []
+    private var probation = Probation()
 
     public init(settings: RulingSettings) { self.settings = settings }
 
-    /// The number of groups that this worker evaluates.
-    public var count: Int { entries.count }
+    public var counts: GroupCounts {
+        entries.values.reduce(into: GroupCounts()) { counts, entry in
+            counts.groups += 1
+            if entry.state.isSetAside { counts.setAside += 1 }
+            guard !entry.state.isStopped else { return }
+            if entry.retryAt > 0 { counts.waiting += 1 }
+            counts.failingRules += entry.state.rules.count { $0.health == .failed }
+        }
+    }
 
     /// Whether there is nothing to evaluate or to end for any worker.
     public var isEmpty: Bool { groups.isEmpty && removed.isEmpty }
@@ -65,20 +85,32 @@ public struct GroupQueue: Sendable {
     // MARK: Groups and partitions
 
     /// Puts groups in force in place of all that there are.
-    public mutating func replaceGroups(_ groups: [RuleGroupKey: RuleGroup], at now: Int64) {
+    ///
+    /// - Parameter storedAt: When groups were written to the store; those of files are missing.
+    public mutating func replaceGroups(
+        _ groups: [RuleGroupKey: RuleGroup],
+        storedAt: [RuleGroupKey: Int64] = [:],
+        at now: Int64
+    ) {
         self.groups = groups
+        self.storedAt = storedAt
         for (key, entry) in entries where groups[key] == nil {
             entries[key] = nil
             remove(key, entry.state, entry.partition, entry.schedule.interval, at: now)
         }
         for (key, group) in groups {
             if var entry = entries[key] {
+                let version = GroupVersion(group, storedAt: storedAt[key])
+                if version != entry.version { entry.isProven = false }
                 entry.group = group
+                entry.version = version
                 entry.schedule = schedule(key, group)
-                entry.adapt()
+                entry.adapt(at: now)
                 entries[key] = entry
             } else if let partition = partitions[key.partition] {
-                add(key, group, removed.removeValue(forKey: key)?.state, partition, at: now)
+                var state = removed.removeValue(forKey: key)?.state
+                state?.forgetStanding(latestSlot: schedule(key, group).latest(at: now))
+                add(key, group, state, partition, at: now)
             }
         }
     }
@@ -96,11 +128,13 @@ public struct GroupQueue: Sendable {
     /// Begins to evaluate the groups of partitions.
     ///
     /// - Parameter states: What their evaluation remembers, by whichever worker.
+    /// - Returns: The groups that are set aside, with their states.
+    @discardableResult
     public mutating func begin(
         _ new: Set<HeldPartition>,
         with states: [RuleGroupKey: GroupState],
         at now: Int64
-    ) {
+    ) -> [(key: RuleGroupKey, partition: HeldPartition, state: GroupState)] {
         for partition in new { partitions[partition.number] = partition }
         let numbers = Set(new.map(\.number))
         for (key, group) in groups where numbers.contains(key.partition) {
@@ -113,6 +147,8 @@ public struct GroupQueue: Sendable {
             }
             remove(key, state, partition, settings.evaluationInterval, at: now)
         }
+        return entries.filter { new.contains($1.partition) && $1.state.isSetAside }
+            .map { ($0, $1.partition, $1.state) }
     }
 
     private mutating func add(
@@ -126,8 +162,14 @@ public struct GroupQueue: Sendable {
         var state = known ?? GroupState()
         // The first evaluation is the next one that is due.
         state.lastSlot = state.lastSlot ?? schedule.latest(at: now)
-        var entry = Entry(group: group, state: state, schedule: schedule, partition: partition)
-        entry.adapt()
+        var entry = Entry(
+            group: group,
+            version: GroupVersion(group, storedAt: storedAt[key]),
+            state: state,
+            schedule: schedule,
+            partition: partition
+        )
+        entry.adapt(at: now)
         entries[key] = entry
     }
 
@@ -208,8 +250,9 @@ public struct GroupQueue: Sendable {
             entry.isDue(at: now) && !running.contains(key) && allowed.contains(entry.partition)
         }
         let overdue = due.mapValues { $0.last(at: now) }.sorted {
-            ($0.value, $0.key.namespace, $0.key.name) < ($1.value, $1.key.namespace, $1.key.name)
+            $0.value == $1.value ? $0.key.names < $1.key.names : $0.value < $1.value
         }
+        let isSuspectDue = due.values.contains(where: \.isSuspect)
         var waiting = Dictionary(grouping: overdue, by: \.key.tenant).mapValues { $0[...] }
         var counts = running.reduce(into: [:]) { $0[$1.tenant, default: 0] += 1 }
         var taken: [DueGroup] = []
@@ -217,6 +260,14 @@ public struct GroupQueue: Sendable {
             let group = waiting[tenant]?.popFirst(),
             running.count < (counts[tenant] == nil ? 4 * count : count)
         {
+            guard let entry = due[group.key],
+                entry.isProven
+                    || probation.mayBegin(
+                        isSuspect: entry.isSuspect,
+                        isSuspectDue: isSuspectDue,
+                        at: now
+                    )
+            else { continue }
             if let due = take(group.key, after: group.value, now) { taken.append(due) }
             counts[tenant, default: 0] += 1
         }
@@ -242,22 +293,28 @@ public struct GroupQueue: Sendable {
         entry.state.missedCount += missed
         entries[key] = entry
         running.insert(key)
+        if !entry.isProven { probation.begin(key, isSuspect: entry.isSuspect, at: now) }
         return DueGroup(
             key: key,
             partition: entry.partition,
             group: entry.group,
             state: entry.state,
             times: times,
-            missedCount: missed
+            missedCount: missed,
+            isWatched: !entry.isProven
+                || entry.state.evaluationSeconds >= Self.longEvaluationSeconds
         )
     }
 
     /// Takes what an evaluation remembers.
-    public mutating func evaluated(_ due: DueGroup, _ state: GroupState) {
-        guard let entry = entries[due.key], entry.partition == due.partition else { return }
-        entries[due.key]?.state = state
+    public mutating func evaluated(_ due: DueGroup, _ state: GroupState, at now: Int64) {
+        guard var entry = entries[due.key], entry.partition == due.partition else { return }
         // The group may have changed meanwhile.
-        entries[due.key]?.adapt()
+        entry.isProven = state.standing?.version == entry.version && !state.isStopped
+        entry.state = state
+        entry.retryAt = 0
+        entry.adapt(at: now)
+        entries[due.key] = entry
     }
 
     /// Lets a group wait, since the cluster did not answer.
@@ -271,11 +328,15 @@ public struct GroupQueue: Sendable {
         guard entries[due.key]?.partition == due.partition else { return nil }
         entries[due.key]?.retryAt = now + Self.retryInterval
         entries[due.key]?.state.postpone(because: reason)
+        entries[due.key]?.state.endEvaluation(isComplete: false)
         return entries[due.key]?.state
     }
 
     /// The evaluation of a group has ended, with or without a result.
-    public mutating func end(_ due: DueGroup) { running.remove(due.key) }
+    public mutating func end(_ due: DueGroup) {
+        running.remove(due.key)
+        probation.end(due.key)
+    }
 
     /// Whether no group of the partition is being evaluated.
     public func isIdle(_ partition: HeldPartition) -> Bool {
@@ -302,27 +363,4 @@ public struct GroupQueue: Sendable {
         removed[group.key] = group
         removed[group.key]?.dueAt = now + Self.retryInterval
     }
-}
-
-/// A group whose evaluation time has come.
-public struct DueGroup: Sendable {
-    public let key: RuleGroupKey
-    public let partition: HeldPartition
-    public let group: RuleGroup
-    /// That of the last evaluation, adapted to the group.
-    public let state: GroupState
-    /// The evaluation times that have passed, in order; never empty.
-    public let times: [Int64]
-    /// Evaluation times before them that are too old to be made up for.
-    public let missedCount: Int
-}
-
-/// A group that is gone, while another one may still continue its series.
-public struct RemovedGroup: Sendable {
-    public let key: RuleGroupKey
-    public let state: GroupState
-    public let partition: HeldPartition
-    public let removedAt: Int64
-    /// When its series end.
-    fileprivate(set) var dueAt: Int64
 }

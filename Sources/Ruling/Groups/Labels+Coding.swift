@@ -1,14 +1,8 @@
 public import MetricsModel
 
-/// Labels are stored as an object of names and values.
+/// Labels are stored like a ``TextMap``.
 extension Labels: Codable {
-    public init(from decoder: any Decoder) throws {
-        let pairs = try decoder.singleValueContainer().decode([String: String].self)
-        self.init(pairs.map { ($0.key, $0.value) })
-    }
+    public init(from decoder: any Decoder) throws { self = try TextMap(from: decoder).labels }
 
-    public func encode(to encoder: any Encoder) throws {
-        var container = encoder.singleValueContainer()
-        try container.encode(Dictionary(uniqueKeysWithValues: pairs.map { ($0.name, $0.value) }))
-    }
+    public func encode(to encoder: any Encoder) throws { try TextMap(self).encode(to: encoder) }
 }

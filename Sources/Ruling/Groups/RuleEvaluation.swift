@@ -4,13 +4,14 @@ internal import PromQL
 
 /// One evaluation of one rule.
 struct RuleEvaluation {
-    /// The most different queries that the templates of a rule run in one evaluation.
-    static let maximumQueryCount = 100
+    /// The most labels that a recording rule adds; the time for adding them grows with their square.
+    static let maximumRecordedLabelCount = 1000
 
     let context: GroupEvaluator
     let rule: Rule
     /// The most series or alerts; 0 for no limit.
     let limit: Int
+    let room: LargeTexts.Room
     /// The tenants whose data is read; empty for that of ``tenant``.
     let sources: [TenantID]
     /// Whether the tenant has the right to name sources.
@@ -127,6 +128,12 @@ struct RuleEvaluation {
     }
 
     private func recorded(_ elements: [SampledSeries]) throws(RuleFault) -> [SampledSeries] {
+        guard rule.labels.count <= Self.maximumRecordedLabelCount else {
+            throw RuleFault(
+                message: "the rule has more than \(Self.maximumRecordedLabelCount) labels"
+            )
+        }
+        try room.check(elements.count * LargeTexts.excess(ofRecording: rule))
         var seen: Set<Labels> = []
         var series: [SampledSeries] = []
         for element in elements {
@@ -153,89 +160,51 @@ struct RuleEvaluation {
         isFirst: Bool,
         _ state: inout RuleState
     ) async throws -> String {
-        let drafts = await drafts(elements)
+        let drafts = try await drafts(elements)
         let tolerance = awaitsData(state) ? context.settings.silenceTolerance : 0
         try state.alerts.update(
             with: drafts,
             of: rule,
             keepFiringTime: max(rule.keepFiringTime, tolerance),
             limit: limit,
+            room: room,
             at: slot,
             earlier: isFirst && !drafts.isEmpty ? await earlierAlerts() : [:]
         )
         return try await write(state.alerts.series(at: sampleTime), &state)
     }
 
-    private func drafts(_ elements: [SampledSeries]) async -> [AlertDraft] {
-        var drafts: [AlertDraft] = []
-        var answers: [String: TemplateContext.Answer] = [:]
-        let externalLabels = context.settings.externalLabels(tenant)
-        for element in elements {
-            let pairs = element.labels.pairs.map { ($0.name, $0.value) }
-            var data = TemplateContext(
-                labels: Dictionary(uniqueKeysWithValues: pairs),
-                value: element.value,
-                externalLabels: externalLabels,
-                externalURL: context.settings.externalURL,
-                time: slot
-            )
-            data.answers = answers
-            var labels = LabelsBuilder(element.labels)
-            labels.set(Labels.metricName, "")
-            for field in rule.labels { labels.set(field.name, await expand(field, &data)) }
-            labels.set("alertname", rule.name)
-            var annotations: [String: String] = [:]
-            for field in rule.annotations {
-                annotations[field.name] = await expand(field, &data)
-            }
-            answers = data.answers
-            drafts.append(
-                AlertDraft(
-                    labels: labels.build(),
-                    annotations: annotations,
-                    value: element.value.float ?? 0
-                )
-            )
-        }
-        return drafts
-    }
-
-    /// Expands a label or an annotation, and runs the queries that it needs.
-    private func expand(_ field: Rule.Field, _ data: inout TemplateContext) async -> String {
-        guard let template = field.template else { return field.text }
-        while true {
-            switch template.expand(data) {
-            case .text(let text): return text
-            case .failed(let reason): return "<error expanding template: \(reason)>"
-            case .needs(let query):
-                guard data.answers.count < Self.maximumQueryCount else {
-                    return "<error expanding template: more than \(Self.maximumQueryCount) queries>"
-                }
-                data.answers[query] = await answer(query)
+    /// Expands the templates when it is the tenant's turn, and runs the queries that they need in between.
+    private func drafts(_ elements: [SampledSeries]) async throws -> [AlertDraft] {
+        let common = TemplateContext(
+            labels: [:],
+            value: .float(0),
+            externalLabels: context.settings.externalLabels(tenant),
+            externalURL: context.settings.externalURL,
+            time: slot
+        )
+        var drafting = AlertDrafting(rule, elements: elements, context: common, room: room)
+        while !drafting.isDone {
+            var answer: Result<[SampledSeries], any Error>?
+            if let query = drafting.neededQuery { answer = await result(of: query) }
+            drafting = try await context.evaluator.compute(for: tenant) {
+                [drafting, answer] check in
+                var drafting = drafting
+                if let answer { try drafting.answer(answer) }
+                try drafting.run(check: check)
+                return drafting
             }
         }
+        return drafting.drafts
     }
 
-    private func answer(_ query: String) async -> TemplateContext.Answer {
+    private func result(of query: String) async -> Result<[SampledSeries], any Error> {
         do {
-            let elements = try await context.evaluator.evaluate(
-                query,
-                of: tenant,
-                reading: sources,
-                at: slot
-            )
-            return .elements(
-                elements.map {
-                    TemplateContext.Element(
-                        labels: Dictionary(
-                            uniqueKeysWithValues: $0.labels.pairs.map { ($0.name, $0.value) }
-                        ),
-                        value: $0.value
-                    )
-                }
+            return .success(
+                try await context.evaluator.evaluate(query, of: tenant, reading: sources, at: slot)
             )
         } catch {
-            return .failed("\(error)")
+            return .failure(error)
         }
     }
 
@@ -246,9 +215,10 @@ struct RuleEvaluation {
         let elements = try? await context.evaluator.evaluate(query, of: tenant, at: sampleTime)
         var times: [Labels: Int64] = [:]
         for element in elements ?? [] {
-            guard let seconds = element.value.float.flatMap({ Int64(exactly: $0) }) else {
-                continue
-            }
+            // The tenant can write any number into this series.
+            guard let seconds = element.value.float.flatMap({ Int64(exactly: $0) }),
+                seconds >= 0, seconds <= slot / 1000
+            else { continue }
             times[element.labels.setting(Labels.metricName, to: "")] = seconds * 1000
         }
         return times

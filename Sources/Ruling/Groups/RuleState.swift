@@ -11,7 +11,7 @@ public struct RuleState: Sendable, Equatable, Codable {
     /// Together with ``name`` and ``labels`` this tells which rule the state belongs to.
     var kind: Rule.Kind
     var name: String
-    var labels: [String: String]
+    var labels: TextMap
 
     public internal(set) var health = Health.unknown
     /// Empty unless the last evaluation failed.
@@ -34,15 +34,11 @@ public struct RuleState: Sendable, Equatable, Codable {
     init(_ rule: Rule) {
         kind = rule.kind
         name = rule.name
-        labels = rule.labelTexts
-    }
-
-    func belongs(to rule: Rule) -> Bool {
-        kind == rule.kind && name == rule.name && labels == rule.labelTexts
+        labels = TextMap(rule.labels.map { ($0.name, $0.text) })
     }
 
     func isSameRule(as other: RuleState) -> Bool {
-        kind == other.kind && name == other.name && labels == other.labels
+        kind == other.kind && ByteString(name) == ByteString(other.name) && labels == other.labels
     }
 
     /// Whether the rule is new in its group, and could have had alerts in another one.
@@ -73,6 +69,8 @@ public struct GroupState: Sendable, Equatable, Codable {
     var abandoned: [Labels] = []
     /// Remembered as long as resolved alerts, for the group that the rules are in now.
     var departed: [DepartedRule] = []
+    /// nil until a queue has the group, and in the states of earlier releases.
+    var standing: GroupStanding?
 
     public init() {}
 
@@ -82,9 +80,8 @@ public struct GroupState: Sendable, Equatable, Codable {
     public mutating func adapt(to group: RuleGroup) {
         var old = rules
         rules = group.rules.map { rule in
-            guard let index = old.firstIndex(where: { $0.belongs(to: rule) }) else {
-                return RuleState(rule)
-            }
+            let new = RuleState(rule)
+            guard let index = old.firstIndex(where: new.isSameRule) else { return new }
             return old.remove(at: index)
         }
         abandoned += old.flatMap(\.written)

@@ -17,7 +17,7 @@ public struct RulingSettings: Sendable {
     /// Where users reach Engram or Grafana; begins the links in alerts.
     public var externalURL = ""
     /// Labels that the alerts of a tenant get unless they have them; templates see them too.
-    public var externalLabels: @Sendable (TenantID) -> [String: String] = { _ in [:] }
+    public var externalLabels: @Sendable (TenantID) -> TextMap = { _ in [:] }
 
     public init() {}
 }

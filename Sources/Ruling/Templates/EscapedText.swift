@@ -1,10 +1,10 @@
 /// Escapes texts for HTML, JavaScript and the query of a URL, as Go does.
 enum EscapedText {
     static func html(_ text: String) -> String {
-        let escapes: [Character: String] = [
+        let escapes: [Unicode.Scalar: String] = [
             "<": "&lt;", ">": "&gt;", "&": "&amp;", "'": "&#39;", "\"": "&#34;", "\0": "\u{FFFD}",
         ]
-        return text.map { escapes[$0] ?? String($0) }.joined()
+        return text.unicodeScalars.map { escapes[$0] ?? String($0) }.joined()
     }
 
     static func javaScript(_ text: String) -> String {

@@ -5,6 +5,8 @@ internal import PromQL
 struct FormattedText {
     /// The largest width and precision.
     private static let maximumSize = 10_000
+    /// The most characters of an argument's number with its brackets.
+    private static let maximumBracketSize = 24
 
     /// `%+08.2f`, in parts.
     struct Directive {
@@ -18,50 +20,61 @@ struct FormattedText {
         var verb: Character = "v"
     }
 
+    /// The rest of a format.
+    ///
+    /// Characters would join a `%` with an accent after it.
+    private typealias Format = Substring.UnicodeScalarView
+
     private var result = ""
-    private var arguments: [TemplateValue]
+    private let arguments: [TemplateValue]
+    private let budget: TemplateBudget
     private var nextArgument = 0
     /// Whether the format chose an argument by its number.
     private var isReordered = false
 
-    static func text(_ format: String, _ arguments: [TemplateValue]) -> String {
-        var text = FormattedText(arguments: arguments)
-        text.append(format)
+    static func text(
+        _ format: String,
+        _ arguments: [TemplateValue],
+        _ budget: TemplateBudget
+    ) throws(TemplateFault) -> String {
+        var text = FormattedText(arguments, budget)
+        try text.append(format)
         return text.result
     }
 
-    private init(arguments: [TemplateValue]) {
+    private init(_ arguments: [TemplateValue], _ budget: TemplateBudget) {
         self.arguments = arguments
+        self.budget = budget
     }
 
-    private mutating func append(_ format: String) {
-        var rest = Substring(format)
-        while let percent = rest.firstIndex(of: "%") {
-            result += rest[..<percent]
-            rest = rest[rest.index(after: percent)...]
-            appendDirective(&rest)
+    private mutating func append(_ format: String) throws(TemplateFault) {
+        var rest = Substring(format).unicodeScalars
+        while let scalar = rest.popFirst() {
+            guard scalar == "%" else {
+                result.unicodeScalars.append(scalar)
+                continue
+            }
+            try appendDirective(&rest)
+            try TemplateBudget.checkText(size: result.utf8.count)
         }
-        result += rest
         guard !isReordered, nextArgument < arguments.count else { return }
+        try budget.spend(onTextOf: arguments[nextArgument...].reduce(0) { $0 + $1.size })
         let extra = arguments[nextArgument...].map { "\($0.typeName)=\($0.shown)" }
         result += "%!(EXTRA \(extra.joined(separator: ", ")))"
     }
 
-    private mutating func appendDirective(_ format: inout Substring) {
+    private mutating func appendDirective(_ format: inout Format) throws(TemplateFault) {
         var directive = Directive()
-        while let flag = format.first, Self.set(flag, in: &directive) { format.removeFirst() }
+        while let flag = format.first, Self.set(flag, in: &directive) { _ = format.popFirst() }
         takeArgumentNumber(&format)
-        if format.first == "*" {
-            format.removeFirst()
+        if Self.take("*", &format) {
             directive.width = takeSize() ?? 0
         } else {
             directive.width = Self.takeNumber(&format) ?? 0
         }
-        if format.first == "." {
-            format.removeFirst()
+        if Self.take(".", &format) {
             takeArgumentNumber(&format)
-            if format.first == "*" {
-                format.removeFirst()
+            if Self.take("*", &format) {
                 directive.precision = takeSize()
             } else {
                 directive.precision = Self.takeNumber(&format) ?? 0
@@ -72,10 +85,11 @@ struct FormattedText {
             result += "%!(NOVERB)"
             return
         }
-        directive.verb = verb
+        directive.verb = Character(verb)
         if verb == "%" {
             result += "%"
         } else if nextArgument < arguments.count {
+            try budget.spend(onTextOf: Self.size(of: arguments[nextArgument], directive))
             result += Self.text(arguments[nextArgument], directive)
             nextArgument += 1
         } else {
@@ -83,7 +97,20 @@ struct FormattedText {
         }
     }
 
-    private static func set(_ flag: Character, in directive: inout Directive) -> Bool {
+    /// About the bytes that formatting a value takes.
+    ///
+    /// Width and precision apply to each of its parts.
+    private static func size(of value: TemplateValue, _ directive: Directive) -> Int {
+        let partCount =
+            switch value {
+            case .labels(let labels): 2 * labels.count
+            case .histogram(let histogram): histogram.numberCount
+            default: 1
+            }
+        return value.size + partCount * (directive.width + (directive.precision ?? 0))
+    }
+
+    private static func set(_ flag: Unicode.Scalar, in directive: inout Directive) -> Bool {
         switch flag {
         case "-": directive.isLeft = true
         case "+": directive.hasPlus = true
@@ -95,19 +122,25 @@ struct FormattedText {
         return true
     }
 
-    private static func takeNumber(_ format: inout Substring) -> Int? {
+    private static func take(_ scalar: Unicode.Scalar, _ format: inout Format) -> Bool {
+        format.first == scalar && format.popFirst() != nil
+    }
+
+    private static func takeNumber(_ format: inout Format) -> Int? {
         let digits = format.prefix { ("0"..."9").contains($0) }
-        format = format.dropFirst(digits.count)
-        return digits.isEmpty ? nil : min(Int(digits) ?? maximumSize, maximumSize)
+        format = format[digits.endIndex...]
+        return digits.isEmpty ? nil : min(Int(String(digits)) ?? maximumSize, maximumSize)
     }
 
     /// Takes `[2]`, which chooses the next argument.
-    private mutating func takeArgumentNumber(_ format: inout Substring) {
-        guard format.first == "[", let end = format.firstIndex(of: "]") else { return }
+    private mutating func takeArgumentNumber(_ format: inout Format) {
+        guard format.first == "[",
+            let end = format.prefix(Self.maximumBracketSize).firstIndex(of: "]")
+        else { return }
         isReordered = true
-        let number = Int(format[format.index(after: format.startIndex)..<end]) ?? 0
+        let number = Int(String(format[..<end].dropFirst())) ?? 0
         nextArgument = number > 0 ? number - 1 : arguments.count
-        format = format[format.index(after: end)...]
+        format = format[end...].dropFirst()
     }
 
     /// Takes a width or precision from the arguments.
@@ -146,11 +179,7 @@ struct FormattedText {
         case .bool: return "tv".contains(directive.verb) ? padded(value.shown, directive) : nil
         case .labels(let labels):
             return TemplateText.map(
-                Dictionary(
-                    uniqueKeysWithValues: labels.map {
-                        (text(.text($0.key), directive), text(.text($0.value), directive))
-                    }
-                )
+                labels.pairs.map { (text(.text($0), directive), text(.text($1), directive)) }
             )
         default: return "sv".contains(directive.verb) ? padded(value.shown, directive) : nil
         }
@@ -243,7 +272,7 @@ struct FormattedText {
             }
             return padded(bytes.joined(separator: directive.hasBlank ? " " : ""), directive)
         case "q":
-            if directive.isAlternative, !cut.contains("`"), !cut.contains("\n") {
+            if directive.isAlternative, !cut.utf8.contains(where: "`\n".utf8.contains) {
                 return padded("`\(cut)`", directive)
             }
             let quoted = QuotedText.quote(cut)
@@ -273,8 +302,8 @@ struct FormattedText {
         if directive.isLeft { return text + String(repeating: " ", count: missing) }
         guard directive.hasZeros else { return String(repeating: " ", count: missing) + text }
         // Zeros stand behind the sign.
-        let sign = text.prefix { "+- ".contains($0) }
-        return sign + zeros(missing) + text.dropFirst(sign.count)
+        let sign = text.unicodeScalars.prefix(while: "+- ".unicodeScalars.contains)
+        return String(sign) + zeros(missing) + String(text.unicodeScalars[sign.endIndex...])
     }
 
     private static func zeros(_ count: Int) -> String {

@@ -7,17 +7,17 @@ struct HostText {
 
     /// - Returns: nil if the text has another form.
     init?(_ text: String) {
-        guard let colon = text.lastIndex(of: ":") else { return nil }
-        let before = text[..<colon]
-        port = String(text[text.index(after: colon)...])
-        if before.hasPrefix("["), before.hasSuffix("]") {
-            host = String(before.dropFirst().dropLast())
-            guard !host.contains(where: { "[]".contains($0) }) else { return nil }
-        } else {
-            host = String(before)
-            guard !host.contains(where: { ":[]".contains($0) }) else { return nil }
-        }
-        guard !port.contains(where: { "[]".contains($0) }) else { return nil }
+        let bytes = text.utf8
+        guard let colon = bytes.lastIndex(of: UInt8(ascii: ":")) else { return nil }
+        var host = bytes[..<colon]
+        let port = bytes[colon...].dropFirst()
+        let isBracketed = host.first == UInt8(ascii: "[") && host.last == UInt8(ascii: "]")
+        if isBracketed { host = host.dropFirst().dropLast() }
+        guard !host.contains(where: (isBracketed ? "[]" : ":[]").utf8.contains),
+            !port.contains(where: "[]".utf8.contains)
+        else { return nil }
+        self.host = String(decoding: host, as: UTF8.self)
+        self.port = String(decoding: port, as: UTF8.self)
     }
 
     /// The first part of the host's name, with the port; addresses stay as they are.
@@ -25,13 +25,13 @@ struct HostText {
         let parts = HostText(text)
         let host = parts?.host ?? text
         guard !isAddress(host) else { return text }
-        let name = String(host.prefix { $0 != "." })
+        let name = String(host.unicodeScalars.prefix { $0 != "." })
         return parts.map { name + ":" + $0.port } ?? name
     }
 
     private static func isAddress(_ host: String) -> Bool {
         var buffer = in6_addr()
-        let plain = String(host.prefix { $0 != "%" })
+        let plain = String(host.unicodeScalars.prefix { $0 != "%" })
         return inet_pton(AF_INET, plain, &buffer) == 1 || inet_pton(AF_INET6, plain, &buffer) == 1
     }
 }

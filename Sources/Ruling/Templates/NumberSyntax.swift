@@ -2,6 +2,7 @@
 enum NumberSyntax {
     /// An integer of a template: decimal, `0x1F`, `0b11`, `0o17` or `017`, with underscores.
     static func integer(_ text: some StringProtocol) -> Int? {
+        guard text.utf8.allSatisfy(UTF8.isASCII) else { return nil }
         var digits = Substring(text)
         var sign = ""
         if let first = digits.first, first == "+" || first == "-" {
@@ -34,6 +35,7 @@ enum NumberSyntax {
     ///
     /// - Returns: Infinity for a number that is too large, and nil for any other text.
     static func float(_ text: some StringProtocol) -> Double? {
+        guard text.utf8.allSatisfy(UTF8.isASCII) else { return nil }
         var digits = Substring(text)
         let isNegative = digits.first == "-"
         if isNegative || digits.first == "+" { digits.removeFirst() }

@@ -1,3 +1,4 @@
+public import MetricsModel
 public import PromQL
 
 /// The text of a label or an annotation, with the actions that fill it in.
@@ -12,10 +13,13 @@ public struct Template: Sendable {
         case needs(query: String)
     }
 
+    /// The most bytes of a message; it may quote any text of the template.
+    static let maximumMessageSize = 1024
+
     public let source: String
     let nodes: [TemplateNode]
     /// The parts that `define` has named.
-    let named: [String: [TemplateNode]]
+    let named: [ByteString: [TemplateNode]]
 
     public init(_ text: String) throws(TemplateError) {
         var parser = TemplateParser(text)
@@ -25,16 +29,31 @@ public struct Template: Sendable {
     }
 
     public func expand(_ context: TemplateContext) -> Outcome {
-        var run = TemplateRun(self, context)
+        do {
+            return try expand(context, within: TemplateBudget())
+        } catch {
+            return .failed("\(error)")
+        }
+    }
+
+    /// - Throws: What the check of the budget throws.
+    func expand(_ context: TemplateContext, within budget: TemplateBudget) throws -> Outcome {
+        var run = TemplateRun(self, context, budget)
         do throws(TemplateFault) {
             try run.run()
             return .text(run.output)
         } catch {
             switch error {
-            case .failed(let message): return .failed(message)
+            case .failed(let message): return .failed(Self.shortened(message))
             case .needs(let query): return .needs(query: query)
+            case .stopped(let reason): throw reason
             }
         }
+    }
+
+    static func shortened(_ message: String) -> String {
+        guard message.utf8.count > maximumMessageSize else { return message }
+        return String(decoding: message.utf8.prefix(maximumMessageSize), as: UTF8.self) + "…"
     }
 }
 
@@ -42,34 +61,46 @@ public struct Template: Sendable {
 public struct TemplateContext: Sendable {
     /// An answer to a query of a template.
     public enum Answer: Sendable {
-        case elements([Element])
+        case elements(Elements)
         case failed(String)
     }
 
+    /// The result of a query, which all expansions share.
+    public struct Elements: Sendable {
+        let all: [Element]
+        /// As ``TemplateValue/size``.
+        let size: Int
+
+        public init(_ elements: [Element]) {
+            all = elements
+            size = elements.reduce(2) { $0 + TemplateValue.sample($1).size }
+        }
+    }
+
     public struct Element: Sendable {
-        public var labels: [String: String]
+        public var labels: TextMap
         public var value: SampleValue
 
-        public init(labels: [String: String], value: SampleValue) {
+        public init(labels: TextMap, value: SampleValue) {
             self.labels = labels
             self.value = value
         }
     }
 
     /// The labels of the sample, with its metric name.
-    public var labels: [String: String]
+    public var labels: TextMap
     public var value: SampleValue
-    public var externalLabels: [String: String]
+    public var externalLabels: TextMap
     public var externalURL: String
     /// The evaluation time in milliseconds since the Unix epoch.
     public var time: Int64
     /// The answers so far, by query.
-    public var answers: [String: Answer] = [:]
+    public var answers: [ByteString: Answer] = [:]
 
     public init(
-        labels: [String: String],
+        labels: TextMap,
         value: SampleValue,
-        externalLabels: [String: String] = [:],
+        externalLabels: TextMap = [:],
         externalURL: String = "",
         time: Int64
     ) {

@@ -1,3 +1,4 @@
+internal import MetricsModel
 internal import PromQL
 
 /// Queries and their results.
@@ -13,7 +14,7 @@ extension TemplateCall {
         case .sortByLabel:
             let name = try text(0)
             let list = try list(1)
-            list.elements = Self.sorted(list.elements, by: name)
+            list.elements = try sorted(list.elements, by: name)
             return .samples(list)
         case .label: return .text(try sample(1).labels[text(0)] ?? "")
         case .strvalue: return .text(try sample(0).labels["__value__"] ?? "")
@@ -21,24 +22,23 @@ extension TemplateCall {
         }
     }
 
-    private func query(_ expression: String) throws(TemplateFault) -> [TemplateSample] {
-        switch context.answers[expression] {
+    private func query(_ expression: String) throws(TemplateFault) -> TemplateContext.Elements {
+        switch context.answers[bytesOf: expression] {
         case nil: throw .needs(query: expression)
         case .failed(let reason)?: throw fault(reason)
-        case .elements(let elements)?:
-            return elements.map { TemplateSample(labels: $0.labels, value: $0.value) }
+        case .elements(let elements)?: return elements
         }
     }
 
-    private static func sorted(_ samples: [TemplateSample], by name: String) -> [TemplateSample] {
-        // Equal ones keep their order.
-        samples.enumerated().sorted { left, right in
-            let (first, second) = (
-                left.element.labels[name] ?? "", right.element.labels[name] ?? ""
-            )
-            guard first != second else { return left.offset < right.offset }
-            return first.utf8.lexicographicallyPrecedes(second.utf8)
-        }.map(\.element)
+    /// Equal ones keep their order.
+    private func sorted(
+        _ samples: [TemplateContext.Element],
+        by name: String
+    ) throws(TemplateFault) -> [TemplateContext.Element] {
+        try budget.spend(bytes: samples.count * (Self.costOfSorting + name.utf8.count))
+        let keys = samples.map { ByteString($0.labels[name] ?? "") }
+        try budget.spend(bytes: keys.reduce(0) { $0 + $1.string.utf8.count })
+        return samples.indices.sorted { (keys[$0], $0) < (keys[$1], $1) }.map { samples[$0] }
     }
 
     private func list(_ index: Int) throws(TemplateFault) -> TemplateSampleList {
@@ -50,7 +50,7 @@ extension TemplateCall {
         return list
     }
 
-    private func sample(_ index: Int) throws(TemplateFault) -> TemplateSample {
+    private func sample(_ index: Int) throws(TemplateFault) -> TemplateContext.Element {
         guard case .sample(let sample) = arguments[index] else {
             throw .failed(
                 "wrong type for value; expected *template.sample; got \(arguments[index].typeName)"

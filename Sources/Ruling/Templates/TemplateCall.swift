@@ -3,11 +3,41 @@ internal import PromQL
 
 /// One call of a function, with the right number of arguments.
 struct TemplateCall {
+    /// Bytes of the budget for sorting one element, besides those of its key.
+    static let costOfSorting = 32
+
     let function: TemplateFunction
     let arguments: [TemplateValue]
     let context: TemplateContext
+    let budget: TemplateBudget
 
     func result() throws(TemplateFault) -> TemplateValue {
+        try spendOnArguments()
+        let result = try compute()
+        if case .text(let text) = result { try budget.spend(onTextOf: text.utf8.count) }
+        return result
+    }
+
+    /// Spends the bytes that the function reads.
+    ///
+    /// It writes at most a few times as many. Functions that can do more spend the rest themselves: `printf`,
+    /// `sortByLabel`, and those with a ``TemplatePattern``.
+    private func spendOnArguments() throws(TemplateFault) {
+        switch function {
+        case .args, .len, .not: break
+        case .print, .println, .html, .js, .urlquery:
+            try budget.spend(onTextOf: arguments.reduce(0) { $0 + $1.size })
+        case .eq:
+            // The first argument is compared with each of the others.
+            for argument in arguments.dropFirst() {
+                try budget.spend(bytes: min(argument.size, arguments[0].size))
+            }
+        default:
+            for case .text(let text) in arguments { try budget.spend(onTextOf: text.utf8.count) }
+        }
+    }
+
+    private func compute() throws(TemplateFault) -> TemplateValue {
         switch function {
         case .and, .or, .call: throw fault("\(function.rawValue) needs functions")
         case .not: return .bool(!arguments[0].isTrue)
@@ -17,10 +47,9 @@ struct TemplateCall {
         case .slice: return try slice()
         case .print, .html, .js, .urlquery: return .text(printed())
         case .println: return .text(arguments.map(\.shown).joined(separator: " ") + "\n")
-        case .printf: return .text(FormattedText.text(try text(0), Array(arguments.dropFirst())))
-        case .args:
-            let names = arguments.indices.map { "arg\($0)" }
-            return .arguments(Dictionary(uniqueKeysWithValues: zip(names, arguments)))
+        case .printf:
+            return .text(try FormattedText.text(text(0), Array(arguments.dropFirst()), budget))
+        case .args: return .arguments(try TemplateArguments(arguments))
         case .safeHtml: return .text(try text(0))
         case .query, .first, .label, .value, .strvalue, .sortByLabel: return try samples()
         case .humanize, .humanize1024, .humanizeDuration, .humanizePercentage, .humanizeTimestamp,
@@ -95,6 +124,9 @@ struct TemplateCall {
 
     /// Seconds of a text such as `-1h30m`.
     private func duration(_ text: String) throws(TemplateFault) -> Double {
+        guard text.utf8.count <= TemplateLexer.maximumWordSize else {
+            throw fault("not a valid duration string: \(QuotedText.quote(text))")
+        }
         let isNegative = text.hasPrefix("-")
         let magnitude = isNegative ? String(text.dropFirst()) : text
         do throws(RuleDurationError) {
@@ -133,7 +165,7 @@ struct TemplateCall {
         case (.bool(let left), .bool(let right)): return left == right
         case (.integer(let left), .integer(let right)): return left == right
         case (.float(let left), .float(let right)): return left == right
-        case (.text(let left), .text(let right)): return left == right
+        case (.text(let left), .text(let right)): return ByteString(left) == ByteString(right)
         case (.duration(let left), .duration(let right)): return left == right
         case (.null, .null): return true
         default: throw incompatible(left, right)
@@ -147,8 +179,7 @@ struct TemplateCall {
         switch (left, right) {
         case (.integer(let left), .integer(let right)): return left < right
         case (.float(let left), .float(let right)): return left < right
-        case (.text(let left), .text(let right)):
-            return left.utf8.lexicographicallyPrecedes(right.utf8)
+        case (.text(let left), .text(let right)): return ByteString(left) < ByteString(right)
         case (.duration(let left), .duration(let right)): return left < right
         case (.bool, .bool): throw fault("invalid type for comparison")
         default: throw incompatible(left, right)
@@ -176,7 +207,7 @@ struct TemplateCall {
         for key in arguments.dropFirst() {
             switch (value, key) {
             case (.labels(let labels), .text(let name)): value = .text(labels[name] ?? "")
-            case (.arguments(let arguments), .text(let name)): value = arguments[name] ?? .missing
+            case (.arguments(let arguments), .text(let name)): value = arguments[name]
             case (.samples(let list), .integer(let position)):
                 guard list.elements.indices.contains(position) else {
                     throw fault("index out of range: \(position)")
@@ -186,7 +217,9 @@ struct TemplateCall {
                 guard position >= 0, position < text.utf8.count else {
                     throw fault("index out of range: \(position)")
                 }
-                value = .integer(Int(Array(text.utf8)[position]))
+                value = .integer(
+                    Int(text.utf8[text.utf8.index(text.startIndex, offsetBy: position)])
+                )
             case (.labels, _), (.arguments, _), (.samples, _), (.text, _):
                 throw fault("cannot index with type \(key.typeName)")
             default: throw fault("can't index item of type \(value.typeName)")

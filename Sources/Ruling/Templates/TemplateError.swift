@@ -8,11 +8,13 @@ public struct TemplateError: Error, Equatable, CustomStringConvertible {
 }
 
 /// Why the expansion of a template ends early.
-enum TemplateFault: Error, Equatable {
+enum TemplateFault: Error {
     /// The template failed with this message.
     case failed(String)
     /// The result of a query is needed.
     case needs(query: String)
+    /// The whole evaluation has to end, for this reason.
+    case stopped(any Error)
 
     /// A function failed.
     static func calling(_ function: String, _ reason: String) -> TemplateFault {

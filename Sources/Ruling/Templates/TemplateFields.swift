@@ -3,16 +3,27 @@ internal import PromQL
 
 /// Fields and methods of values, such as `.Labels` and `.Year`.
 enum TemplateFields {
+    /// Bytes of the budget for finding a field, besides those of its name.
+    static let costOfLookup = 16
+
     /// - Parameter arguments: Given to the field if it is a method.
     static func field(
         _ name: String,
         of value: TemplateValue,
         _ arguments: [TemplateValue],
-        _ context: TemplateContext
+        _ context: TemplateContext,
+        _ budget: TemplateBudget
     ) throws(TemplateFault) -> TemplateValue {
         switch value {
+        case .labels(let labels) where arguments.isEmpty: return .text(labels[name] ?? "")
+        case .arguments(let values) where arguments.isEmpty: return values[name]
+        case .labels, .arguments: throw .failed("\(name) is not a method but has arguments")
+        // No field has such a name, and comparing strings that are not ASCII can take long.
+        case _ where !name.utf8.allSatisfy(UTF8.isASCII): break
         case .time(let time):
-            if let result = TimeFields.field(name, of: time, arguments) { return result }
+            if let result = try TimeFields.field(name, of: time, arguments, budget) {
+                return result
+            }
         case .duration(let duration):
             let seconds = Double(duration) / 1e9
             switch name {
@@ -40,8 +51,6 @@ enum TemplateFields {
         _ context: TemplateContext
     ) -> TemplateValue? {
         switch (value, name) {
-        case (.labels(let labels), _): .text(labels[name] ?? "")
-        case (.arguments(let arguments), _): arguments[name] ?? .missing
         case (.data, "Labels"): .labels(context.labels)
         case (.data, "ExternalLabels"): .labels(context.externalLabels)
         case (.data, "ExternalURL"): .text(context.externalURL)
@@ -60,10 +69,13 @@ enum TimeFields {
     static func field(
         _ name: String,
         of time: Int64,
-        _ arguments: [TemplateValue]
-    ) -> TemplateValue? {
+        _ arguments: [TemplateValue],
+        _ budget: TemplateBudget
+    ) throws(TemplateFault) -> TemplateValue? {
         switch (name, arguments.first) {
-        case ("Format", .text(let layout)?): return .text(TimeLayout.text(time, layout))
+        case ("Format", .text(let layout)?):
+            try budget.spend(onTextOf: TimeLayout.costOfByte * layout.utf8.count)
+            return .text(TimeLayout.text(time, layout))
         case ("Add", .duration(let nanoseconds)?):
             return .time(time.addingReportingOverflow(nanoseconds / 1_000_000).partialValue)
         case (_, nil): break

@@ -22,8 +22,8 @@ extension TemplateLexer {
         position = start
         while position < bytes.count, bytes[position] != UInt8(ascii: "`") { advance() }
         guard position < bytes.count else { throw fault("unterminated raw quoted string") }
-        let text = String(decoding: bytes[start..<position], as: UTF8.self)
-        tokens.append((.string(text.replacing("\r", with: "")), first))
+        let text = bytes[start..<position].filter { $0 != UInt8(ascii: "\r") }
+        tokens.append((.string(String(decoding: text, as: UTF8.self)), first))
         position += 1
     }
 

@@ -2,6 +2,11 @@ internal import PromQL
 
 /// Splits a template into tokens.
 struct TemplateLexer {
+    /// The most tokens of a template; each takes some ten bytes of memory, however short it is.
+    static let maximumTokenCount = 200_000
+    /// The longest name or number in bytes.
+    static let maximumWordSize = 4096
+
     let bytes: [UInt8]
     var position = 0
     var line = 1
@@ -36,7 +41,7 @@ struct TemplateLexer {
     mutating func append(_ token: TemplateToken) { tokens.append((token, line)) }
 
     func fault(_ reason: String) -> TemplateError {
-        TemplateError(line: line, reason: reason)
+        TemplateError(line: line, reason: Template.shortened(reason))
     }
 
     // MARK: Text
@@ -74,6 +79,9 @@ struct TemplateLexer {
         append(.open)
         // A marker is followed by white space, which separates nothing here.
         while true {
+            guard tokens.count < Self.maximumTokenCount else {
+                throw fault("the template has more than \(Self.maximumTokenCount) words and signs")
+            }
             if let trims = takeClosing() {
                 guard openParentheses == 0 else { throw fault("unclosed left paren") }
                 append(.close)
@@ -165,7 +173,7 @@ struct TemplateLexer {
         let start = position + prefix
         position = start
         while position < bytes.count, Self.isNameByte(bytes[position]) { position += 1 }
-        append(token(String(decoding: bytes[start..<position], as: UTF8.self)))
+        append(token(try word(from: start)))
         guard position < bytes.count, !endsName(bytes[position]) else { return }
         let scalar = Unicode.Scalar(bytes[position])
         let code = String(scalar.value, radix: 16, uppercase: true)
@@ -198,7 +206,7 @@ struct TemplateLexer {
             }
             position += 1
         }
-        let text = String(decoding: bytes[start..<position], as: UTF8.self)
+        let text = try word(from: start)
         if position < bytes.count, "+-".utf8.contains(bytes[position]) {
             throw fault("bad number syntax: \"\(text)\(Unicode.Scalar(bytes[position]))\"")
         }
@@ -206,6 +214,14 @@ struct TemplateLexer {
     }
 
     // MARK: Bytes
+
+    /// The text up to the current position.
+    private func word(from start: Int) throws(TemplateError) -> String {
+        guard position - start <= Self.maximumWordSize else {
+            throw fault("a name or number is longer than \(Self.maximumWordSize) bytes")
+        }
+        return String(decoding: bytes[start..<position], as: UTF8.self)
+    }
 
     mutating func advance() {
         if bytes[position] == UInt8(ascii: "\n") { line += 1 }

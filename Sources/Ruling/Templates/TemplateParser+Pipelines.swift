@@ -50,7 +50,7 @@ extension TemplateParser {
         }
         pipeline.variables = names
         pipeline.assigns = assigns
-        variables += names
+        for name in names { variables.declare(name) }
     }
 
     mutating func parseCommand(

@@ -1,3 +1,4 @@
+internal import MetricsModel
 internal import PromQL
 
 /// Parses the template language of alerts: Go's `text/template` with the functions of Prometheus.
@@ -14,10 +15,10 @@ struct TemplateParser {
     static let maximumNesting = 100
 
     /// Parts that `define` and `block` have named.
-    private(set) var named: [String: [TemplateNode]] = [:]
+    private(set) var named: [ByteString: [TemplateNode]] = [:]
     private let tokens: [(token: TemplateToken, line: Int)]
     var position = 0
-    var variables = Self.variables
+    var variables = TemplateScope(Self.variables)
     private var loops = 0
     var nesting = 0
 
@@ -93,7 +94,7 @@ struct TemplateParser {
     private mutating func parseBranch(_ word: String) throws(TemplateError) -> TemplateBranch {
         position += 1
         let outer = variables.count
-        defer { variables.removeLast(variables.count - outer) }
+        defer { variables.keep(outer) }
         let pipeline = try parsePipeline(word)
         if word == "range" { loops += 1 }
         let (body, ending) = try parseNodes()
@@ -146,13 +147,13 @@ struct TemplateParser {
     /// Parses a part with a name, which knows only the variable `$`.
     private mutating func parseBody(of name: String) throws(TemplateError) {
         let (outer, outerLoops) = (variables, loops)
-        (variables, loops) = (["$"], 0)
+        (variables, loops) = (TemplateScope(["$"]), 0)
         defer { (variables, loops) = (outer, outerLoops) }
         let (nodes, ending) = try parseNodes()
         guard ending == .endAction else {
             throw fault(ending == .end ? "unexpected EOF" : "unexpected {{else}}")
         }
-        named[name] = nodes
+        named[bytesOf: name] = nodes
     }
 
     private mutating func parseName(in context: String) throws(TemplateError) -> String {
@@ -190,7 +191,7 @@ struct TemplateParser {
 
     func fault(_ reason: String) -> TemplateError {
         let last = tokens[min(max(position - 1, 0), tokens.count - 1)]
-        return TemplateError(line: last.line, reason: reason)
+        return TemplateError(line: last.line, reason: Template.shortened(reason))
     }
 
     func unexpected(_ token: TemplateToken, in context: String) -> TemplateError {

@@ -8,6 +8,8 @@ extension TemplateRun {
         _ dot: TemplateValue,
         binds: Bool = true
     ) throws(TemplateFault) -> TemplateValue {
+        try nest()
+        defer { nesting -= 1 }
         var value: TemplateValue?
         for command in pipeline.commands { value = try evaluate(command, dot, last: value) }
         let result = value ?? .missing
@@ -23,11 +25,17 @@ extension TemplateRun {
         _ value: TemplateValue,
         assigns: Bool
     ) throws(TemplateFault) {
-        guard assigns else { return variables.append((name, value)) }
-        guard let index = variables.lastIndex(where: { $0.name == name }) else {
-            throw .failed("undefined variable: \(name)")
-        }
+        guard assigns else { return variables.append((ByteString(name), value)) }
+        let index = try position(ofVariable: name)
         variables[index].value = value
+    }
+
+    private func position(ofVariable name: String) throws(TemplateFault) -> Int {
+        let wanted = ByteString(name)
+        let index = variables.lastIndex { $0.name == wanted }
+        try budget.spend(bytes: (variables.count - (index ?? 0)) * name.utf8.count)
+        guard let index else { throw .failed("undefined variable: \(name)") }
+        return index
     }
 
     /// - Parameter last: The result of the previous command, which becomes the last argument.
@@ -73,6 +81,7 @@ extension TemplateRun {
         _ dot: TemplateValue,
         _ last: TemplateValue?
     ) throws(TemplateFault) -> TemplateValue {
+        try budget.countStep()
         try function.checkArity(operands.count + (last == nil ? 0 : 1))
         var value = TemplateValue.missing
         for operand in operands {
@@ -86,16 +95,12 @@ extension TemplateRun {
         _ operand: TemplateOperand,
         _ dot: TemplateValue
     ) throws(TemplateFault) -> TemplateValue {
-        try countStep()
+        try budget.countStep()
         switch operand {
         case .dot: return dot
         case .noValue: return .null
         case .literal(let literal): return TemplateValue(literal)
-        case .variable(let name):
-            guard let found = variables.last(where: { $0.name == name }) else {
-                throw .failed("undefined variable: \(name)")
-            }
-            return found.value
+        case .variable(let name): return variables[try position(ofVariable: name)].value
         case .function(let function): return try call(function, [])
         case .parentheses(let pipeline): return try evaluate(pipeline, dot)
         case .fields(let base, let names): return try field(names, of: evaluate(base, dot), [])
@@ -109,12 +114,14 @@ extension TemplateRun {
     ) throws(TemplateFault) -> TemplateValue {
         var value = value
         for (index, name) in names.enumerated() {
+            try budget.spend(bytes: TemplateFields.costOfLookup + name.utf8.count)
             let isLast = index == names.count - 1
             value = try TemplateFields.field(
                 name,
                 of: value,
                 isLast ? arguments : [],
-                context
+                context,
+                budget
             )
         }
         return value
@@ -125,14 +132,12 @@ extension TemplateRun {
         _ arguments: [TemplateValue]
     ) throws(TemplateFault) -> TemplateValue {
         try function.checkArity(arguments.count)
-        let call = TemplateCall(function: function, arguments: arguments, context: context)
-        let result = try call.result()
-        if case .text(let text) = result {
-            madeSize += text.utf8.count
-            guard madeSize <= Self.maximumMadeSize else {
-                throw .failed("functions returned more than \(Self.maximumMadeSize) bytes")
-            }
-        }
-        return result
+        try budget.countStep()
+        return try TemplateCall(
+            function: function,
+            arguments: arguments,
+            context: context,
+            budget: budget
+        ).result()
     }
 }

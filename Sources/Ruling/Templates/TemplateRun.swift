@@ -10,26 +10,25 @@ struct TemplateRun {
         case nextElement
     }
 
-    /// The most nodes and operands that one expansion evaluates.
-    static let maximumSteps = 100_000
-    /// The longest text in bytes.
-    static let maximumSize = 1 << 20
-    /// The most bytes that functions return in one expansion.
-    static let maximumMadeSize = 16 << 20
     /// The most calls of named parts inside of each other.
     static let maximumDepth = 50
+    /// The most actions and parentheses inside of each other, over all these calls.
+    ///
+    /// Each of them takes stack.
+    static let maximumNesting = 300
 
     let template: Template
     let context: TemplateContext
+    let budget: TemplateBudget
     private(set) var output = ""
-    var variables: [(name: String, value: TemplateValue)]
-    private var steps = 0
+    var variables: [(name: ByteString, value: TemplateValue)]
     private var depth = 0
-    var madeSize = 0
+    var nesting = 0
 
-    init(_ template: Template, _ context: TemplateContext) {
+    init(_ template: Template, _ context: TemplateContext, _ budget: TemplateBudget) {
         self.template = template
         self.context = context
+        self.budget = budget
         variables = [
             ("$", .data), ("$labels", .labels(context.labels)),
             ("$externalLabels", .labels(context.externalLabels)),
@@ -47,13 +46,15 @@ struct TemplateRun {
         _ nodes: [TemplateNode],
         dot: TemplateValue
     ) throws(TemplateFault) -> Flow {
+        try nest()
+        defer { nesting -= 1 }
         for node in nodes {
-            try countStep()
+            try budget.countStep()
             switch node {
-            case .text(let text): try print(text)
+            case .text(let text): try print(.text(text))
             case .output(let pipeline):
                 let value = try evaluate(pipeline, dot)
-                if pipeline.variables.isEmpty { try print(shown(value)) }
+                if pipeline.variables.isEmpty { try print(value) }
             case .condition(let branch):
                 let flow = try scoped { (run: inout TemplateRun) throws(TemplateFault) -> Flow in
                     let value = try run.evaluate(branch.pipeline, dot)
@@ -97,11 +98,12 @@ struct TemplateRun {
         _ dot: TemplateValue
     ) throws(TemplateFault) -> Flow {
         let outer = variables.count
-        let elements = try elements(of: evaluate(branch.pipeline, dot, binds: false))
-        if elements.isEmpty { return try run(branch.alternative, dot: dot) }
+        let (count, element) = try elements(of: evaluate(branch.pipeline, dot, binds: false))
+        if count <= 0 { return try run(branch.alternative, dot: dot) }
         let names = branch.pipeline.variables
-        for (key, value) in elements {
-            try countStep()
+        for index in 0..<count {
+            try budget.countStep()
+            let (key, value) = element(index)
             if let last = names.last { try set(last, value, assigns: branch.pipeline.assigns) }
             if names.count == 2 { try set(names[0], key, assigns: branch.pipeline.assigns) }
             let flow = try run(branch.body, dot: value)
@@ -111,22 +113,27 @@ struct TemplateRun {
         return .next
     }
 
+    /// The number of elements that `range` visits, and the key and the value of each.
+    ///
+    /// A loop may end at its first element, so only those are made beforehand whose cost is spent.
     private func elements(
         of value: TemplateValue
-    ) throws(TemplateFault) -> [(TemplateValue, TemplateValue)] {
+    ) throws(TemplateFault) -> (count: Int, element: (Int) -> (TemplateValue, TemplateValue)) {
         switch value {
         case .samples(let list):
-            return list.elements.enumerated().map { (.integer($0), .sample($1)) }
+            let elements = list.elements
+            return (elements.count, { (.integer($0), .sample(elements[$0])) })
         case .labels(let labels):
-            return labels.sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
-                .map { (.text($0.key), .text($0.value)) }
+            try budget.spend(bytes: labels.count)
+            let pairs = labels.pairs
+            return (pairs.count, { (.text(pairs[$0].0), .text(pairs[$0].1)) })
         case .arguments(let arguments):
-            return arguments.sorted { $0.key < $1.key }.map { (.text($0.key), $0.value) }
-        case .integer(let count):
-            guard count <= Self.maximumSteps else { throw Self.tooManySteps }
-            return (0..<max(0, count)).map { (.integer($0), .integer($0)) }
-        case .missing: return []
-        default: throw .failed("range can't iterate over \(shown(value))")
+            try budget.spend(bytes: TemplateCall.costOfSorting * arguments.count)
+            let pairs = arguments.pairs
+            return (pairs.count, { (.text(pairs[$0].name), pairs[$0].value) })
+        case .integer(let count): return (count, { (.integer($0), .integer($0)) })
+        case .missing: return (0, { _ in (.missing, .missing) })
+        default: throw .failed("range can't iterate over \(try shown(value))")
         }
     }
 
@@ -135,7 +142,8 @@ struct TemplateRun {
         _ pipeline: TemplatePipeline?,
         _ dot: TemplateValue
     ) throws(TemplateFault) {
-        guard let nodes = template.named[name] else {
+        try budget.spend(bytes: name.utf8.count)
+        guard let nodes = template.named[bytesOf: name] else {
             throw .failed("template \(QuotedText.quote(name)) not defined")
         }
         var argument = TemplateValue.missing
@@ -153,25 +161,28 @@ struct TemplateRun {
 
     // MARK: Output and limits
 
-    private func shown(_ value: TemplateValue) -> String {
-        guard case .data = value else { return value.shown }
-        return "{\(TemplateText.map(context.labels)) \(TemplateText.map(context.externalLabels)) "
-            + "\(context.externalURL) \(TemplateValue(context.value).shown)}"
-    }
-
-    private mutating func print(_ text: String) throws(TemplateFault) {
-        output += text
-        guard output.utf8.count <= Self.maximumSize else {
-            throw .failed("the text is longer than \(Self.maximumSize) bytes")
+    private func shown(_ value: TemplateValue) throws(TemplateFault) -> String {
+        guard case .data = value else {
+            try budget.spend(onTextOf: value.size)
+            return value.shown
         }
+        let labels = try shown(.labels(context.labels))
+        let externalLabels = try shown(.labels(context.externalLabels))
+        let url = try shown(.text(context.externalURL))
+        return "{\(labels) \(externalLabels) \(url) \(try shown(TemplateValue(context.value)))}"
     }
 
-    private static let tooManySteps = TemplateFault.failed(
-        "the template needs more than \(maximumSteps) steps"
-    )
+    private mutating func print(_ value: TemplateValue) throws(TemplateFault) {
+        let text = try shown(value)
+        try TemplateBudget.checkText(size: output.utf8.count + text.utf8.count)
+        output += text
+    }
 
-    mutating func countStep() throws(TemplateFault) {
-        steps += 1
-        guard steps <= Self.maximumSteps else { throw Self.tooManySteps }
+    /// Counts a level of recursion; the caller counts it out.
+    mutating func nest() throws(TemplateFault) {
+        guard nesting < Self.maximumNesting else {
+            throw .failed("more than \(Self.maximumNesting) nested actions and parentheses")
+        }
+        nesting += 1
     }
 }

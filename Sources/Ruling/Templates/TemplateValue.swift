@@ -13,9 +13,9 @@ enum TemplateValue {
     case imaginary(Double)
     case text(String)
     case histogram(Histogram)
-    case labels([String: String])
-    case arguments([String: TemplateValue])
-    case sample(TemplateSample)
+    case labels(TextMap)
+    case arguments(TemplateArguments)
+    case sample(TemplateContext.Element)
     case samples(TemplateSampleList)
     /// The data at the start of a template.
     case data
@@ -50,7 +50,7 @@ enum TemplateValue {
         case .float(let value), .imaginary(let value): value != 0
         case .text(let value): !value.isEmpty
         case .labels(let value): !value.isEmpty
-        case .arguments(let value): !value.isEmpty
+        case .arguments(let value): value.count > 0
         case .samples(let value): !value.elements.isEmpty
         case .duration(let value): value != 0
         case .histogram, .sample, .data, .time: true
@@ -79,26 +79,34 @@ enum TemplateValue {
     }
 }
 
-/// An element of a query's result.
-struct TemplateSample {
-    var labels: [String: String]
-    var value: SampleValue
-
-    var shown: String { "{\(TemplateText.map(labels)) \(TemplateValue(value).shown)}" }
-}
-
 /// The result of a query.
 ///
 /// A class, because `sortByLabel` also sorts the list that it is given.
 final class TemplateSampleList {
-    var elements: [TemplateSample]
+    var elements: [TemplateContext.Element]
+    /// As ``TemplateValue/size``.
+    let size: Int
 
-    init(_ elements: [TemplateSample]) {
-        self.elements = elements
+    init(_ result: TemplateContext.Elements) {
+        elements = result.all
+        size = result.size
     }
 }
 
 extension TemplateValue {
+    /// About the bytes of ``shown``, known without making it.
+    var size: Int {
+        switch self {
+        case .text(let value): value.utf8.count
+        case .histogram(let value): 16 * value.numberCount
+        case .labels(let value): 5 + value.size + 2 * value.count
+        case .arguments(let value): value.size
+        case .sample(let value): 4 + Self.labels(value.labels).size + Self(value.value).size
+        case .samples(let value): value.size
+        default: 16
+        }
+    }
+
     /// The text that a template prints for the value.
     ///
     /// The data at the start of a template is printed by ``TemplateRun``, which has it.
@@ -112,20 +120,27 @@ extension TemplateValue {
         case .imaginary(let value): "(0+\(FloatText.general(value))i)"
         case .text(let value): value
         case .histogram(let value): value.text
-        case .labels(let value): TemplateText.map(value)
-        case .arguments(let value): TemplateText.map(value.mapValues(\.shown))
-        case .sample(let value): value.shown
-        case .samples(let value): "[" + value.elements.map(\.shown).joined(separator: " ") + "]"
+        case .labels(let value): TemplateText.map(value.pairs)
+        case .arguments(let value): TemplateText.map(value.pairs.map { ($0.name, $0.value.shown) })
+        case .sample(let value): "{\(Self.labels(value.labels).shown) \(Self(value.value).shown)}"
+        case .samples(let value):
+            "[" + value.elements.map { Self.sample($0).shown }.joined(separator: " ") + "]"
         case .time(let value): TimeLayout.standardText(value)
         case .duration(let value): DurationForm.text(nanoseconds: value)
         }
     }
 }
 
+extension Histogram {
+    /// At least as many as the numbers that `printf` can show.
+    var numberCount: Int {
+        6 + 3 * (positive.counts.count + negative.counts.count) + customBounds.count
+    }
+}
+
 enum TemplateText {
-    /// `map[a:1 b:2]`, sorted by key.
-    static func map(_ entries: [String: String]) -> String {
-        let sorted = entries.sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
-        return "map[" + sorted.map { "\($0.key):\($0.value)" }.joined(separator: " ") + "]"
+    /// `map[a:1 b:2]`.
+    static func map(_ entries: [(String, String)]) -> String {
+        "map[" + entries.map { "\($0):\($1)" }.joined(separator: " ") + "]"
     }
 }

@@ -10,9 +10,12 @@ enum TimeLayout {
         "Sunday", "Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday",
     ]
 
+    /// Bytes of a template's budget for one byte of a layout, which is compared with all parts.
+    static let costOfByte = 8
+
     /// `2015-06-23 13:19:44.128 +0000 UTC`, without zeros at the end of the fraction.
     static func standardText(_ time: Int64) -> String {
-        var fraction = padded(time - time.flooredSeconds * 1000, 3)
+        var fraction = milliseconds(of: time)
         while fraction.hasSuffix("0") { fraction.removeLast() }
         return text(time, "2006-01-02 15:04:05") + (fraction.isEmpty ? "" : "." + fraction)
             + " +0000 UTC"
@@ -21,20 +24,20 @@ enum TimeLayout {
     /// - Parameter time: Milliseconds since the Unix epoch; shown in UTC.
     static func text(_ time: Int64, _ layout: String) -> String {
         let date = CalendarDate(seconds: time.flooredSeconds)
-        var result = ""
-        var rest = Substring(layout)
+        var result: [UInt8] = []
+        var rest = Array(layout.utf8)[...]
         while !rest.isEmpty {
-            if let (part, make) = parts.first(where: { rest.hasPrefix($0.0) }) {
-                result += make(date)
-                rest = rest.dropFirst(part.count)
-            } else if rest.hasPrefix(".000") {
-                result += "." + padded(time - time.flooredSeconds * 1000, 3)
+            if let (part, make) = parts.first(where: { rest.starts(with: $0.0.utf8) }) {
+                result += make(date).utf8
+                rest = rest.dropFirst(part.utf8.count)
+            } else if rest.starts(with: ".000".utf8) {
+                result += ("." + milliseconds(of: time)).utf8
                 rest = rest.dropFirst(4)
             } else {
                 result.append(rest.removeFirst())
             }
         }
-        return result
+        return String(decoding: result, as: UTF8.self)
     }
 
     /// The parts of a layout; longer ones come before those that they begin with.
@@ -53,6 +56,10 @@ enum TimeLayout {
         ("2", { "\($0.day)" }), ("3", { "\(hour12($0))" }), ("4", { "\($0.minute)" }),
         ("5", { "\($0.second)" }),
     ]
+
+    private static func milliseconds(of time: Int64) -> String {
+        padded((time % 1000 + 1000) % 1000, 3)
+    }
 
     private static func hour12(_ date: CalendarDate) -> Int64 { (date.hour + 11) % 12 + 1 }
 

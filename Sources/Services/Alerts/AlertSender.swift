@@ -1,5 +1,3 @@
-internal import AsyncHTTPClient
-internal import CoreMetrics
 internal import Logging
 internal import MetricsModel
 internal import Ruling
@@ -9,11 +7,11 @@ internal import ServiceSupport
 /// Sends alerts to Alertmanagers and webhooks, none of which waits for another.
 final class AlertSender: Service {
     private let alertmanagers: [AlertmanagerSet]
-    private let webhooks: [Webhook]
-    private let logger: Logger
+    private let webhooks: [(webhook: Webhook, delivery: AlertDelivery)]
 
     init(
         _ settings: RulesSettings,
+        requests: OutgoingRequests = OutgoingRequests(),
         lookup: ServerLookup = ServerLookup(),
         lookupInterval: Duration = .seconds(15),
         logger: Logger
@@ -23,20 +21,37 @@ final class AlertSender: Service {
             AlertmanagerSet(
                 url,
                 credentials,
+                requests: requests,
                 lookup: lookup,
                 lookupInterval: lookupInterval,
                 logger: logger
             )
         }
+        // Webhooks of one server have the same metrics.
+        var deliveries: [ByteString: AlertDelivery] = [:]
         webhooks = settings.webhooks.map { url in
-            Webhook(url, externalURL: settings.externalURL, credentials, logger: logger)
+            let webhook = Webhook(
+                url,
+                externalURL: settings.externalURL,
+                credentials,
+                logger: logger
+            )
+            let delivery =
+                deliveries[bytesOf: url.origin]
+                ?? AlertDelivery(webhook.name, requests: requests, logger: logger)
+            deliveries[bytesOf: url.origin] = delivery
+            return (webhook, delivery)
         }
-        self.logger = logger
+    }
+
+    /// Since when any receiver takes no alerts, in milliseconds since the Unix epoch; nil if all do.
+    var failingSince: Int64? {
+        (alertmanagers.map(\.delivery) + webhooks.map(\.delivery)).compactMap(\.failingSince).min()
     }
 
     func send(_ alerts: [AlertNotification], of tenant: TenantID) {
         for set in alertmanagers { set.add(alerts, of: tenant.name) }
-        for webhook in webhooks { webhook.add(alerts, of: tenant.name) }
+        for (webhook, _) in webhooks { webhook.add(alerts, of: tenant.name) }
     }
 
     func run() async throws {
@@ -45,14 +60,9 @@ final class AlertSender: Service {
             try? await gracefulShutdown()
             return
         }
-        try await HTTPClient.withHTTPClient(configuration: .alerts()) { client in
-            await withDiscardingTaskGroup { tasks in
-                for set in alertmanagers { tasks.addTask { await set.run() } }
-                for webhook in webhooks {
-                    let delivery = AlertDelivery(webhook.name, logger: logger)
-                    tasks.addTask { await delivery.run(webhook, by: client) }
-                }
-            }
+        await withDiscardingTaskGroup { tasks in
+            for set in alertmanagers { tasks.addTask { await set.run() } }
+            for (webhook, delivery) in webhooks { tasks.addTask { await delivery.run(webhook) } }
         }
     }
 }

@@ -1,4 +1,3 @@
-internal import AsyncHTTPClient
 internal import Logging
 internal import Ruling
 internal import ServiceSupport
@@ -6,23 +5,6 @@ internal import Synchronization
 
 /// One Alertmanager at one address, and the alerts that it has not taken yet.
 final class Alertmanager: AlertReceiver {
-    /// An alert in the form of Alertmanager's API.
-    private struct Content: Encodable {
-        var labels: [String: String]
-        var annotations: [String: String]
-        var startsAt: String
-        var endsAt: String
-        var generatorURL: String
-
-        init(_ alert: AlertNotification) {
-            labels = alert.labels
-            annotations = alert.annotations
-            startsAt = AlertText.time(alert.startsAt)
-            endsAt = AlertText.time(alert.endsAt)
-            generatorURL = alert.generatorURL
-        }
-    }
-
     private struct State {
         var queue: AlertQueue
         /// What is being sent now.
@@ -65,6 +47,8 @@ final class Alertmanager: AlertReceiver {
     /// Ends its delivery.
     func leave() { gone.store(true, ordering: .relaxed) }
 
+    var endpoint: AlertEndpoint { AlertEndpoint(url: url, server: server, path: "/api/v2/alerts") }
+
     var metadata: Logger.Metadata {
         ["alertmanager": "\(url)", "address": "\(server.address ?? server.host)"]
     }
@@ -73,7 +57,7 @@ final class Alertmanager: AlertReceiver {
         state.withLock { $0.queue.add(alerts, of: tenant) }
     }
 
-    func sendNext(by client: HTTPClient) async throws -> Int? {
+    func sendNext(by client: OutgoingRequests.Client) async throws -> Int? {
         let next = state.withLock { state in
             state.current = state.queue.takeBatch()
             return state.current
@@ -81,11 +65,9 @@ final class Alertmanager: AlertReceiver {
         guard let batch = next else { return nil }
         credentials.refresh()
         let request = AlertRequest(
-            url: url,
-            server: server,
-            path: "/api/v2/alerts",
+            endpoint: endpoint,
             tenant: batch.tenant,
-            content: batch.alerts.map(Content.init)
+            content: .list(batch.alerts.map(Self.json))
         )
         do {
             try await request.send(by: client, credentials, token: credentials.token)
@@ -104,5 +86,16 @@ final class Alertmanager: AlertReceiver {
         }
         state.withLock { $0.current = nil }
         return batch.alerts.count
+    }
+
+    /// An alert in the form of Alertmanager's API.
+    private static func json(_ alert: AlertNotification) -> AlertJSON {
+        .object([
+            ("annotations", AlertJSON(alert.annotations)),
+            ("endsAt", .text(AlertText.time(alert.endsAt))),
+            ("generatorURL", .text(alert.generatorURL)),
+            ("labels", AlertJSON(alert.labels)),
+            ("startsAt", .text(AlertText.time(alert.startsAt))),
+        ])
     }
 }

@@ -1,6 +1,6 @@
-internal import AsyncHTTPClient
 internal import CoreMetrics
 internal import Logging
+internal import QueryClient
 internal import Ruling
 internal import ServiceLifecycle
 internal import ServiceSupport
@@ -19,10 +19,11 @@ final class AlertmanagerSet: Sendable {
 
     private let url: AlertReceiverURL
     private let credentials: AlertCredentials
+    private let requests: OutgoingRequests
     private let lookup: ServerLookup
     private let lookupInterval: Duration
     private let logger: Logger
-    private let delivery: AlertDelivery
+    let delivery: AlertDelivery
     private let waiting: Gauge
     private let state = Mutex(State())
 
@@ -30,17 +31,19 @@ final class AlertmanagerSet: Sendable {
     init(
         _ url: AlertReceiverURL,
         _ credentials: AlertCredentials,
+        requests: OutgoingRequests,
         lookup: ServerLookup,
         lookupInterval: Duration,
         logger: Logger
     ) {
         self.url = url
         self.credentials = credentials
+        self.requests = requests
         self.lookup = lookup
         self.lookupInterval = lookupInterval
         self.logger = logger
         let name = ("alertmanager", "\(url)")
-        delivery = AlertDelivery(name, logger: logger)
+        delivery = AlertDelivery(name, requests: requests, logger: logger)
         waiting = Gauge(label: "engram_rules_alerts_waiting", dimensions: [name])
     }
 
@@ -56,10 +59,15 @@ final class AlertmanagerSet: Sendable {
             var nextLookup = ContinuousClock.now
             while !Task.isShuttingDownGracefully, !Task.isCancelled {
                 if ContinuousClock.now >= nextLookup {
-                    for member in await newMembers() { tasks.addTask { await self.serve(member) } }
+                    for member in await newMembers() {
+                        tasks.addTask { await self.delivery.run(member) }
+                    }
                     nextLookup = ContinuousClock.now + lookupInterval
                 }
                 waiting.record(waitingCount)
+                // Without an address no request is made that could fail.
+                let isStuck = state.withLock { $0.isNameUnknown && $0.unsent.count > 0 }
+                delivery.note(self, failingSince: isStuck ? WallClock.milliseconds() : nil)
                 await AlertDelivery.pause(.milliseconds(250))
             }
         }
@@ -72,22 +80,12 @@ final class AlertmanagerSet: Sendable {
         }
     }
 
-    private func serve(_ member: Alertmanager) async {
-        let configuration = HTTPClient.Configuration.alerts(to: member.server)
-        // The delivery itself throws nothing.
-        try? await HTTPClient.withHTTPClient(configuration: configuration) { client in
-            await delivery.run(member, by: client)
-        }
-    }
-
     /// Looks the name up, and dismisses Alertmanagers that are no longer behind it.
     ///
     /// - Returns: Those that are new.
     private func newMembers() async -> [Alertmanager] {
         do {
-            let found = try await cancelWhenGracefulShutdown { [lookup, url] in
-                try await lookup.servers(of: url)
-            }
+            let found = try await cancelWhenGracefulShutdown { try await self.servers() }
             return state.withLock { state in
                 state.isNameUnknown = false
                 return replaceMembers(by: found, &state)
@@ -104,6 +102,36 @@ final class AlertmanagerSet: Sendable {
                 )
             }
             return []
+        }
+    }
+
+    /// The servers behind the name.
+    ///
+    /// A proxy gets the name instead of an address: it may allow only names, and may be the only one to know them.
+    private func servers() async throws -> [FoundServer] {
+        let byName = FoundServer(host: url.host, port: url.port)
+        guard url.lookup == .addresses, isProxied(byName) else {
+            return try await lookup.servers(of: url)
+        }
+        do {
+            let direct = try await lookup.servers(of: url).filter { !isProxied($0) }
+            return direct.isEmpty ? [byName] : direct
+        } catch is LookupFailure {
+            let known = state.withLock { $0.members.map(\.server) }
+            return known.isEmpty ? [byName] : known
+        }
+    }
+
+    private func isProxied(_ server: FoundServer) -> Bool {
+        guard let origin = ServerURL(url.origin) else { return false }
+        do {
+            return try ProxyVariables(requests.environment).proxy(
+                for: origin,
+                address: server.address
+            ) != nil
+        } catch {
+            // Each request fails and says that the proxy is invalid.
+            return true
         }
     }
 

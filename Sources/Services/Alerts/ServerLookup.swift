@@ -17,6 +17,8 @@ struct FoundServer: Sendable, Hashable {
 struct ServerLookup: Sendable {
     /// The port of a name server on 127.0.0.1 that knows the services; nil for the name servers of the system.
     var nameServerPort: UInt16?
+    /// Finds the IP addresses of a host; may block.
+    var resolve: @Sendable (String) throws -> [String] = { try addresses(of: $0) }
 
     /// The most servers of one name.
     static let maximumCount = 100
@@ -28,7 +30,7 @@ struct ServerLookup: Sendable {
             return [FoundServer(host: url.host, port: url.port)]
         case .addresses:
             return try await Self.offload {
-                try Self.addresses(of: url.host).prefix(Self.maximumCount).map {
+                try resolve(url.host).prefix(Self.maximumCount).map {
                     FoundServer(host: url.host, address: $0, port: url.port)
                 }
             }

@@ -1,4 +1,3 @@
-internal import AsyncHTTPClient
 internal import CoreMetrics
 internal import Logging
 internal import Ruling
@@ -34,22 +33,24 @@ final class Webhook: AlertReceiver {
 
     var isGone: Bool { false }
 
+    var endpoint: AlertEndpoint { AlertEndpoint(url: url) }
+
     var metadata: Logger.Metadata { ["webhook": "\(url.origin)"] }
 
     func add(_ alerts: [AlertNotification], of tenant: String) {
         queue.withLock { $0.add(alerts, of: tenant) }
     }
 
-    func sendNext(by client: HTTPClient) async throws -> Int? {
+    func sendNext(by client: OutgoingRequests.Client) async throws -> Int? {
         let now = WallClock.milliseconds()
         let (count, next) = queue.withLock { ($0.count, $0.takeMessage(at: now)) }
         waiting.record(count)
         guard let message = next else { return nil }
         credentials.refresh()
         let request = AlertRequest(
-            url: url,
+            endpoint: endpoint,
             tenant: message.tenant,
-            content: WebhookContent(message, externalURL: externalURL)
+            content: WebhookContent(message: message, externalURL: externalURL).json
         )
         do {
             try await request.send(by: client, credentials, token: nil)

@@ -29,7 +29,7 @@ final class RuleFolder: Sendable {
     /// `engram_rules_refused_files`.
     private let refused = Gauge(label: "engram_rules_refused_files")
     /// By path below the folder; nil before the first look.
-    private let files = Mutex<[String: File]?>(nil)
+    private let files = Mutex<[ByteString: File]?>(nil)
 
     init(path: String, tenant: TenantID, logger: Logger) {
         self.path = path
@@ -43,15 +43,15 @@ final class RuleFolder: Sendable {
     func changedGroups() -> [RuleGroupKey: RuleGroup]? {
         files.withLock { files in
             let known = files ?? [:]
-            var current: [String: File] = [:]
+            var current: [ByteString: File] = [:]
             var isChanged = files == nil
             for name in names() {
                 let bytes = FileManager.default.contents(atPath: path + "/" + name) ?? Data()
-                if let file = known[name], file.bytes == bytes {
-                    current[name] = file
+                if let file = known[bytesOf: name], file.bytes == bytes {
+                    current[bytesOf: name] = file
                 } else {
                     isChanged = true
-                    current[name] = read(name, bytes, before: known[name])
+                    current[bytesOf: name] = read(name, bytes, before: known[bytesOf: name])
                 }
             }
             guard isChanged || current.count != known.count else { return nil }
@@ -99,10 +99,10 @@ final class RuleFolder: Sendable {
         return file
     }
 
-    private func groups(in files: [String: File]) -> [RuleGroupKey: RuleGroup] {
+    private func groups(in files: [ByteString: File]) -> [RuleGroupKey: RuleGroup] {
         var groups: [RuleGroupKey: RuleGroup] = [:]
         for (name, file) in files {
-            let parts = name.split(separator: "/")
+            let parts = name.string.unicodeScalars.split(separator: "/")
             let owner = parts.count > 1 ? (try? TenantID(String(parts[0]))) ?? tenant : tenant
             for group in file.groups {
                 let key = RuleGroupKey(

@@ -16,6 +16,10 @@ final class Ruler: Sendable {
 
     private let evaluator: GroupEvaluator
     private let store: any RuleStore
+    /// nil if tenants cannot be deleted.
+    private let deletions: (any DeletionStore)?
+    /// Tells this start of the process from all others.
+    private let process = String(UInt64.random(in: .min ... .max), radix: 16)
     /// nil if this process evaluates all groups.
     private let leases: WorkerLeases?
     private let notify: @Sendable (TenantID, [AlertNotification]) -> Void
@@ -27,12 +31,14 @@ final class Ruler: Sendable {
     init(
         evaluator: GroupEvaluator,
         store: any RuleStore,
+        deletions: (any DeletionStore)? = nil,
         leases: WorkerLeases? = nil,
         logger: Logger,
         notify: @escaping @Sendable (TenantID, [AlertNotification]) -> Void
     ) {
         self.evaluator = evaluator
         self.store = store
+        self.deletions = deletions
         self.leases = leases
         self.logger = logger
         self.notify = notify
@@ -44,12 +50,20 @@ final class Ruler: Sendable {
         queue.withLock { $0.evaluatedGroups(of: tenant) }
     }
 
+    var counts: GroupCounts { queue.withLock { $0.counts } }
+
     /// Puts groups in force in place of all that there are.
     ///
-    /// - Parameter now: Milliseconds since the Unix epoch, as in all methods.
-    func replaceGroups(_ groups: [RuleGroupKey: RuleGroup], at now: Int64) {
-        queue.withLock { $0.replaceGroups(groups, at: now) }
-        metrics.groups.record(queue.withLock { $0.count })
+    /// - Parameters:
+    ///   - storedAt: When groups were written to the store; those of files are missing.
+    ///   - now: Milliseconds since the Unix epoch, as in all methods.
+    func replaceGroups(
+        _ groups: [RuleGroupKey: RuleGroup],
+        storedAt: [RuleGroupKey: Int64] = [:],
+        at now: Int64
+    ) {
+        queue.withLock { $0.replaceGroups(groups, storedAt: storedAt, at: now) }
+        metrics.record(counts)
     }
 
     // MARK: Sharing with other processes
@@ -59,6 +73,7 @@ final class Ruler: Sendable {
     /// Call it after groups have been put in force: those with new alerting rules wait for it. States without a group are
     /// removed later.
     func share(at now: Int64) async throws {
+        defer { metrics.record(counts) }
         if let leases, !queue.withLock({ $0.isEmpty }) {
             try await leases.renew { partition in queue.withLock { $0.isIdle(partition) } }
         }
@@ -66,16 +81,23 @@ final class Ruler: Sendable {
         let new = queue.withLock { $0.keep(current) }
         if !new.isEmpty {
             let numbers = Set(new.map(\.number))
-            let states = try await store.groupStates(of: nil, logger: logger) {
+            var states = try await store.groupStates(of: nil, logger: logger) {
                 numbers.contains($0.partition)
             }
-            queue.withLock { $0.begin(new, with: states, at: now) }
+            for key in states.keys { states[key]?.resume(in: process) }
+            for group in queue.withLock({ $0.begin(new, with: states, at: now) }) {
+                logger.error(
+                    "a rule group is set aside, because processes died while they evaluated it",
+                    metadata: group.key.metadata()
+                )
+                // Other processes show the reason, too.
+                _ = await save(group.state, of: group.key, group.partition)
+            }
         }
         for tenant in queue.withLock({ $0.tenantsWithNewAlerts }) {
             let states = try await store.groupStates(of: tenant, logger: logger) { _ in true }
             queue.withLock { $0.takeOverAlerts(of: tenant, from: states) }
         }
-        metrics.groups.record(queue.withLock { $0.count })
     }
 
     /// Leaves the groups to other processes; no evaluation may run any more.
@@ -97,64 +119,95 @@ final class Ruler: Sendable {
     }
 
     /// Evaluates a group at all times that have passed since its last evaluation.
+    ///
+    /// While a watched group is under way, its stored state has a mark, which the next process finds if this one dies.
     func evaluate(_ due: DueGroup, at now: Int64) async {
         defer { queue.withLock { $0.end(due) } }
         if due.missedCount > 0 { metrics.missed.increment(by: due.missedCount) }
         var evaluator = evaluator
         evaluator.writer = LeasedWriter(writer: evaluator.writer) { self.mayWrite(due.partition) }
         var state = due.state
-        for slot in due.times where !Task.isShuttingDownGracefully {
-            let (before, isLast) = (state, slot == due.times.last)
+        for slot in due.times {
+            guard !Task.isShuttingDownGracefully else {
+                // Stopping in order between two evaluations is no death.
+                let marked = state
+                state.endEvaluation(isComplete: false)
+                if state != marked { _ = await save(state, of: due.key, due.partition) }
+                return
+            }
+            if await isDeleted(due.key.tenant, since: state) {
+                return await stop(due, state, at: now)
+            }
+            if due.isWatched, slot == due.times.first {
+                state.beginEvaluation(by: process)
+                guard await save(state, of: due.key, due.partition) else { return }
+            }
+            let before = state
             do throws(EvaluationPostponed) {
-                let alerts = try await evaluator.evaluate(
-                    due.group,
-                    of: due.key.tenant,
-                    &state,
-                    at: slot,
-                    isMadeUp: !isLast
-                )
-                guard mayWrite(due.partition) else {
-                    throw EvaluationPostponed(LeasedWriter.Expired())
-                }
-                metrics.evaluations.increment()
-                if !isLast { metrics.madeUp.increment() }
-                if !alerts.isEmpty { notify(due.key.tenant, alerts) }
-                noteFailures(due, state, before: before)
-                logger.note(rulesWithoutSeries: state.takeRulesWithoutSeries(), in: due.key)
-                guard await save(state, of: due) else { return }
-                queue.withLock { $0.evaluated(due, state) }
+                try await evaluate(due, at: slot, &state, by: evaluator)
             } catch {
                 logger.warning("rules have to wait", metadata: due.key.metadata(error))
                 let reason = error.description
                 let shown = queue.withLock { $0.postpone(due, because: reason, at: now) }
                 // Other processes show the reason, too.
-                if let shown, shown != before { _ = await save(shown, of: due) }
+                if let shown, shown != before { _ = await save(shown, of: due.key, due.partition) }
                 return
             }
+            state.endEvaluation(isComplete: true)
+            let done = state
+            if due.isWatched, slot != due.times.last { state.beginEvaluation(by: process) }
+            guard await save(state, of: due.key, due.partition) else { return }
+            queue.withLock { $0.evaluated(due, done, at: now) }
         }
     }
 
+    private func evaluate(
+        _ due: DueGroup,
+        at slot: Int64,
+        _ state: inout GroupState,
+        by evaluator: GroupEvaluator
+    ) async throws(EvaluationPostponed) {
+        let (before, isLast) = (state, slot == due.times.last)
+        let alerts = try await evaluator.evaluate(
+            due.group,
+            of: due.key.tenant,
+            &state,
+            at: slot,
+            isMadeUp: !isLast
+        )
+        guard mayWrite(due.partition) else { throw EvaluationPostponed(LeasedWriter.Expired()) }
+        metrics.evaluations.increment()
+        if !isLast { metrics.madeUp.increment() }
+        if !alerts.isEmpty { notify(due.key.tenant, alerts) }
+        noteFailures(due, state, before: before)
+        logger.note(rulesWithoutSeries: state.takeRulesWithoutSeries(), in: due.key)
+    }
+
     /// - Returns: Whether this process may go on with the group.
-    private func save(_ state: GroupState, of due: DueGroup) async -> Bool {
+    private func save(
+        _ state: GroupState,
+        of key: RuleGroupKey,
+        _ partition: HeldPartition
+    ) async -> Bool {
         do {
             let row = RuleStateRow(
-                key: due.key,
+                key: key,
                 evaluatedAt: state.lastSlot ?? 0,
                 document: try state.document
             )
-            try await store.write(row, under: due.partition.lease)
+            try await store.write(row, under: partition.lease)
         } catch StoreError.leaseLost {
             logger.info(
                 "another process evaluates a rule group now",
-                metadata: due.key.metadata()
+                metadata: key.metadata()
             )
-            leases?.lost(due.partition)
+            leases?.lost(partition)
             return false
         } catch {
             // The next evaluation stores it too.
             logger.warning(
                 "the state of a rule group is not stored",
-                metadata: due.key.metadata(error)
+                metadata: key.metadata(error)
             )
         }
         return true
@@ -171,6 +224,27 @@ final class Ruler: Sendable {
             metadata["rule"] = "\(rule.name)"
             logger.warning("a rule fails", metadata: metadata)
         }
+    }
+
+    // MARK: Tenants that are deleted
+
+    /// Whether the tenant was deleted since a group last changed.
+    ///
+    /// While the store does not answer, rules go on: nobody can delete a tenant then.
+    private func isDeleted(_ tenant: TenantID, since state: GroupState) async -> Bool {
+        guard let deletions, let since = state.unchangedSince else { return false }
+        return (try? await deletions.isDeleted(tenant, since: since)) ?? false
+    }
+
+    private func stop(_ due: DueGroup, _ state: GroupState, at now: Int64) async {
+        logger.info(
+            "a rule group is stopped, because its tenant was deleted",
+            metadata: due.key.metadata()
+        )
+        var state = state
+        state.stopForDeletedTenant(due.group)
+        guard await save(state, of: due.key, due.partition) else { return }
+        queue.withLock { $0.evaluated(due, state, at: now) }
     }
 
     // MARK: Groups that are gone
@@ -202,7 +276,10 @@ final class Ruler: Sendable {
             )
         }
         let writer = LeasedWriter(writer: evaluator.writer) { self.mayWrite(group.partition) }
-        if !markers.isEmpty { _ = try await writer.write(markers, of: key.tenant) }
+        // Markers would bring back the series of a deleted tenant.
+        if !markers.isEmpty, await !isDeleted(key.tenant, since: group.state) {
+            _ = try await writer.write(markers, of: key.tenant)
+        }
         guard !queue.withLock({ $0.isInForce(key) }) else { return }
         try await store.removeRuleState(of: key, under: group.partition.lease)
     }

@@ -59,8 +59,12 @@ struct RulerService: Service {
             if isChanged, stored.isRead {
                 isChanged = false
                 // A file counts more than a group of the same name in the store.
-                let groups = stored.groups.merging(files) { _, file in file }
-                ruler.replaceGroups(groups, at: now)
+                let (groups, storedAt) = stored.snapshot
+                ruler.replaceGroups(
+                    groups.merging(files) { _, file in file },
+                    storedAt: storedAt.filter { files[$0.key] == nil },
+                    at: now
+                )
                 isTime = true
             }
             if isTime, stored.isRead {

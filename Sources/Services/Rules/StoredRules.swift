@@ -9,6 +9,8 @@ internal import Synchronization
 final class StoredRules: Sendable {
     private struct State {
         var groups: [RuleGroupKey: RuleGroup] = [:]
+        /// When each of them was written.
+        var storedAt: [RuleGroupKey: Int64] = [:]
         /// The version of the newest row that was read.
         var version: Int64 = 0
         /// Whether all rows have been read once.
@@ -30,6 +32,11 @@ final class StoredRules: Sendable {
     }
 
     var groups: [RuleGroupKey: RuleGroup] { state.withLock { $0.groups } }
+
+    /// The groups, and when each was written.
+    var snapshot: (groups: [RuleGroupKey: RuleGroup], storedAt: [RuleGroupKey: Int64]) {
+        state.withLock { ($0.groups, $0.storedAt) }
+    }
 
     /// Whether ``groups`` has all groups that there were at some time.
     var isRead: Bool { state.withLock { $0.isRead } }
@@ -88,6 +95,7 @@ final class StoredRules: Sendable {
         state.withLock { state in
             for (row, group) in groups where row.version > state.version {
                 state.groups[row.key] = group
+                state.storedAt[row.key] = group == nil ? nil : row.changedAt
                 state.version = row.version
                 state.isChanged = true
             }

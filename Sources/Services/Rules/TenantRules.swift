@@ -35,7 +35,6 @@ struct TenantRules: Sendable {
                 )
             }
         }
-        return groups.sorted { ($0.key.namespace, $0.key.name) < ($1.key.namespace, $1.key.name) }
-            .map(\.value)
+        return groups.sorted { $0.key.names < $1.key.names }.map(\.value)
     }
 }

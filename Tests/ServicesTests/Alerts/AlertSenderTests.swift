@@ -51,11 +51,13 @@ import Testing
 
     private func withSender(
         _ settings: RulesSettings,
+        requests: OutgoingRequests = OutgoingRequests(environment: [:]),
         lookup: ServerLookup = ServerLookup(),
         _ body: (AlertSender) async throws -> Void
     ) async throws {
         let sender = AlertSender(
             settings,
+            requests: requests,
             lookup: lookup,
             lookupInterval: .milliseconds(100),
             logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
@@ -133,10 +135,10 @@ import Testing
         var rule = try FiringRule()
         try await withSender(settings, lookup: lookup) { sender in
             sender.send(try await rule.evaluate(at: 0), of: .anonymous)
-            try await Task.sleep(for: .milliseconds(300))
+            try await Self.wait { sender.failingSince != nil }
             #expect(server.requests == 0)
             names.setServers([server.port])
-            try await Self.wait { server.requests == 1 }
+            try await Self.wait { server.requests == 1 && sender.failingSince == nil }
         }
     }
 
@@ -165,6 +167,106 @@ import Testing
                 #expect(server.lastHeaders["authorization"] == "Bearer \(token)")
             }
         }
+    }
+
+    private func settings(isWebhook: Bool, _ url: String) throws -> RulesSettings {
+        var settings = try settings(alertmanagers: url)
+        if isWebhook { (settings.webhooks, settings.alertmanagers) = (settings.alertmanagers, []) }
+        return settings
+    }
+
+    @Test(arguments: [false, true])
+    func `alerts are taken with the head of a response`(isWebhook: Bool) async throws {
+        let server = try StallingServer()
+        let settings = try settings(isWebhook: isWebhook, "http://127.0.0.1:\(server.port)")
+        let patient = OutgoingRequests(
+            environment: [:],
+            silenceLimit: .seconds(600),
+            timeLimit: .seconds(600)
+        )
+        var rule = try FiringRule()
+        try await withSender(settings, requests: patient) { sender in
+            let now = WallClock.milliseconds()
+            sender.send(try await rule.evaluate(at: now), of: .anonymous)
+            try await Self.wait { server.requests == 1 }
+            sender.send(try await rule.evaluate(at: now + 1000, isDone: true), of: .anonymous)
+            try await Self.wait { server.requests == 2 }
+            #expect(sender.failingSince == nil)
+        }
+    }
+
+    @Test(arguments: [false, true])
+    func `an error whose body never comes is a failure, and is tried again`(
+        isWebhook: Bool
+    ) async throws {
+        let server = try StallingServer(status: 503)
+        let settings = try settings(isWebhook: isWebhook, "http://127.0.0.1:\(server.port)")
+        let hasty = OutgoingRequests(environment: [:], silenceLimit: .seconds(1))
+        var rule = try FiringRule()
+        try await withSender(settings, requests: hasty) { sender in
+            sender.send(try await rule.evaluate(at: WallClock.milliseconds()), of: .anonymous)
+            try await Self.wait { server.requests >= 2 && sender.failingSince != nil }
+        }
+    }
+
+    @Test(arguments: [false, true])
+    func `requests name Engram, and it is known since when they fail`(isWebhook: Bool) async throws
+    {
+        let server = try DocumentServer("")
+        server.answer("", status: 503)
+        var rule = try FiringRule()
+        try await withSender(settings(isWebhook: isWebhook, "http://127.0.0.1:\(server.port)")) {
+            sender in
+            sender.send(try await rule.evaluate(at: WallClock.milliseconds()), of: .anonymous)
+            try await Self.wait { sender.failingSince != nil }
+            let (since, count) = (sender.failingSince, server.requests)
+            try await Self.wait { server.requests > count + 1 }
+            #expect(sender.failingSince == since)
+            #expect(server.lastHeaders["user-agent"] == "engram/\(BuildInformation.version)")
+            server.answer("", status: 200)
+            try await Self.wait { sender.failingSince == nil }
+        }
+    }
+
+    /// Nothing goes to the address in the URL: the proxy refuses.
+    @Test(arguments: [false, true])
+    func `requests go through the proxy of the environment`(isWebhook: Bool) async throws {
+        let proxy = try DocumentServer("")
+        proxy.answer("", status: 403)
+        let requests = OutgoingRequests(environment: ["https_proxy": "127.0.0.1:\(proxy.port)"])
+        let settings = try settings(isWebhook: isWebhook, "https://receiver.test")
+        var rule = try FiringRule()
+        // Only the proxy knows the name.
+        let lookup = ServerLookup { _ in throw LookupFailure(description: "no such host") }
+        try await withSender(settings, requests: requests, lookup: lookup) { sender in
+            sender.send(try await rule.evaluate(at: WallClock.milliseconds()), of: .anonymous)
+            try await Self.wait { proxy.requests > 0 }
+            #expect(proxy.lastHeaders["host"]?.hasPrefix("receiver.test") == true)
+        }
+    }
+
+    @Test(arguments: ["", "receiver.test"])
+    func `an Alertmanager is reached directly if its address or its name is exempt`(
+        exception: String
+    ) async throws {
+        let (proxy, server) = (try DocumentServer(""), try DocumentServer(""))
+        let environment = ["http_proxy": "127.0.0.1:\(proxy.port)", "no_proxy": exception]
+        var rule = try FiringRule()
+        try await withSender(
+            settings(alertmanagers: "http://receiver.test:\(server.port)"),
+            requests: OutgoingRequests(environment: environment),
+            lookup: ServerLookup { _ in ["127.0.0.1"] }
+        ) { sender in
+            sender.send(try await rule.evaluate(at: 0), of: .anonymous)
+            try await Self.wait { server.requests == 1 }
+            #expect(proxy.requests == 0)
+        }
+    }
+
+    @Test func `texts with quotes and control characters are valid JSON`() throws {
+        let text = "a\"b\\c\n\r\t\u{0}\u{1F}\u{E9}/"
+        let bytes = AlertJSON([text: text]).bytes
+        #expect(try JSONDecoder().decode([String: String].self, from: Data(bytes)) == [text: text])
     }
 
     @Test func `a webhook is told of news only, and told again after a failure`() async throws {

@@ -66,6 +66,7 @@ import Testing
                 isTemporary: { $0 is Tenant.Away }
             ),
             store: store,
+            deletions: store as? any DeletionStore,
             logger: Self.logger,
             notify: { _, alerts in notify(alerts) }
         )
@@ -191,6 +192,64 @@ import Testing
             #expect(alerts.count > 6, "\(alerts)")
             #expect(Set(alerts.map(\.startsAt)).count == 1, "\(alerts)")
             #expect(alerts.allSatisfy { !$0.isResolved })
+        }
+    }
+
+    /// As for a file, and for a querier that has not read yet that the groups are gone.
+    @Test func `a group stops when its tenant is deleted, until it changes`() async throws {
+        try await withStore { store in
+            let tenant = Tenant()
+            // The store has the real time.
+            let start = WallClock.milliseconds() - 3 * Self.minute
+            let rules = try groups("  - {record: one, expr: vector(1)}\n")
+            var ruler = try await ruler(tenant, store, rules, at: start)
+            _ = try await store.order(["other"], of: .anonymous, in: .all)
+            _ = try await store.order([], of: try TenantID("other"), in: .all)
+            await evaluateDue(ruler, at: start + Self.minute)
+            #expect(tenant.timestamps(of: "one").count == 1)
+
+            _ = try await store.order([], of: .anonymous, in: .all)
+            await evaluateDue(ruler, at: start + 4 * Self.minute)
+            ruler = try await self.ruler(tenant, store, rules, at: start + 5 * Self.minute)
+            await evaluateDue(ruler, at: start + 6 * Self.minute)
+            let state = try #require(ruler.groups(of: .anonymous).values.first?.state)
+            #expect(state.rules[0].lastError.contains("its tenant was deleted"))
+            #expect(ruler.counts.setAside == 0 && ruler.counts.failingRules == 0)
+
+            let changed = try groups("  - {record: two, expr: vector(1)}\n")
+            ruler.replaceGroups(changed, at: start + 20 * Self.minute)
+            await evaluateDue(ruler, at: start + 21 * Self.minute)
+            #expect(tenant.timestamps(of: "one").count == 1)
+            #expect(tenant.timestamps(of: "two").count == 1)
+        }
+    }
+
+    @Test func `groups that go with their tenant leave no markers, and keep their history`()
+        async throws
+    {
+        try await withStore { store in
+            let tenant = Tenant()
+            let start = WallClock.milliseconds() - 3 * Self.minute
+            let rules = try groups("  - {record: one, expr: vector(1)}\n")
+            let key = try #require(rules.keys.first)
+            try await store.writeRuleGroups(
+                [key: "name: g"],
+                of: .anonymous,
+                author: "",
+                maximumCount: 0
+            )
+            let ruler = try await ruler(tenant, store, rules, at: start)
+            await evaluateDue(ruler, at: start + Self.minute)
+
+            try await store.deleteRuleGroups(of: .anonymous)
+            _ = try await store.order([], of: .anonymous, in: .all)
+            ruler.replaceGroups([:], at: start + 4 * Self.minute)
+            await ruler.endRemovedGroups(at: start + 7 * Self.minute)
+            #expect(tenant.timestamps(of: "one").count == 1)
+            #expect(try await store.ruleStates(of: nil).isEmpty)
+            #expect(
+                try await store.ruleGroupHistory(key, limit: 9).map(\.document) == ["", "name: g"]
+            )
         }
     }
 

@@ -88,8 +88,10 @@ final class SimulatedRuleStore: RuleStore {
             let isDone = try GroupState(document: row.document).rules.allSatisfy {
                 $0.health == .good
             }
+            // The mark before an evaluation has the time of the one before.
+            let isMark = row.document.contains(#""evaluator":"#)
             if let last = state.rows[row.key]?.evaluatedAt,
-                row.evaluatedAt < last || row.evaluatedAt == last && isDone
+                row.evaluatedAt < last || row.evaluatedAt == last && isDone && !isMark
             {
                 state.repeated.append("\(row.key.name) at \(row.evaluatedAt)")
             }

@@ -1,0 +1,161 @@
+internal import ClusterInterface
+internal import MetricsModel
+internal import PromQL
+
+/// Expands the labels and annotations of a rule for all elements of its result, within limits for their sum.
+///
+/// It pauses whenever a template needs the result of a query.
+struct AlertDrafting: Sendable {
+    /// The most steps and bytes of all expansions, as ``TemplateBudget`` counts them.
+    static let maximumSteps = 20_000_000
+    static let maximumBytes = 512 << 20
+    /// The most different queries that the templates run.
+    static let maximumQueryCount = 100
+    /// The most bytes of these queries and their results.
+    static let maximumAnswerSize = 64 << 20
+
+    /// One for each element that is done.
+    private(set) var drafts: [AlertDraft] = []
+    /// What ``answer(_:)`` has to be called for before the expansion can go on.
+    private(set) var neededQuery: String?
+
+    private let rule: Rule
+    private let elements: [SampledSeries]
+    private var context: TemplateContext
+    private var room: LargeTexts.Room
+    private var steps = 0
+    private var bytes = 0
+    private var answerSize = 0
+
+    /// - Parameter context: What is the same for all elements.
+    init(
+        _ rule: Rule,
+        elements: [SampledSeries],
+        context: TemplateContext,
+        room: LargeTexts.Room
+    ) {
+        self.rule = rule
+        self.elements = elements
+        self.context = context
+        self.room = room
+    }
+
+    var isDone: Bool { drafts.count == elements.count }
+
+    /// Goes on until it is done or needs a query.
+    ///
+    /// - Parameter check: Called often.
+    /// - Throws: ``RuleFault`` at a limit, or what `check` throws.
+    mutating func run(check: () throws -> Void) throws {
+        try withoutActuallyEscaping(check) { check in
+            while !isDone {
+                try check()
+                guard let draft = try draft(elements[drafts.count], check) else { return }
+                try room.take(LargeTexts.excess(draft.labels, draft.annotations))
+                drafts.append(draft)
+            }
+        }
+    }
+
+    /// Takes the result of ``neededQuery``.
+    mutating func answer(_ result: Result<[SampledSeries], any Error>) throws(RuleFault) {
+        guard let query = neededQuery else { return }
+        neededQuery = nil
+        switch result {
+        case .failure(let error):
+            context.answers[bytesOf: query] = .failed(Template.shortened("\(error)"))
+            try keep(answerSize: query.utf8.count)
+        case .success(let series):
+            try keep(answerSize: series.reduce(query.utf8.count) { $0 + Self.size(of: $1) })
+            let elements = series.map {
+                TemplateContext.Element(labels: TextMap($0.labels), value: $0.value)
+            }
+            context.answers[bytesOf: query] = .elements(TemplateContext.Elements(elements))
+        }
+    }
+
+    /// - Returns: nil if a query is needed.
+    private mutating func draft(
+        _ element: SampledSeries,
+        _ check: @escaping () throws -> Void
+    ) throws -> AlertDraft? {
+        context.labels = TextMap(element.labels)
+        context.value = element.value
+        var size = 0
+        guard let own = try expand(rule.labels, &size, check),
+            let annotations = try expand(rule.annotations, &size, check)
+        else { return nil }
+        let labels =
+            context.labels.pairs + [(Labels.metricName, "")] + own + [("alertname", rule.name)]
+        return AlertDraft(
+            labels: TextMap(labels).labels,
+            annotations: TextMap(annotations),
+            value: element.value.float ?? 0
+        )
+    }
+
+    /// - Parameter size: The bytes of the alert so far.
+    /// - Returns: nil if a query is needed.
+    private mutating func expand(
+        _ fields: [Rule.Field],
+        _ size: inout Int,
+        _ check: @escaping () throws -> Void
+    ) throws -> [(String, String)]? {
+        var pairs: [(String, String)] = []
+        for field in fields {
+            guard let text = try expand(field, check) else { return nil }
+            size += LargeTexts.size(name: field.name, text: text)
+            try room.check(LargeTexts.excess(size: size))
+            pairs.append((field.name, text))
+        }
+        return pairs
+    }
+
+    private mutating func expand(
+        _ field: Rule.Field,
+        _ check: @escaping () throws -> Void
+    ) throws -> String? {
+        guard let template = field.template else { return field.text }
+        try check()
+        let budget = TemplateBudget(check: check)
+        let outcome = try template.expand(context, within: budget)
+        try count(budget)
+        switch outcome {
+        case .text(let text): return text
+        case .failed(let reason): return "<error expanding template: \(reason)>"
+        case .needs where context.answers.count >= Self.maximumQueryCount:
+            return "<error expanding template: more than \(Self.maximumQueryCount) queries>"
+        case .needs(let query):
+            neededQuery = query
+            return nil
+        }
+    }
+
+    private mutating func count(_ budget: TemplateBudget) throws(RuleFault) {
+        // Also an empty template takes time.
+        steps += 1 + budget.steps
+        bytes += budget.bytes
+        guard steps <= Self.maximumSteps else {
+            throw Self.fault("need more than \(Self.maximumSteps) steps")
+        }
+        guard bytes <= Self.maximumBytes else {
+            throw Self.fault("process more than \(Self.maximumBytes) bytes")
+        }
+    }
+
+    private mutating func keep(answerSize size: Int) throws(RuleFault) {
+        answerSize += size
+        guard answerSize > Self.maximumAnswerSize else { return }
+        throw Self.fault("query more than \(Self.maximumAnswerSize) bytes")
+    }
+
+    /// About the memory of a series as an element of an answer.
+    private static func size(of series: SampledSeries) -> Int {
+        series.labels.key.count + LargeTexts.sizeOfEntry * (series.labels.count + 2)
+            + TemplateValue(series.value).size
+    }
+
+    private static func fault(_ reason: String) -> RuleFault {
+        RuleFault(message: "the templates of all alerts of the rule together \(reason)")
+    }
+}

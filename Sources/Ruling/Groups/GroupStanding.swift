@@ -1,0 +1,99 @@
+/// Whether a group may be evaluated: not after it has ended processes, and not after its tenant was deleted.
+///
+/// Both last until the group changes.
+struct GroupStanding: Sendable, Equatable, Codable {
+    var version: GroupVersion
+    /// Since when this version is in force, in milliseconds since the Unix epoch.
+    var since: Int64
+    /// The process that is in the middle of an evaluation.
+    ///
+    /// If another one finds this, that process has died.
+    var evaluator: String?
+    /// How many processes in a row have died during an evaluation.
+    var deathCount = 0
+    var isTenantDeleted = false
+}
+
+extension GroupState {
+    /// After so many deaths in a row a group is set aside.
+    public static let maximumDeathCount = 2
+
+    /// Whether the group is not evaluated any more because processes died during its evaluations.
+    public var isSetAside: Bool { deathCount >= Self.maximumDeathCount }
+
+    /// Since when the group is as it is now, in milliseconds since the Unix epoch; nil if that is not known.
+    public var unchangedSince: Int64? { standing?.since }
+
+    var deathCount: Int { standing?.deathCount ?? 0 }
+
+    /// Whether the group is not evaluated until it changes.
+    var isStopped: Bool { isSetAside || standing?.isTenantDeleted == true }
+
+    /// Marks the state before it is stored, so that the next process learns of it if this one dies.
+    ///
+    /// - Parameter process: Differs for each start of a process.
+    public mutating func beginEvaluation(by process: String) { standing?.evaluator = process }
+
+    /// The process has survived an evaluation.
+    ///
+    /// - Parameter isComplete: Whether all rules were evaluated, with or without errors.
+    public mutating func endEvaluation(isComplete: Bool) {
+        standing?.evaluator = nil
+        if isComplete { standing?.deathCount = 0 }
+    }
+
+    /// Counts a death if another process has left the state in the middle of an evaluation.
+    public mutating func resume(in process: String) {
+        if let evaluator = standing?.evaluator, evaluator != process { standing?.deathCount += 1 }
+        standing?.evaluator = nil
+        guard isSetAside else { return }
+        postpone(
+            because: "the group is set aside, because \(Self.maximumDeathCount) processes in a row "
+                + "died while they evaluated it; change the group to have it evaluated again"
+        )
+    }
+
+    /// Forgets all alerts and series, so that nothing is written any more, not even staleness markers.
+    public mutating func stopForDeletedTenant(_ group: RuleGroup) {
+        (rules, abandoned, departed) = (group.rules.map(RuleState.init), [], [])
+        standing?.evaluator = nil
+        standing?.deathCount = 0
+        standing?.isTenantDeleted = true
+        postpone(
+            because: "the group is stopped, because its tenant was deleted; "
+                + "change the group to have it evaluated again"
+        )
+    }
+
+    /// Takes the version of the group that is in force.
+    ///
+    /// A new one is evaluated, whatever happened to the one before.
+    ///
+    /// - Parameter latestSlot: The last evaluation time up to now. The time while a group was stopped is not caught up on.
+    mutating func take(_ version: GroupVersion, at now: Int64, latestSlot: Int64) {
+        guard let old = standing else {
+            // Deletions from before the group was known here are none of its business.
+            standing = GroupStanding(version: version, since: max(now, version.storedAt ?? now))
+            return
+        }
+        guard old.version != version else { return }
+        if isStopped { restart(after: latestSlot) }
+        standing = GroupStanding(version: version, since: version.storedAt ?? now)
+    }
+
+    /// The group was removed.
+    ///
+    /// If it comes back, it is new.
+    mutating func forgetStanding(latestSlot: Int64) {
+        if isStopped { restart(after: latestSlot) }
+        standing = nil
+    }
+
+    private mutating func restart(after slot: Int64) {
+        lastSlot = slot
+        for index in rules.indices {
+            rules[index].health = .unknown
+            rules[index].lastError = ""
+        }
+    }
+}

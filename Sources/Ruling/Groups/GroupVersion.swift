@@ -1,0 +1,27 @@
+internal import CHashing
+internal import MetricsModel
+
+/// Tells whether a group has changed, also after a restart and in another process.
+struct GroupVersion: Sendable, Equatable, Codable {
+    /// A hash of all its fields and rules.
+    let digest: String
+    /// When it was written to the store, by the store's clock; nil for the group of a file.
+    let storedAt: Int64?
+
+    init(_ group: RuleGroup, storedAt: Int64?) {
+        var parts = [group.interval, group.queryOffset].map { $0.map { "\($0)" } ?? "" }
+        parts += ["\(group.limit)"] + group.sourceTenants.map(\.name)
+        for rule in group.rules {
+            parts += [rule.kind.rawValue, rule.name, rule.expression]
+            parts += ["\(rule.pendingTime)", "\(rule.keepFiringTime)", "\(rule.labels.count)"]
+            parts += (rule.labels + rule.annotations).flatMap { [$0.name, $0.text] }
+        }
+        var bytes: [UInt8] = []
+        for part in parts {
+            bytes += part.utf8
+            bytes.append(0xFF)
+        }
+        digest = String(engram_xxh3_64(bytes, bytes.count), radix: 16)
+        self.storedAt = storedAt
+    }
+}

@@ -1,0 +1,55 @@
+internal import MetricsModel
+
+/// Bounds the memory that the rules of a group take with labels and annotations.
+///
+/// An alert or a recorded series may have ``ordinarySize`` bytes of them, so that the number of results alone never
+/// reaches this limit. What they have beyond that is their excess, which is summed over the group.
+enum LargeTexts {
+    static let ordinarySize = 2048
+    static let maximumExcess = 16 << 20
+    /// The bytes of a label or annotation in memory, besides its name and text.
+    static let sizeOfEntry = 32
+
+    /// The excess that the other rules of a group leave to one of them.
+    struct Room: Sendable {
+        private var size: Int
+
+        init(besides excess: Int) { size = max(0, maximumExcess - excess) }
+
+        func check(_ excess: Int) throws(RuleFault) {
+            guard excess > size else { return }
+            throw RuleFault(
+                message: "labels and annotations are too large: beyond \(ordinarySize) bytes for "
+                    + "each alert or series, a group may have \(maximumExcess) bytes"
+            )
+        }
+
+        mutating func take(_ excess: Int) throws(RuleFault) {
+            try check(excess)
+            size -= excess
+        }
+    }
+
+    static func size(name: String, text: String) -> Int {
+        sizeOfEntry + name.utf8.count + text.utf8.count
+    }
+
+    static func excess(size: Int) -> Int { max(0, size - ordinarySize) }
+
+    /// That of an alert.
+    static func excess(_ labels: Labels, _ annotations: TextMap) -> Int {
+        excess(size: labels.key.count + annotations.size + sizeOfEntry * annotations.count)
+    }
+
+    /// That of each series of a recording rule; only what the rule adds counts.
+    static func excess(ofRecording rule: Rule) -> Int {
+        let labels = rule.labels.reduce(0) { $0 + size(name: $1.name, text: $1.text) }
+        return excess(size: rule.name.utf8.count + labels)
+    }
+
+    /// That of everything that a rule remembers.
+    static func excess(of rule: Rule, _ state: RuleState) -> Int {
+        rule.kind == .recording
+            ? state.written.count * excess(ofRecording: rule) : state.alerts.excess
+    }
+}

@@ -1,0 +1,26 @@
+internal import ClusterInterface
+
+/// Decides which groups may begin their first evaluation in a process, so that a death is blamed on the right one.
+///
+/// A suspect is a group that was under way when the last process died. Suspects go first and one at a time, while other
+/// groups that this process has not evaluated yet wait. Groups that it has evaluated are not held up.
+///
+/// Times are milliseconds since the Unix epoch.
+struct Probation: Sendable {
+    /// How long an evaluation holds up others.
+    static let maximumWait: Int64 = 30_000
+
+    private var running: [RuleGroupKey: (since: Int64, isSuspect: Bool)] = [:]
+
+    /// - Parameter isSuspectDue: Whether any suspect waits for its evaluation.
+    func mayBegin(isSuspect: Bool, isSuspectDue: Bool, at now: Int64) -> Bool {
+        let recent = running.values.filter { abs(now - $0.since) < Self.maximumWait }
+        return isSuspect ? recent.isEmpty : !isSuspectDue && !recent.contains(where: \.isSuspect)
+    }
+
+    mutating func begin(_ key: RuleGroupKey, isSuspect: Bool, at now: Int64) {
+        running[key] = (now, isSuspect)
+    }
+
+    mutating func end(_ key: RuleGroupKey) { running[key] = nil }
+}

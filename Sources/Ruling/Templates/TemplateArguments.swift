@@ -1,0 +1,40 @@
+/// The result of `args`: values with the names `arg0`, `arg1` and so on.
+struct TemplateArguments {
+    /// The most results of `args` inside of each other.
+    ///
+    /// Printing and freeing them is recursive.
+    static let maximumDepth = 100
+
+    private let values: [TemplateValue]
+    private let depth: Int
+    /// As ``TemplateValue/size``.
+    ///
+    /// Values can be shared, so it may double with each level; it stops above all limits.
+    let size: Int
+
+    init(_ values: [TemplateValue]) throws(TemplateFault) {
+        var (depth, size) = (1, 5)
+        for value in values {
+            if case .arguments(let inner) = value { depth = max(depth, inner.depth + 1) }
+            size = min(size + 8 + value.size, TemplateBudget.maximumBytes + 1)
+        }
+        guard depth <= Self.maximumDepth else {
+            throw .calling("args", "more than \(Self.maximumDepth) levels of arguments")
+        }
+        (self.values, self.depth, self.size) = (values, depth, size)
+    }
+
+    var count: Int { values.count }
+
+    /// Sorted by name, so `arg10` comes before `arg2`.
+    var pairs: [(name: String, value: TemplateValue)] {
+        values.enumerated().map { (name: "arg\($0)", value: $1) }.sorted { $0.name < $1.name }
+    }
+
+    subscript(name: String) -> TemplateValue {
+        guard let index = Int(String(decoding: name.utf8.dropFirst(3), as: UTF8.self)),
+            values.indices.contains(index), name.utf8.elementsEqual("arg\(index)".utf8)
+        else { return .missing }
+        return values[index]
+    }
+}

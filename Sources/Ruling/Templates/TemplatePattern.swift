@@ -1,0 +1,77 @@
+internal import MetricsModel
+internal import PromQL
+
+/// The regular expression of `match` or `reReplaceAll`.
+///
+/// A search cannot be interrupted, so its worst case is spent from the budget before it begins.
+struct TemplatePattern {
+    /// The longest expression, and the longest replacement, in bytes.
+    static let maximumSize = 8192
+    /// The most groups.
+    ///
+    /// The memory of a search grows with their square.
+    static let maximumGroupCount = 256
+    /// The largest product of the sizes of a text and its replacement, which bounds what one match expands to.
+    private static let maximumProduct = 16 << 20
+
+    /// Bytes of the budget for compiling one byte of an expression, and one of its instructions.
+    private static let costOfByte = 64
+    private static let costOfInstruction = 16
+
+    private let expression: RegularExpression
+    private let call: TemplateCall
+
+    /// - Parameter prefix: Begins the message for an invalid expression.
+    init(_ pattern: String, of call: TemplateCall, prefix: String = "") throws(TemplateFault) {
+        guard pattern.utf8.count <= Self.maximumSize else {
+            throw call.fault("the expression is longer than \(Self.maximumSize) bytes")
+        }
+        try call.budget.spend(bytes: pattern.utf8.count * Self.costOfByte)
+        do throws(RegularExpressionError) {
+            _ = try RegularExpression(pattern)
+            // In Go's expressions the dot matches no line break.
+            expression = try RegularExpression("(?-s:\(pattern))")
+        } catch {
+            // Finding out that it is too large takes as long as all that a template may do.
+            if error.code == .patternTooLarge {
+                try call.budget.spend(bytes: TemplateBudget.maximumBytes - call.budget.bytes)
+            }
+            throw call.fault(prefix + error.messageText)
+        }
+        self.call = call
+        try call.budget.spend(bytes: expression.instructionCount * Self.costOfInstruction)
+        guard expression.groupCount <= Self.maximumGroupCount else {
+            throw call.fault("the expression has more than \(Self.maximumGroupCount) groups")
+        }
+    }
+
+    func isFound(in text: String) throws(TemplateFault) -> Bool {
+        try call.budget.spend(bytes: costOfSearch(in: text.utf8.count))
+        return expression.isFound(in: text)
+    }
+
+    func replacingMatches(
+        in text: String,
+        with replacement: String
+    ) throws(TemplateFault) -> String {
+        let size = replacement.utf8.count
+        guard size <= Self.maximumSize, size * text.utf8.count <= Self.maximumProduct else {
+            throw call.fault("the text is too long")
+        }
+        do {
+            return try expression.replacingMatches(in: text, with: replacement) { rest, made in
+                try TemplateBudget.checkText(size: made)
+                try call.budget.spend(bytes: size + costOfSearch(in: rest))
+            }
+        } catch {
+            throw error as? TemplateFault ?? .stopped(error)
+        }
+    }
+
+    /// Each instruction may run for each byte, and copy the bounds of all groups.
+    ///
+    /// Four instructions count as a byte.
+    private func costOfSearch(in size: Int) -> Int {
+        (size + 1) * expression.instructionCount * (1 + expression.groupCount / 4) / 4
+    }
+}
