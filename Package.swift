@@ -377,8 +377,8 @@ let package = Package(
             name: "FuzzTests",
             dependencies: [
                 "AccessControl", "BlockFormat", "ChunkCoding", "ClusterInterface",
-                "ClusterTransport", "HeadStorage", "MetricsModel", "RemoteWrite", "TestSupport",
-                "WriteAheadLog",
+                "ClusterTransport", "HeadStorage", "MetricsModel", "PromQL", "RemoteWrite",
+                "Ruling", "TestSupport", "WriteAheadLog",
                 .product(name: "NIOCore", package: "swift-nio"),
             ],
             swiftSettings: strict

@@ -12,6 +12,16 @@ public struct TenantQuerier: ExpressionEvaluator {
         self.limits = limits
     }
 
+    /// Runs other work of a rule, such as its templates, when it is the turn of the tenant's rules.
+    ///
+    /// - Parameter work: As for ``Querier/compute(for:_:)``.
+    public func compute<Value: Sendable>(
+        for tenant: TenantID,
+        _ work: @escaping @Sendable (_ check: () throws -> Void) throws -> Value
+    ) async throws -> Value {
+        try await querier.compute(for: tenant, isForRule: true, work)
+    }
+
     /// - Throws: ``QueryError``.
     public func evaluate(
         _ expression: String,

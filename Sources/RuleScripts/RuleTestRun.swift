@@ -49,7 +49,7 @@ package struct RuleTestRun {
             }
         )
         var settings = RulingSettings()
-        let externalLabels = test.externalLabels ?? [:]
+        let externalLabels = Self.texts(test.externalLabels)
         settings.externalLabels = { _ in externalLabels }
         settings.externalURL = test.externalURL ?? ""
         let evaluator = GroupEvaluator(
@@ -100,22 +100,23 @@ package struct RuleTestRun {
         let time = DurationText.text(milliseconds: check.time.milliseconds)
         guard !rules.isEmpty else { return ["there is no alert \(check.name)"] }
         let found = rules.flatMap(\.1.alerts.active).filter { $0.state == .firing }.map { alert in
-            let labels = alert.labels.pairs.map { ($0.name, $0.value) }
-            return Self.text(Dictionary(uniqueKeysWithValues: labels), alert.annotations)
+            Self.text(TextMap(alert.labels), alert.annotations)
         }
         let expected = (check.alerts ?? []).map { alert in
-            let labels = (alert.labels ?? [:]).merging(["alertname": check.name]) { own, _ in own }
-            return Self.text(labels, alert.annotations ?? [:])
+            let labels = TextMap([("alertname", check.name)] + Self.texts(alert.labels).pairs)
+            return Self.text(labels, Self.texts(alert.annotations))
         }
         guard found.sorted() != expected.sorted() else { return [] }
         return [Self.difference("alerts of \(check.name) at \(time)", expected, found)]
     }
 
-    private static func text(_ labels: [String: String], _ annotations: [String: String]) -> String
-    {
-        func list(_ texts: [String: String]) -> String {
-            texts.sorted { $0.key < $1.key }.map { "\($0)=\(QuotedText.quote($1))" }
-                .joined(separator: ", ")
+    private static func texts(_ texts: [String: String]?) -> TextMap {
+        TextMap((texts ?? [:]).map { ($0.key, $0.value) })
+    }
+
+    private static func text(_ labels: TextMap, _ annotations: TextMap) -> String {
+        func list(_ texts: TextMap) -> String {
+            texts.pairs.map { "\($0)=\(QuotedText.quote($1))" }.joined(separator: ", ")
         }
         return "{\(list(labels))} {\(list(annotations))}"
     }

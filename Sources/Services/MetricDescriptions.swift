@@ -182,6 +182,13 @@ enum MetricDescriptions {
         "engram_http_requests_total":
             "Requests of tenants, by path and status: 4xx are errors of clients, 5xx of this process.",
         "engram_rules_groups": "Rule groups that this process evaluates.",
+        "engram_rules_groups_waiting":
+            "Rule groups whose evaluation waits because the cluster did not answer.",
+        "engram_rules_groups_set_aside":
+            "Rule groups that are not evaluated because two processes in a row died during their evaluation.",
+        "engram_rules_failing": "Rules whose last evaluation failed or had to wait.",
+        "engram_rules_alerts_failing_since_timestamp_seconds":
+            "Since when an Alertmanager or webhook takes no alerts; 0 while it does.",
         "engram_rules_refused_files":
             "Rule files with a mistake; their previous rules stay in force.",
         "engram_rules_evaluations_total": "Evaluations of rule groups.",

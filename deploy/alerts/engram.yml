@@ -193,6 +193,13 @@ groups:
           summary: "{{ $labels.instance }} cannot evaluate some rules"
           runbook_url: docs/alerts.md#engramrulesfail
 
+      - alert: EngramRuleGroupSetAside
+        expr: engram_rules_groups_set_aside > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} does not evaluate rule groups during which processes died"
+          runbook_url: docs/alerts.md#engramrulegroupsetaside
+
       - alert: EngramAlertsNotSent
         expr: increase(engram_rules_alert_failures_total[5m]) > 0
         for: 5m

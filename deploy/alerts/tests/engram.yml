@@ -43,6 +43,7 @@ tests:
       - {series: 'engram_ingester_wal_unreadable_blocks{instance="a"}', values: 0x600}
       - {series: 'process_open_fds{job="engram-ingester", instance="a"}', values: 100x600}
       - {series: 'process_max_fds{job="engram-ingester", instance="a"}', values: 1024x600}
+      - {series: 'engram_rules_groups_set_aside{instance="a"}', values: 0x600}
       - {series: 'engram_rules_failures_total{instance="a"}', values: 3x600}
       - {series: 'engram_rules_evaluations_missed_total{instance="a"}', values: 0x600}
       - {series: 'engram_rules_alert_failures_total{instance="a", alertmanager="http://am"}', values: 1x600}
@@ -91,6 +92,7 @@ tests:
       - {series: 'engram_ingester_wal_unreadable_blocks{instance="a"}', values: 0x600}
       - {series: 'process_open_fds{job="engram-ingester", instance="a"}', values: 1000x600}
       - {series: 'process_max_fds{job="engram-ingester", instance="a"}', values: 1024x600}
+      - {series: 'engram_rules_groups_set_aside{instance="a"}', values: 1x600}
       - {series: 'engram_rules_failures_total{instance="a"}', values: 3x600}
       - {series: 'engram_rules_evaluations_missed_total{instance="a"}', values: 0+1x600}
       - {series: 'engram_rules_alert_failures_total{instance="a", alertmanager="http://am"}', values: 0+1x600}
@@ -119,6 +121,7 @@ tests:
           - {labels: '{alertname="EngramLimitsDiffer"}', value: 1}
           - {labels: '{alertname="EngramLogDamaged"}', value: 1}
           - {labels: '{alertname="EngramFilesNearLimit"}', value: 1}
+          - {labels: '{alertname="EngramRuleGroupSetAside"}', value: 1}
           - {labels: '{alertname="EngramRulesFail"}', value: 1}
           - {labels: '{alertname="EngramAlertsNotSent"}', value: 1}
     alert_rule_test:
