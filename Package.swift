@@ -92,6 +92,11 @@ let package = Package(
         .target(name: "PromQL", dependencies: ["CHashing", "MetricsModel"], swiftSettings: fast),
 
         .target(
+            name: "YAMLCoding",
+            dependencies: ["MetricsModel", .product(name: "Yams", package: "Yams")],
+            swiftSettings: strict
+        ),
+        .target(
             name: "AccessControl",
             dependencies: ["CCrypto", "MetricsModel"],
             swiftSettings: strict
@@ -145,17 +150,14 @@ let package = Package(
         ),
         .target(
             name: "Ruling",
-            dependencies: [
-                "CHashing", "ClusterInterface", "MetricsModel", "PromQL",
-                .product(name: "Yams", package: "Yams"),
-            ],
+            dependencies: ["CHashing", "ClusterInterface", "MetricsModel", "PromQL", "YAMLCoding"],
             swiftSettings: fast
         ),
         .target(
             name: "RuleScripts",
             dependencies: [
                 "ClusterInterface", "MetricsModel", "PromQL", "QueryScripts", "Querying", "Ruling",
-                .product(name: "Yams", package: "Yams"),
+                "YAMLCoding",
             ],
             swiftSettings: strict
         ),
@@ -269,13 +271,12 @@ let package = Package(
             name: "ServiceSupport",
             dependencies: [
                 "AccessControl", "ClusterInterface", "Compaction", "Distribution", "Ingestion",
-                "MetricsModel", "PromQL", "Querying", "RemoteWrite",
+                "MetricsModel", "PromQL", "Querying", "RemoteWrite", "YAMLCoding",
                 .product(name: "Configuration", package: "swift-configuration"),
                 .product(name: "CoreMetrics", package: "swift-metrics"),
                 .product(name: "Logging", package: "swift-log"),
                 .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
                 .product(name: "UnixSignals", package: "swift-service-lifecycle"),
-                .product(name: "Yams", package: "Yams"),
             ],
             swiftSettings: strict
         ),
@@ -390,6 +391,11 @@ let package = Package(
                 "ClusterInterface", "MetricsModel", "PromQL", "QueryScripts", "RuleScripts",
                 "Ruling",
             ],
+            swiftSettings: strict
+        ),
+        .testTarget(
+            name: "YAMLCodingTests",
+            dependencies: ["MetricsModel", "TestSupport", "YAMLCoding"],
             swiftSettings: strict
         ),
         .testTarget(

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Foundation
+internal import MetricsModel
 internal import PromQL
 internal import QueryClient
 internal import Ruling
@@ -85,7 +86,8 @@ extension RulesCommand {
                 atPath: folder,
                 withIntermediateDirectories: true
             )
-            for (namespace, groups) in try RuleGroupDocument.namespaces(yaml) {
+            for (key, groups) in try RuleGroupDocument.namespaces(yaml) {
+                let namespace = key.string
                 guard !namespace.contains("/"), !namespace.hasPrefix(".") else {
                     throw CommandFailure(
                         "the namespace \"\(namespace)\" cannot be the name of a file"
@@ -123,12 +125,14 @@ private struct RuleChange: CustomStringConvertible {
 
     /// What has to change on a server so that the namespaces of the files have the groups in them.
     static func changes(by files: [String], on server: RuleServer) async throws -> [RuleChange] {
-        var wanted: [String: [RuleGroupDocument]] = [:]
+        var wanted: [ByteString: [RuleGroupDocument]] = [:]
         for path in files {
             let namespace = URL(fileURLWithPath: path).deletingPathExtension().lastPathComponent
+            // Checks the file as a whole, and prints its warnings.
+            _ = try RulesCommand.groups(in: path)
             let text = try RulesCommand.read(path)
             do throws(RuleFileError) {
-                wanted[namespace, default: []] += try RuleGroupDocument.groups(
+                wanted[ByteString(namespace), default: []] += try RuleGroupDocument.groups(
                     inFile: text,
                     features: .all
                 )
@@ -141,7 +145,7 @@ private struct RuleChange: CustomStringConvertible {
         let yaml = try await server.groups(environment: ProcessInfo.processInfo.environment)
         let present = try RuleGroupDocument.namespaces(yaml)
         return wanted.sorted { $0.key < $1.key }.flatMap { namespace, groups in
-            changes(in: namespace, from: present[namespace] ?? [], to: groups)
+            changes(in: namespace.string, from: present[namespace] ?? [], to: groups)
         }
     }
 

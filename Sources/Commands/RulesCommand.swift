@@ -74,15 +74,20 @@ struct RulesCommand: ParsableCommand {
         }
     }
 
+    /// The groups of a rule file; prints its warnings.
     static func groups(in path: String) throws -> [RuleGroup] {
         let text = try read(path)
         do throws(RuleFileError) {
-            return try RuleFile(yaml: text, features: .all).groups
+            let file = try RuleFile(yaml: text, features: .all)
+            for warning in file.warnings { StandardError.write("warning: \(path):\(warning)\n") }
+            return file.groups
         } catch {
-            throw CommandFailure(
-                error.problems.map { "\(path):\($0)" }.joined(separator: "\n")
-            )
+            throw failure(error, in: path)
         }
+    }
+
+    private static func failure(_ error: RuleFileError, in path: String) -> CommandFailure {
+        CommandFailure(error.problems.map { "\(path):\($0)" }.joined(separator: "\n"))
     }
 
     fileprivate static func test(
@@ -91,30 +96,15 @@ struct RulesCommand: ParsableCommand {
         let file: RuleTestFile
         do {
             file = try RuleTestFile(yaml: try read(path))
-        } catch let error as DecodingError {
-            throw CommandFailure("\(path): \(reason(error))")
+        } catch let error as RuleFileError {
+            throw failure(error, in: path)
         }
         let folder = URL(fileURLWithPath: path).deletingLastPathComponent().path
-        let groups = try (file.ruleFiles ?? []).flatMap { name in
+        let groups = try file.ruleFiles.flatMap { name in
             let pattern = name.hasPrefix("/") ? name : folder + "/" + name
             return try paths(matching: pattern).flatMap(RulesCommand.groups)
         }
         return await RuleTestRun(file, groups: groups).run()
-    }
-
-    private static func reason(_ error: DecodingError) -> String {
-        switch error {
-        case .keyNotFound(let key, let context):
-            "\(place(context)) has no \(key.stringValue)"
-        case .typeMismatch(_, let context), .dataCorrupted(let context):
-            "\(place(context)): \(context.debugDescription)"
-        default: "\(error)"
-        }
-    }
-
-    private static func place(_ context: DecodingError.Context) -> String {
-        let path = context.codingPath.map { $0.intValue.map(String.init) ?? $0.stringValue }
-        return path.isEmpty ? "the file" : path.joined(separator: ".")
     }
 
     /// The files that a pattern such as `rules/*.yml` matches.

@@ -1,110 +1,146 @@
-internal import PromQL
-internal import Ruling
-internal import Yams
+internal import MetricsModel
+package import Ruling
+internal import YAMLCoding
 
 /// A file with unit tests of rules, in the format of `promtool test rules`.
-package struct RuleTestFile: Decodable, Sendable {
-    struct Series: Decodable {
-        var series: String
-        var values: String
-    }
-
-    struct ExpectedAlert: Decodable {
-        var labels: [String: String]?
-        var annotations: [String: String]?
-
-        enum CodingKeys: String, CodingKey {
-            case labels = "exp_labels"
-            case annotations = "exp_annotations"
-        }
-    }
-
-    struct AlertCheck: Decodable {
-        var time: TestDuration
-        var name: String
-        var alerts: [ExpectedAlert]?
-
-        enum CodingKeys: String, CodingKey {
-            case time = "eval_time"
-            case name = "alertname"
-            case alerts = "exp_alerts"
-        }
-    }
-
-    struct ExpectedSample: Decodable {
-        var labels: String?
-        var value: Double?
-        var histogram: String?
-    }
-
-    struct ExpressionCheck: Decodable {
-        var time: TestDuration
-        var expression: String
-        var samples: [ExpectedSample]?
-
-        enum CodingKeys: String, CodingKey {
-            case time = "eval_time"
-            case expression = "expr"
-            case samples = "exp_samples"
-        }
-    }
-
-    struct Test: Decodable {
-        var name: String?
-        var interval: TestDuration?
-        var series: [Series]?
-        var alertChecks: [AlertCheck]?
-        var expressionChecks: [ExpressionCheck]?
-        var externalLabels: [String: String]?
-        var externalURL: String?
-
-        enum CodingKeys: String, CodingKey {
-            case name, interval
-            case series = "input_series"
-            case alertChecks = "alert_rule_test"
-            case expressionChecks = "promql_expr_test"
-            case externalLabels = "external_labels"
-            case externalURL = "external_url"
-        }
-    }
-
+///
+/// Times and intervals are milliseconds.
+package struct RuleTestFile: Sendable {
     /// Paths relative to this file; they may have wildcards.
-    package var ruleFiles: [String]?
-    var evaluationInterval: TestDuration?
+    package let ruleFiles: [String]
+    let evaluationInterval: Int64?
     /// The groups that are evaluated first, in this order.
-    var groupOrder: [String]?
-    var tests: [Test]?
+    let groupOrder: [ByteString]
+    let tests: [Test]
 
-    enum CodingKeys: String, CodingKey {
-        case ruleFiles = "rule_files"
-        case evaluationInterval = "evaluation_interval"
-        case groupOrder = "group_eval_order"
-        case tests
-    }
-
-    package init(yaml: String) throws {
-        self = try YAMLDecoder().decode(RuleTestFile.self, from: yaml)
-    }
-}
-
-/// A duration such as `1h30m` in milliseconds.
-struct TestDuration: Decodable {
-    var milliseconds: Int64
-
-    init(from decoder: any Decoder) throws {
-        let container = try decoder.singleValueContainer()
-        let text = try container.decode(String.self)
-        guard text != "0" else {
-            milliseconds = 0
-            return
-        }
-        do throws(DurationTextError) {
-            milliseconds = try DurationText.nanoseconds(text) / 1_000_000
+    /// - Throws: The first mistake, with its line.
+    package init(yaml: String) throws(RuleFileError) {
+        let root: YAMLNode?
+        do throws(YAMLError) {
+            root = try YAMLReader.document(in: yaml)
         } catch {
-            throw DecodingError.dataCorruptedError(
-                in: container,
-                debugDescription: error.description
+            throw RuleFileError(error)
+        }
+        guard let root else {
+            throw RuleFileError("the file is empty", at: YAMLPosition(line: 1, column: 1))
+        }
+        // `fuzzy_compare` has no effect: the last bits of values never count.
+        let fields = try TestFields(
+            root,
+            "the file",
+            ["rule_files", "evaluation_interval", "group_eval_order", "fuzzy_compare", "tests"]
+        )
+        ruleFiles = try fields.list("rule_files", TestFields.text)
+        evaluationInterval = try fields.duration("evaluation_interval")
+        groupOrder = try fields.list("group_eval_order", TestFields.text).map { ByteString($0) }
+        tests = try fields.list("tests", Test.init)
+    }
+
+    struct Test {
+        let name: String?
+        let interval: Int64?
+        /// The time of the first samples and of the first evaluation; the times of checks count from it.
+        let start: Int64
+        let series: [Series]
+        let alertChecks: [AlertCheck]
+        let expressionChecks: [ExpressionCheck]
+        let externalLabels: [ByteString: String]
+        let externalURL: String
+
+        init(_ node: YAMLNode) throws(RuleFileError) {
+            let fields = try TestFields(
+                node,
+                "a test",
+                [
+                    "name", "interval", "start_timestamp", "input_series", "alert_rule_test",
+                    "promql_expr_test", "external_labels", "external_url",
+                ]
             )
+            name = try fields.text("name")
+            interval = try fields.duration("interval")
+            start = try fields.time("start_timestamp") ?? 0
+            series = try fields.list("input_series", Series.init)
+            alertChecks = try fields.list("alert_rule_test", AlertCheck.init)
+            expressionChecks = try fields.list("promql_expr_test", ExpressionCheck.init)
+            externalLabels = try fields.texts("external_labels")
+            externalURL = try fields.text("external_url") ?? ""
+        }
+    }
+
+    struct Series {
+        let series: String
+        let values: String
+
+        init(_ node: YAMLNode) throws(RuleFileError) {
+            let fields = try TestFields(node, "an input series", ["series", "values"])
+            series = try fields.requiredText("series")
+            values = try fields.text("values") ?? ""
+        }
+    }
+
+    struct AlertCheck {
+        let time: Int64
+        let name: String
+        let alerts: [ExpectedAlert]
+
+        init(_ node: YAMLNode) throws(RuleFileError) {
+            let fields = try TestFields(
+                node,
+                "a check of alerts",
+                ["eval_time", "alertname", "exp_alerts"]
+            )
+            time = try fields.duration("eval_time") ?? 0
+            name = try fields.requiredText("alertname")
+            alerts = try fields.list("exp_alerts", ExpectedAlert.init)
+        }
+    }
+
+    struct ExpectedAlert {
+        let labels: [ByteString: String]
+        let annotations: [ByteString: String]
+
+        init(_ node: YAMLNode) throws(RuleFileError) {
+            let fields = try TestFields(
+                node,
+                "an expected alert",
+                ["exp_labels", "exp_annotations"]
+            )
+            labels = try fields.texts("exp_labels")
+            annotations = try fields.texts("exp_annotations")
+        }
+    }
+
+    struct ExpressionCheck {
+        let time: Int64
+        let expression: String
+        let samples: [ExpectedSample]
+
+        init(_ node: YAMLNode) throws(RuleFileError) {
+            let fields = try TestFields(
+                node,
+                "a check of an expression",
+                ["eval_time", "expr", "exp_samples"]
+            )
+            time = try fields.duration("eval_time") ?? 0
+            expression = try fields.requiredText("expr")
+            samples = try fields.list("exp_samples", ExpectedSample.init)
+        }
+    }
+
+    struct ExpectedSample {
+        let labels: String?
+        let value: Double?
+        let histogram: String?
+
+        init(_ node: YAMLNode) throws(RuleFileError) {
+            let fields = try TestFields(
+                node,
+                "an expected sample",
+                ["labels", "value", "histogram"]
+            )
+            labels = try fields.text("labels")
+            value = try fields.number("value")
+            histogram = try fields.text("histogram")
         }
     }
 }

@@ -6,6 +6,9 @@ package import Ruling
 
 /// Runs the tests of a file.
 package struct RuleTestRun {
+    /// A label or an annotation.
+    private typealias Field = (key: ByteString, value: String)
+
     /// The longest virtual time of a test: a year.
     private static let maximumTime: Int64 = 365 * 86_400_000
     /// The most evaluations of all groups in a test.
@@ -17,9 +20,11 @@ package struct RuleTestRun {
     /// - Parameter groups: Those of all rule files that the test file names.
     package init(_ file: RuleTestFile, groups: [RuleGroup]) {
         self.file = file
-        let order = file.groupOrder ?? []
+        let order = file.groupOrder
         self.groups = groups.enumerated().sorted { left, right in
-            let places = [left, right].map { order.firstIndex(of: $0.element.name) ?? order.count }
+            let places = [left, right].map {
+                order.firstIndex(of: ByteString($0.element.name)) ?? order.count
+            }
             return (places[0], left.offset) < (places[1], right.offset)
         }.map(\.element)
     }
@@ -28,9 +33,9 @@ package struct RuleTestRun {
     package func run() async -> (failures: [String], checkCount: Int) {
         var failures: [String] = []
         var count = 0
-        for (index, test) in (file.tests ?? []).enumerated() {
+        for (index, test) in file.tests.enumerated() {
             let name = test.name ?? "test \(index + 1)"
-            count += (test.alertChecks?.count ?? 0) + (test.expressionChecks?.count ?? 0)
+            count += test.alertChecks.count + test.expressionChecks.count
             do {
                 failures += try await run(test).map { "\(name): \($0)" }
             } catch {
@@ -41,17 +46,17 @@ package struct RuleTestRun {
     }
 
     private func run(_ test: RuleTestFile.Test) async throws -> [String] {
-        let interval = max(1, file.evaluationInterval?.milliseconds ?? 60_000)
-        let step = test.interval?.milliseconds ?? interval
+        let interval = max(1, file.evaluationInterval ?? 60_000)
+        let step = test.interval ?? interval
         let tenant = MemoryTenant(
-            try (test.series ?? []).map {
-                try SeriesNotation.series($0.series, $0.values, from: 0, step: step)
+            try test.series.map {
+                try SeriesNotation.series($0.series, $0.values, from: test.start, step: step)
             }
         )
         var settings = RulingSettings()
-        let externalLabels = Self.texts(test.externalLabels)
+        let externalLabels = TextMap(test.externalLabels.map { ($0.key.string, $0.value) })
         settings.externalLabels = { _ in externalLabels }
-        settings.externalURL = test.externalURL ?? ""
+        settings.externalURL = test.externalURL
         let evaluator = GroupEvaluator(
             evaluator: tenant,
             writer: tenant,
@@ -64,8 +69,8 @@ package struct RuleTestRun {
             return state
         }
         let times =
-            (test.alertChecks ?? []).map(\.time.milliseconds)
-            + (test.expressionChecks ?? []).map(\.time.milliseconds)
+            test.alertChecks.map(\.time)
+            + test.expressionChecks.map(\.time)
         let end = times.max() ?? 0
         guard end <= Self.maximumTime, end / interval <= Self.maximumEvaluationCount else {
             return [
@@ -75,7 +80,12 @@ package struct RuleTestRun {
         var failures: [String] = []
         for slot in stride(from: 0, through: end, by: Int(interval)) {
             for (index, group) in groups.enumerated() {
-                _ = try await evaluator.evaluate(group, of: .anonymous, &states[index], at: slot)
+                _ = try await evaluator.evaluate(
+                    group,
+                    of: .anonymous,
+                    &states[index],
+                    at: test.start + slot
+                )
                 for (rule, state) in zip(group.rules, states[index].rules)
                 where !state.lastError.isEmpty {
                     failures.append("\(rule.name) fails: \(state.lastError)")
@@ -83,12 +93,14 @@ package struct RuleTestRun {
             }
             guard failures.isEmpty else { return failures }
             // A check between two evaluations sees the state of the earlier one.
-            for check in test.alertChecks ?? []
-            where (slot..<(slot + interval)).contains(check.time.milliseconds) {
+            for check in test.alertChecks
+            where (slot..<(slot + interval)).contains(check.time) {
                 failures += self.check(check, states)
             }
         }
-        for check in test.expressionChecks ?? [] { failures += try await self.check(check, tenant) }
+        for check in test.expressionChecks {
+            failures += try await self.check(check, tenant, start: test.start)
+        }
         return failures
     }
 
@@ -96,27 +108,31 @@ package struct RuleTestRun {
 
     private func check(_ check: RuleTestFile.AlertCheck, _ states: [GroupState]) -> [String] {
         let rules = zip(groups, states).flatMap { zip($0.rules, $1.rules) }
-            .filter { $0.0.kind == .alerting && $0.0.name == check.name }
-        let time = DurationText.text(milliseconds: check.time.milliseconds)
+            .filter { $0.0.kind == .alerting && ByteString($0.0.name) == ByteString(check.name) }
+        let time = DurationText.text(milliseconds: check.time)
         guard !rules.isEmpty else { return ["there is no alert \(check.name)"] }
         let found = rules.flatMap(\.1.alerts.active).filter { $0.state == .firing }.map { alert in
-            Self.text(TextMap(alert.labels), alert.annotations)
+            Self.text(
+                alert.labels.pairs.map { (ByteString($0.name), $0.value) },
+                alert.annotations.pairs.map { (ByteString($0), $1) }
+            )
         }
-        let expected = (check.alerts ?? []).map { alert in
-            let labels = TextMap([("alertname", check.name)] + Self.texts(alert.labels).pairs)
-            return Self.text(labels, Self.texts(alert.annotations))
+        let expected = check.alerts.map { alert in
+            let labels = alert.labels.merging(["alertname": check.name]) { own, _ in own }
+            // A label with an empty value is no label.
+            return Self.text(
+                labels.filter { !$0.value.isEmpty }.map { $0 },
+                alert.annotations.map { $0 }
+            )
         }
-        guard found.sorted() != expected.sorted() else { return [] }
+        guard Self.areDifferent(expected, found) else { return [] }
         return [Self.difference("alerts of \(check.name) at \(time)", expected, found)]
     }
 
-    private static func texts(_ texts: [String: String]?) -> TextMap {
-        TextMap((texts ?? [:]).map { ($0.key, $0.value) })
-    }
-
-    private static func text(_ labels: TextMap, _ annotations: TextMap) -> String {
-        func list(_ texts: TextMap) -> String {
-            texts.pairs.map { "\($0)=\(QuotedText.quote($1))" }.joined(separator: ", ")
+    private static func text(_ labels: [Field], _ annotations: [Field]) -> String {
+        func list(_ texts: [Field]) -> String {
+            texts.sorted { $0.key < $1.key }.map { "\($0)=\(QuotedText.quote($1))" }
+                .joined(separator: ", ")
         }
         return "{\(list(labels))} {\(list(annotations))}"
     }
@@ -125,15 +141,16 @@ package struct RuleTestRun {
 
     private func check(
         _ check: RuleTestFile.ExpressionCheck,
-        _ tenant: MemoryTenant
+        _ tenant: MemoryTenant,
+        start: Int64
     ) async throws -> [String] {
         let elements = try await tenant.evaluate(
             check.expression,
             of: .anonymous,
-            at: check.time.milliseconds
+            at: start + check.time
         )
         let found = elements.map { Self.text($0.labels, $0.samples) }
-        let expected = try (check.samples ?? []).map { sample in
+        let expected = try check.samples.map { sample in
             let labels = sample.labels.flatMap { $0.isEmpty || $0 == "{}" ? nil : $0 }
             let values = sample.histogram ?? sample.value.map { FloatText.api($0) } ?? "0"
             let series = try SeriesNotation.series(
@@ -144,8 +161,8 @@ package struct RuleTestRun {
             )
             return Self.text(labels == nil ? .empty : series.labels, series.samples)
         }
-        guard found.sorted() != expected.sorted() else { return [] }
-        let time = DurationText.text(milliseconds: check.time.milliseconds)
+        guard Self.areDifferent(expected, found) else { return [] }
+        let time = DurationText.text(milliseconds: check.time)
         return [Self.difference("\(check.expression) at \(time)", expected, found)]
     }
 
@@ -154,6 +171,10 @@ package struct RuleTestRun {
         let values =
             samples.values.map { FloatText.rounded($0) } + samples.histograms.values.map(\.text)
         return "\(labels) \(values.joined(separator: " "))"
+    }
+
+    private static func areDifferent(_ expected: [String], _ found: [String]) -> Bool {
+        expected.map { ByteString($0) }.sorted() != found.map { ByteString($0) }.sorted()
     }
 
     private static func difference(

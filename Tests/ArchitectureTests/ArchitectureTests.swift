@@ -22,6 +22,7 @@ import Testing
             "HashRing": model,
             "RemoteWrite": model.union(["CSnappy"]),
             "PromQL": model.union(["CHashing"]),
+            "YAMLCoding": model,
             "AccessControl": model.union(["CCrypto"]),
             "ClusterInterface": model.union(["BlockFormat", "ChunkCoding", "HashRing"]),
             "ClusterMembership": core.union(["ClusterInterface"]),
@@ -29,9 +30,11 @@ import Testing
             "Ingestion": roles,
             "Querying": roles,
             "Compaction": roles,
-            "Ruling": roles,
+            "Ruling": roles.union(["YAMLCoding"]),
             "QueryScripts": roles.union(["Querying"]),
-            "RuleScripts": core.union(["ClusterInterface", "QueryScripts", "Querying", "Ruling"]),
+            "RuleScripts": core.union([
+                "ClusterInterface", "QueryScripts", "Querying", "Ruling", "YAMLCoding",
+            ]),
             "PrometheusAPI": core.union([
                 "AccessControl", "CZlib", "CZstd", "ClusterInterface", "Compaction", "Distribution",
                 "Ingestion", "Querying", "Ruling", "WebInterface",
@@ -54,8 +57,7 @@ import Testing
             "LocalFiles": core.union(["ClusterInterface", "CHashing"]),
             "ServiceSupport": model.union([
                 "AccessControl", "ClusterInterface", "Compaction", "Distribution", "Ingestion",
-                "PromQL", "Querying",
-                "RemoteWrite",
+                "PromQL", "Querying", "RemoteWrite", "YAMLCoding",
             ]),
             "TestSupport": ["CSnappy"],
             "QueryFuzzing": model.union(["PromQL"]),
@@ -87,7 +89,7 @@ import Testing
     static let core = [
         "MetricsModel", "ChunkCoding", "BlockFormat", "HeadStorage", "WriteAheadLog", "HashRing",
         "RemoteWrite", "PromQL", "AccessControl", "ClusterInterface", "ClusterMembership",
-        "Ruling",
+        "Ruling", "YAMLCoding",
     ]
 
     /// Read once for all tests.

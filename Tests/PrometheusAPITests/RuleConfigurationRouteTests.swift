@@ -127,7 +127,8 @@ import Testing
         ("{rules: [{record: a, expr: up}]}", "Groupname must not be empty"),
         ("{name: g, source_tenants: [a], rules: [{record: a, expr: up}]}", "source_tenants"),
         ("[", "1:"),
-        (multiplyingAliases, "more than 20 aliases"),
+        (multiplyingAliases, "more than 1000000 keys and values"),
+        (group + "\n---\n" + group, "a second YAML document starts here"),
         ("", "Groupname must not be empty"),
     ])
     func `a wrong group is refused with the reason`(group: String, reason: String) async throws {

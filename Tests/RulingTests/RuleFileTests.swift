@@ -70,6 +70,42 @@ import Testing
         yaml += (0..<1000).map { "l\($0): a" }.joined(separator: ", ") + "}}\n"
         yaml += String(repeating: "  - *r\n", count: 1000)
         let error = #expect(throws: RuleFileError.self) { try RuleFile(yaml: yaml) }
-        #expect(error?.problems.first?.reason == "the file has more than 300000 entries")
+        #expect(error?.problems.count == 1)
+        #expect(error?.description.contains("more than 1000000 keys and values") == true)
+    }
+
+    @Test func `only the first mistakes are listed, and long names are cut`() throws {
+        let name = String(repeating: "n", count: 10_000)
+        let yaml =
+            "groups:\n- name: \(name)\n  rules:\n  - &r {record: '{\(name)', expr: up}\n"
+            + String(repeating: "  - *r\n", count: 999)
+        let problems = try #require(throws: RuleFileError.self) { try RuleFile(yaml: yaml) }
+            .problems
+        #expect(problems.count == 101 && problems.last?.reason == "and 900 more mistakes")
+        #expect(problems.allSatisfy { $0.description.utf8.count < 1500 })
+    }
+
+    @Test func `a second document is ignored with a warning, as in Prometheus`() throws {
+        let group = "groups: [{name: a, rules: [{record: a, expr: up}]}]\n"
+        let file = try RuleFile(yaml: group + "---\n" + group)
+        #expect(file.groups.count == 1)
+        #expect(
+            file.warnings.map(\.description)
+                == ["2:1: only the first YAML document is read; the rest of the file is ignored"]
+        )
+        #expect(try RuleFile(yaml: "---\n" + group + "---\n").warnings == [])
+    }
+
+    @Test func `a label of a group is a template only for its alerts`() throws {
+        let file = try RuleFile(
+            yaml:
+                "groups: [{name: a, labels: {a: '{{ $value }}'}, rules: [{record: a, expr: up}, {alert: A, expr: up}]}]"
+        )
+        #expect(file.groups[0].rules.map { $0.labels[0].template != nil } == [false, true])
+        let broken = "groups: [{name: a, labels: {a: '{{'}, rules: [{KIND: a, expr: up}]}]"
+        _ = try RuleFile(yaml: broken.replacing("KIND", with: "record"))
+        #expect(throws: RuleFileError.self) {
+            try RuleFile(yaml: broken.replacing("KIND", with: "alert"))
+        }
     }
 }

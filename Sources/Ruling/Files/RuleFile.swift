@@ -1,33 +1,44 @@
 public import PromQL
-internal import Yams
+package import YAMLCoding
 
 /// A file with groups of rules, in the format of Prometheus.
 public struct RuleFile: Sendable {
     public var groups: [RuleGroup]
+    /// What the file has that is ignored.
+    public var warnings: [RuleProblem]
 
     /// Reads and checks a file.
     ///
     /// - Parameters:
-    ///   - yaml: Only its first document counts; an empty one has no groups.
+    ///   - yaml: Only its first document counts, as in Prometheus; an empty one has no groups.
     ///   - features: The language of the expressions.
     /// - Throws: ``RuleFileError`` with everything that is wrong.
     public init(
         yaml: String,
         features: LanguageFeatures = .standard
     ) throws(RuleFileError) {
-        var reader = RuleFileReader(features: features)
-        do {
-            groups = reader.groups(in: try Yams.Parser(yaml: yaml).nextRoot())
+        let (root, warnings) = try Self.firstDocument(in: yaml)
+        groups = try RuleFileReader.groups(in: root, features: features)
+        self.warnings = warnings
+    }
+
+    static func firstDocument(
+        in yaml: String
+    ) throws(RuleFileError) -> (root: YAMLNode?, warnings: [RuleProblem]) {
+        do throws(YAMLError) {
+            let (root, rest) = try YAMLReader.firstDocument(in: yaml)
+            guard let rest else { return (root, []) }
+            let reason = "only the first YAML document is read; the rest of the file is ignored"
+            return (root, [RuleProblem(reason, at: rest)])
         } catch {
             throw RuleFileError(error)
         }
-        guard reader.problems.isEmpty else { throw RuleFileError(problems: reader.problems) }
     }
 }
 
 /// Why a rule file is refused.
 public struct RuleFileError: Error, Sendable, CustomStringConvertible {
-    /// In the order of the file.
+    /// In the order of the file; if there are too many, the last one says how many are not listed.
     public var problems: [RuleProblem]
 
     public init(problems: [RuleProblem]) {
@@ -62,28 +73,21 @@ public struct RuleProblem: Sendable, Equatable, CustomStringConvertible {
 }
 
 extension RuleFileError {
-    /// An error of the YAML.
-    init(_ error: any Error) {
-        let problem = (error as? YamlError).map(RuleProblem.init)
-        self.init(problems: [problem ?? RuleProblem(reason: "\(error)")])
+    package init(_ error: YAMLError) { self.init(error.reason, at: error.position) }
+
+    package init(_ reason: String, at position: YAMLPosition) {
+        self.init(problems: [RuleProblem(reason, at: position)])
     }
 }
 
 extension RuleProblem {
-    fileprivate init(_ error: YamlError) {
-        switch error {
-        case .scanner(_, let problem, let mark, _), .parser(_, let problem, let mark, _),
-            .composer(_, let problem, let mark, _):
-            self.init(line: mark.line, column: mark.column, reason: problem)
-        case .duplicatedKeysInMapping(let duplicates, let context):
-            let keys = duplicates.sorted().joined(separator: ", ")
-            self.init(
-                line: context.mark.line,
-                column: context.mark.column,
-                reason: "these keys occur more than once: \(keys)"
-            )
-        case .reader(let problem, _, _, _): self.init(reason: problem)
-        default: self.init(reason: "\(error)")
-        }
+    /// Cuts a reason that is too long.
+    init(_ reason: String, at position: YAMLPosition, place: String = "") {
+        self.init(
+            line: position.line,
+            column: position.column,
+            place: place,
+            reason: MessageLimits.excerpt(reason, maximumSize: MessageLimits.maximumReasonSize)
+        )
     }
 }

@@ -1,31 +1,52 @@
 internal import MetricsModel
 internal import PromQL
-internal import Yams
+internal import YAMLCoding
 
 /// Reads groups and rules from YAML, and collects everything that is wrong with them.
 struct RuleFileReader {
-    /// The most entries that are read, so that a file whose aliases multiply does not fill the memory.
+    /// Most entries of mappings and lists in one file.
     static let maximumEntryCount = 300_000
+    /// Most bytes that the labels of groups take once each rule has its copy of them.
+    static let maximumInheritedSize = 64 << 20
+    /// What a copy of a label takes beside its name and its text, bytes.
+    private static let labelOverhead = 64
 
     let features: LanguageFeatures
     var problems: [RuleProblem] = []
+    /// All problems, also those that are not listed.
+    var problemCount = 0
     /// The group and the rule that are being read.
     var place = ""
     var entryCount = 0
+    private var inheritedSize = 0
 
-    init(features: LanguageFeatures) {
+    /// The groups of a file.
+    ///
+    /// - Throws: ``RuleFileError`` with everything that is wrong.
+    static func groups(
+        in root: YAMLNode?,
+        features: LanguageFeatures
+    ) throws(RuleFileError) -> [RuleGroup] {
+        var reader = RuleFileReader(features: features)
+        let groups = root.map { reader.groups(in: $0) } ?? []
+        guard reader.problemCount > 0 else { return groups }
+        let unlisted = reader.problemCount - reader.problems.count
+        let rest = unlisted > 0 ? [RuleProblem(reason: "and \(unlisted) more mistakes")] : []
+        throw RuleFileError(problems: reader.problems + rest)
+    }
+
+    private init(features: LanguageFeatures) {
         self.features = features
     }
 
-    mutating func groups(in root: Node?) -> [RuleGroup] {
-        guard let root, !Self.isNull(root) else { return [] }
+    private mutating func groups(in root: YAMLNode) -> [RuleGroup] {
         var groups: [RuleGroup] = []
-        var names: Set<String> = []
-        for (name, value) in entries(of: root, "the file", ["groups"]) where name == "groups" {
+        var names: Set<ByteString> = []
+        for (_, value) in entries(of: root, "the file", ["groups"]) {
             for node in elements(of: value, "groups") {
                 let group = self.group(node)
-                if !group.name.isEmpty, !names.insert(group.name).inserted {
-                    let quoted = QuotedText.quote(group.name)
+                if !group.name.isEmpty, !names.insert(ByteString(group.name)).inserted {
+                    let quoted = Self.quote(group.name)
                     report("groupname: \(quoted) is repeated in the same file", at: node)
                 }
                 groups.append(group)
@@ -36,11 +57,11 @@ struct RuleFileReader {
 
     // MARK: Groups
 
-    private mutating func group(_ node: Node) -> RuleGroup {
+    private mutating func group(_ node: YAMLNode) -> RuleGroup {
         var group = RuleGroup(name: "")
         var labels: [Rule.Field] = []
-        var rules: [Node] = []
-        let known: Set = [
+        var rules: [YAMLNode] = []
+        let known: Set<ByteString> = [
             "name", "interval", "query_offset", "limit", "labels", "source_tenants", "rules",
         ]
         for (name, value) in entries(of: node, "a group", known) {
@@ -58,14 +79,39 @@ struct RuleFileReader {
         if group.interval == 0 { group.interval = nil }
         if group.name.isEmpty { report("Groupname must not be empty", at: node) }
         checkLabels(labels, at: node)
+        if !countInherited(labels, ruleCount: rules.count, at: node) { labels = [] }
+        // Parsed once for all rules; a mistake in a template is reported by the alerts that inherit it.
+        let inherited = labels.map { label in
+            Rule.Field(name: label.name, text: label.text, template: try? Template(label.text))
+        }
         for (index, rule) in rules.enumerated() {
-            let position = "group \(QuotedText.quote(group.name)), rule \(index + 1)"
-            if let rule = self.rule(rule, position, labels) { group.rules.append(rule) }
+            let position = "group \(Self.quote(group.name)), rule \(index + 1)"
+            if let rule = self.rule(rule, position, inherited) { group.rules.append(rule) }
         }
         return group
     }
 
-    private mutating func tenants(_ node: Node, _ name: String) -> [TenantID] {
+    /// - Returns: Whether the rules of a group may inherit its labels.
+    private mutating func countInherited(
+        _ labels: [Rule.Field],
+        ruleCount: Int,
+        at node: YAMLNode
+    ) -> Bool {
+        let size = labels.reduce(0) {
+            $0 + $1.name.utf8.count + $1.text.utf8.count + Self.labelOverhead
+        }
+        guard inheritedSize + size * ruleCount <= Self.maximumInheritedSize else {
+            report(
+                "the labels of groups take more than \(Self.maximumInheritedSize) bytes once they are added to each rule",
+                at: node
+            )
+            return false
+        }
+        inheritedSize += size * ruleCount
+        return true
+    }
+
+    private mutating func tenants(_ node: YAMLNode, _ name: String) -> [TenantID] {
         elements(of: node, name).compactMap { element in
             do throws(TenantError) {
                 return try TenantID(text(element, name))
@@ -80,9 +126,9 @@ struct RuleFileReader {
 
     /// A rule as it stands in the file.
     private struct Source {
-        var record: (text: String, node: Node)?
-        var alert: (text: String, node: Node)?
-        var expression: (text: String, node: Node)?
+        var record: (text: String, node: YAMLNode)?
+        var alert: (text: String, node: YAMLNode)?
+        var expression: (text: String, node: YAMLNode)?
         var pendingTime: Int64 = 0
         var keepFiringTime: Int64 = 0
         var labels: [Rule.Field] = []
@@ -90,14 +136,14 @@ struct RuleFileReader {
     }
 
     private mutating func rule(
-        _ node: Node,
+        _ node: YAMLNode,
         _ position: String,
         _ inherited: [Rule.Field]
     ) -> Rule? {
         var source = Source()
         place = position
         defer { place = "" }
-        let known: Set = [
+        let known: Set<ByteString> = [
             "record", "alert", "expr", "for", "keep_firing_for", "labels", "annotations",
         ]
         for (name, value) in entries(of: node, "a rule", known) {
@@ -112,7 +158,7 @@ struct RuleFileReader {
             }
         }
         let name = source.record?.text.nonEmpty ?? source.alert?.text ?? ""
-        place = "\(position), \(QuotedText.quote(name))"
+        place = "\(position), \(Self.quote(name))"
         checkNames(source, at: node)
         let expression = self.expression(source.expression, at: node)
         checkLabels(source.labels, at: node)
@@ -124,9 +170,13 @@ struct RuleFileReader {
             addTemplates(to: &source.labels, "label", at: node)
             addTemplates(to: &source.annotations, "annotation", at: node)
         }
-        let own = Set(source.labels.map(\.name))
-        var others = inherited.filter { !own.contains($0.name) }
-        if isAlert { addTemplates(to: &others, "label", at: node) }
+        let own = Set(source.labels.map { ByteString($0.name) })
+        var others = inherited.filter { !own.contains(ByteString($0.name)) }
+        if isAlert {
+            addTemplates(to: &others, "label", at: node)
+        } else {
+            for index in others.indices { others[index].template = nil }
+        }
         guard let expression else { return nil }
         return Rule(
             kind: isAlert ? .alerting : .recording,
@@ -134,12 +184,12 @@ struct RuleFileReader {
             expression: expression,
             pendingTime: source.pendingTime,
             keepFiringTime: source.keepFiringTime,
-            labels: (source.labels + others).sorted { $0.name < $1.name },
-            annotations: source.annotations.sorted { $0.name < $1.name }
+            labels: (source.labels + others).sorted { ByteString($0.name) < ByteString($1.name) },
+            annotations: source.annotations.sorted { ByteString($0.name) < ByteString($1.name) }
         )
     }
 
-    private mutating func checkNames(_ source: Source, at node: Node) {
+    private mutating func checkNames(_ source: Source, at node: YAMLNode) {
         let (record, alert) = (source.record?.text.nonEmpty, source.alert?.text.nonEmpty)
         if record != nil, alert != nil {
             report("only one of 'record' and 'alert' must be set", at: node)
@@ -166,8 +216,8 @@ struct RuleFileReader {
 
     /// The canonical text of an expression.
     private mutating func expression(
-        _ source: (text: String, node: Node)?,
-        at node: Node
+        _ source: (text: String, node: YAMLNode)?,
+        at node: YAMLNode
     ) -> String? {
         guard let source, !source.text.isEmpty else {
             report("field 'expr' must be set in rule", at: source?.node ?? node)
@@ -181,7 +231,7 @@ struct RuleFileReader {
         }
     }
 
-    private mutating func checkLabels(_ labels: [Rule.Field], at node: Node) {
+    private mutating func checkLabels(_ labels: [Rule.Field], at node: YAMLNode) {
         for label in labels where label.name.isEmpty || label.name == Labels.metricName {
             report("invalid label name: \(label.name)", at: node)
         }
@@ -190,22 +240,17 @@ struct RuleFileReader {
     private mutating func addTemplates(
         to fields: inout [Rule.Field],
         _ kind: String,
-        at node: Node
+        at node: YAMLNode
     ) {
-        for index in fields.indices {
+        for index in fields.indices where fields[index].template == nil {
             do throws(TemplateError) {
                 fields[index].template = try Template(fields[index].text)
             } catch {
-                let name = QuotedText.quote(fields[index].name)
+                let name = Self.quote(fields[index].name)
                 report("\(kind) \(name): template: \(error)", at: node)
             }
         }
     }
-}
-
-extension Node {
-    /// Whether the key brings in the entries of other mappings: `<<: *small`.
-    var isMergeKey: Bool { scalar?.string == "<<" && scalar?.style == .plain }
 }
 
 extension String {

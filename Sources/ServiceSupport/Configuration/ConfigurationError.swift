@@ -1,3 +1,5 @@
+internal import YAMLCoding
+
 /// Why a configuration is refused.
 ///
 /// The description names the key, flag, variable or file, in one line for each mistake; passwords are masked before a
@@ -74,7 +76,7 @@ public enum ConfigurationError: Error, Equatable, CustomStringConvertible {
         case .fileUnreadable(let path, let reason): "cannot read the file \(path): \(reason)"
         case .fileMalformed(let path, let reason): "file \(path): \(reason)"
         case .unknownKey(let key, let source, let suggestion):
-            "unknown key \(key) in \(source)" + Self.question(suggestion)
+            "unknown key \(MessageLimits.excerpt(key)) in \(source)" + Self.question(suggestion)
         case .repeatedKey(let key, let source): "key \(key) is set again in \(source)"
         case .unknownVariable(let name, let suggestion):
             "unknown environment variable \(name)" + Self.question(suggestion)
@@ -83,7 +85,8 @@ public enum ConfigurationError: Error, Equatable, CustomStringConvertible {
                 + (suggestion.map { "; did you mean \($0)?" }
                     ?? "; expected one of " + known.joined(separator: ", "))
         case .invalidValue(let key, let value, let source, let reason):
-            "\(key): \"\(value)\" from \(source) is refused: \(reason)"
+            "\(key): \"\(MessageLimits.excerpt(value))\" from \(source) is refused: "
+                + MessageLimits.excerpt(reason, maximumSize: MessageLimits.maximumReasonSize)
         case .missingKey(let key, let executable, let expectation):
             "\(key): required by \(executable.name); expected \(expectation)"
         case .contradiction(let key, let value, let source, let reason):

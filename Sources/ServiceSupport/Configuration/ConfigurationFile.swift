@@ -1,25 +1,18 @@
 import Glibc
 internal import MetricsModel
-import Yams
+internal import YAMLCoding
 
 /// A YAML file with sections and keys, and the line of each key.
 ///
 /// Keys are below their section (`http:` with `listen:` below), or have their full name (`http.listen:`).
 struct ConfigurationFile {
     /// One key of the file.
-    struct Entry: Equatable {
+    struct Entry {
         /// `section.someKey`.
         let key: String
         /// Starts at 1.
         let line: Int
-        /// Whether the value is a list, and the key takes no structure.
-        let isList: Bool
-        /// Whether there is no value, as in `key:` and `key: null`.
-        let isEmpty: Bool
-        /// The value as the other sources write it; nil for a list that they cannot write.
-        ///
-        /// A list of words is joined by commas, and a structure is one text.
-        let text: String?
+        let value: YAMLNode
     }
 
     /// Largest size of a file, bytes.
@@ -29,7 +22,7 @@ struct ConfigurationFile {
     /// All keys but the limits of tenants.
     let entries: [Entry]
     /// The limits of tenants, which have several names and may have values of several parts.
-    let limits: [(name: LimitsReader.Name, value: Node)]
+    let limits: [(name: LimitsReader.Name, value: YAMLNode)]
 
     /// Reads and parses a file.
     init(path: String) throws(ConfigurationError) {
@@ -39,7 +32,7 @@ struct ConfigurationFile {
     /// Parses the bytes of a file; `path` is for messages.
     init(path: String, bytes: [UInt8]) throws(ConfigurationError) {
         self.path = path
-        guard let root = try Self.compose(bytes, path: path) else {
+        guard let root = try Self.document(in: bytes, path: path) else {
             (entries, limits) = ([], [])
             return
         }
@@ -47,12 +40,13 @@ struct ConfigurationFile {
     }
 
     /// The YAML document in the bytes of a file; nil if there is nothing in it.
-    static func compose(_ bytes: [UInt8], path: String) throws(ConfigurationError) -> Node? {
+    static func document(
+        in bytes: [UInt8],
+        path: String,
+        limits: YAMLLimits = .standard
+    ) throws(ConfigurationError) -> YAMLNode? {
         do {
-            let root = try Yams.compose(yaml: try FileText.decode(bytes))
-            return root.flatMap { isNull($0) ? nil : $0 }
-        } catch let error as YamlError {
-            throw .fileMalformed(path: path, reason: reason(of: error))
+            return try YAMLReader.document(in: try FileText.decode(bytes), limits: limits)
         } catch {
             throw .fileMalformed(path: path, reason: "\(error)")
         }
@@ -71,92 +65,38 @@ struct ConfigurationFile {
 
     /// All keys of a document with their full names, and the limits.
     private static func entries(
-        of root: Node,
+        of root: YAMLNode,
         path: String
-    ) throws(ConfigurationError) -> ([Entry], [(name: LimitsReader.Name, value: Node)]) {
-        guard case .mapping = root else {
+    ) throws(ConfigurationError) -> ([Entry], [(name: LimitsReader.Name, value: YAMLNode)]) {
+        guard root.mapping != nil else {
             throw .fileMalformed(
                 path: path,
                 reason: "expected sections with keys at the top level"
             )
         }
         var entries: [Entry] = []
-        var limits: [(name: LimitsReader.Name, value: Node)] = []
-        var waiting: [(prefix: [String], node: Node)] = [([], root)]
+        var limits: [(name: LimitsReader.Name, value: YAMLNode)] = []
+        var waiting: [(prefix: String, node: YAMLNode)] = [("", root)]
         while let (prefix, node) = waiting.popLast() {
-            guard case .mapping(let mapping) = node else { continue }
-            for (nameNode, value, isMerged) in mapping.mergedEntries {
-                guard let name = nameNode.scalar?.string else {
-                    throw .fileMalformed(
-                        path: path,
-                        reason: "line \(nameNode.mark?.line ?? 0): a key is not a word"
-                    )
-                }
-                let key = (prefix + [name]).joined(separator: ".")
-                let line = nameNode.mark?.line ?? 0
+            for entry in node.mapping ?? [] {
+                // No real key is that long, and the name of a section is repeated in each of its keys.
+                let key = MessageLimits.excerpt(prefix + entry.name)
+                let line = entry.position.line
                 if key.hasPrefix("limits."), !otherLimitKeys.contains(key) {
                     let limit = LimitsReader.Name(
                         text: String(key.dropFirst("limits.".count)),
                         source: .file(path: path, line: line),
-                        isMerged: isMerged
+                        isMerged: entry.isMerged
                     )
-                    limits.append((limit, value))
-                    continue
+                    limits.append((limit, entry.value))
+                } else if entry.value.mapping != nil, !structuredKeys.contains(key) {
+                    waiting.append((key + ".", entry.value))
+                } else {
+                    entries.append(Entry(key: key, line: line, value: entry.value))
                 }
-                let isStructure = structuredKeys.contains(key)
-                if case .mapping = value, !isStructure {
-                    waiting.append((prefix + [name], value))
-                    continue
-                }
-                entries.append(
-                    Entry(
-                        key: key,
-                        line: line,
-                        isList: value.sequence != nil && !isStructure,
-                        isEmpty: isNull(value),
-                        text: isStructure ? StructuredValue.text(of: value) : text(of: value)
-                    )
-                )
             }
         }
         return (entries.sorted { ($0.line, $0.key) < ($1.line, $1.key) }, limits)
-    }
-
-    private static func text(of value: Node) -> String? {
-        guard let words = value.sequence else { return value.scalar?.string }
-        let texts = words.compactMap { $0.scalar?.string }
-        return texts.count == words.count ? texts.joined(separator: ",") : nil
-    }
-
-    /// The mistake and its line; never the text of the file, which may have a password.
-    static func reason(of error: YamlError) -> String {
-        switch error {
-        case .scanner(_, let problem, let mark, let text),
-            .parser(_, let problem, let mark, let text),
-            .composer(_, let problem, let mark, let text):
-            "line \(mark.line), column \(mark.column): \(problem)"
-                + (isIndentedWithTab(mark.line, of: text)
-                    ? "; indent with spaces, not with tabs" : "")
-        case .reader(let problem, _, _, _), .writer(let problem), .emitter(let problem),
-            .representer(let problem):
-            problem
-        case .duplicatedKeysInMapping(let duplicates, let context):
-            "line \(context.mark.line): set twice: " + duplicates.joined(separator: ", ")
-        case .memory: "out of memory"
-        case .no, .dataCouldNotBeDecoded: "not readable as YAML"
-        }
-    }
-
-    /// - Parameter line: Starts at 1.
-    private static func isIndentedWithTab(_ line: Int, of text: String) -> Bool {
-        let lines = text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
-        guard lines.indices.contains(line - 1) else { return false }
-        return lines[line - 1].first { $0 != UInt8(ascii: " ") } == UInt8(ascii: "\t")
-    }
-
-    static func isNull(_ node: Node) -> Bool {
-        guard let scalar = node.scalar, scalar.style == .plain else { return false }
-        return ["", "~", "null", "Null", "NULL"].contains(scalar.string)
     }
 
     /// The bytes of a file.

@@ -35,8 +35,8 @@ public enum ConfigurationReference {
         `GB`. Lists are separated by commas; the file may also have a YAML list. Words such as `true`
         and `info` may be in upper case.
 
-        Files may be in UTF-8 or UTF-16, with or without a byte-order mark. YAML anchors, aliases and
-        merge keys (`<<`) work.
+        Files may be in UTF-8 or UTF-16, with or without a byte-order mark. [YAML](yaml.md) says how
+        they are read: anchors, `yes`, `1_500_000`, `null`, and the limits.
 
         All values are checked at start. If a key, variable or flag does not exist, a value is out of
         range, or values contradict each other, the process ends at once with a message that names the

@@ -1,5 +1,6 @@
 internal import ClusterInterface
 import Configuration
+internal import YAMLCoding
 
 /// The three sources of values, in order of precedence: flags, environment variables, file.
 struct ConfigurationSources {
@@ -52,11 +53,10 @@ struct ConfigurationSources {
         }
         guard let file, let entry = fileEntries[key.name] else { return nil }
         let source = file.source(of: entry)
-        guard !entry.isEmpty, !entry.isList || key.property.form == .list, let text = entry.text
-        else {
+        guard let text = key.property.text(in: entry.value) else {
             throw .invalidValue(
                 key: key.name,
-                value: entry.isList ? "a list" : "",
+                value: entry.value.sequence != nil ? "a list" : "",
                 source: source,
                 reason: "expected \(key.expectation)"
             )
@@ -87,7 +87,7 @@ struct ConfigurationSources {
         var entries: [String: ConfigurationFile.Entry] = [:]
         for entry in file.entries {
             // A section may be empty, for example if all of its keys are commented out.
-            if entry.isEmpty, sections.contains(entry.key) { continue }
+            if entry.value.isNull, sections.contains(entry.key) { continue }
             if !names.contains(entry.key) {
                 findings.add(unknownKey(entry.key, file.source(of: entry)))
             } else if entries[entry.key] != nil {

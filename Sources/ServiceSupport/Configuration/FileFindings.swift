@@ -1,7 +1,9 @@
+internal import YAMLCoding
+
 /// What is wrong with a file and what needs attention, collected so that people hear of everything at once.
 struct FileFindings {
     /// Further mistakes are only counted.
-    static let maximumCount = 100
+    static let maximumCount = MessageLimits.maximumCount
 
     private(set) var warnings: [ConfigurationWarning] = []
     /// All mistakes, also those that are only counted.

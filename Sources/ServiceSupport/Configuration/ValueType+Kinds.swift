@@ -65,6 +65,7 @@ extension ValueType where Value == Int {
         Self(
             "SIZE",
             "a size from \(range.lowerBound) to \(range.upperBound)",
+            .size,
             read: { ByteCount($0).flatMap { range.contains($0) ? $0.bytes : nil } },
             format: { "\(ByteCount(bytes: $0))" }
         )

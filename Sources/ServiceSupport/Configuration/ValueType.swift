@@ -52,6 +52,8 @@ struct ValueType<Value: Sendable>: Sendable {
 enum ValueForm: Sendable {
     case text
     case number
+    /// A number of bytes, or a text with a unit.
+    case size
     case boolean
     /// A text; unlike other texts, durations have an order.
     case duration

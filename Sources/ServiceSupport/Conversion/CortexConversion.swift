@@ -1,5 +1,5 @@
 internal import ClusterInterface
-import Yams
+internal import YAMLCoding
 
 /// The configuration of Cortex or Mimir as Engram needs it, with a list of what is different.
 public struct CortexConversion: Sendable {
@@ -47,7 +47,12 @@ public struct CortexConversion: Sendable {
     /// What was left out or has another value, with its place and the reason.
     public private(set) var leftOut: [String] = []
 
+    /// Most keys that are listed in ``leftOut``; a configuration with all keys of Mimir has fewer.
+    private static let maximumListedCount = 5000
+
     private let path: String
+    /// Keys that were left out, and that ``leftOut`` has no room for.
+    private var unlistedCount = 0
     /// The values, as text, by key.
     private var texts: [String: String] = [:]
     /// Where these values come from, as far as they are in the first file.
@@ -67,12 +72,13 @@ public struct CortexConversion: Sendable {
         overridesPath: String
     ) throws(ConfigurationError) {
         path = file.path
-        if let root = try ConfigurationFile.compose(file.bytes, path: file.path) {
+        if let root = try ConfigurationFile.document(in: file.bytes, path: file.path) {
             guard root.mapping != nil else {
                 throw .fileMalformed(path: file.path, reason: "expected sections with keys")
             }
-            take(root, below: [])
+            take(root, below: "")
         }
+        if unlistedCount > 0 { leftOut.append("and \(unlistedCount) more keys") }
         addAddresses(httpPort: origin == .cortex ? "80" : "8080")
         addDefaults(of: origin)
         removeContradictions()
@@ -85,37 +91,43 @@ public struct CortexConversion: Sendable {
     }
 
     /// Follows a mapping down to the keys that have a fate.
-    private mutating func take(_ node: Node, below names: [String]) {
-        for (name, value, _) in node.mapping?.mergedEntries ?? [] {
-            guard let word = name.scalar?.string else { continue }
-            let names = names + [word]
-            let key = names.joined(separator: ".")
-            let line = name.mark?.line ?? 0
+    ///
+    /// - Parameter prefix: The names above, each with a dot after it.
+    private mutating func take(_ node: YAMLNode, below prefix: String) {
+        // A key whose value is null is not set.
+        for entry in node.mapping ?? [] where !entry.value.isNull {
+            let key = MessageLimits.excerpt(prefix + entry.name)
             if key == "limits" {
-                takeLimits(value)
+                takeLimits(entry.value)
             } else if let setting = CortexSetting.at(key) {
-                take(setting, value, line)
-            } else if value.mapping != nil {
-                take(value, below: names)
-            } else if !ConfigurationFile.isNull(value) {
-                leaveOut(key, line, "there is no such setting")
+                take(setting, entry.value, entry.position.line)
+            } else if entry.value.mapping != nil {
+                take(entry.value, below: key + ".")
+            } else {
+                leaveOut(key, entry.position.line, "there is no such setting")
             }
         }
     }
 
-    private mutating func take(_ setting: CortexSetting, _ value: Node, _ line: Int) {
-        let text = value.scalar?.string ?? ""
+    private mutating func take(_ setting: CortexSetting, _ value: YAMLNode, _ line: Int) {
         switch setting.fate {
         case .none(let reason): leaveOut(setting.path, line, reason)
-        case .host(let key): hosts[key] = text
-        case .port(let key): ports[key] = text
+        case .host(let key): hosts[key] = value.text ?? ""
+        case .port(let key): ports[key] = value.text(as: .number) ?? ""
         case .key(let key, let spelling):
+            let ours = ConfigurationKey.all.first { $0.name == key }
+            guard let text = value.text(as: spelling.form ?? ours?.property.form ?? .text) else {
+                return leaveOut(setting.path, line, "expected a single value")
+            }
             // The default of a cluster, and `engram` would refuse it.
             if key == "ring.replicationFactor", text == "3" { return }
             guard !text.contains("${") else {
-                let variable = ConfigurationKey.all.first { $0.name == key }?.environmentVariable
+                let variable = ours?.environmentVariable
                 let reason = "files have no variables; set \(variable ?? key) in the environment"
                 return leaveOut(setting.path, line, reason)
+            }
+            guard spelling.form != .boolean || value.boolean != nil else {
+                return leaveOut(setting.path, line, "expected true or false")
             }
             sources[key] = .file(path: path, line: line)
             if let reason = set(key, spelling.ours(text)) {
@@ -124,17 +136,12 @@ public struct CortexConversion: Sendable {
         }
     }
 
-    private mutating func takeLimits(_ node: Node) {
+    private mutating func takeLimits(_ node: YAMLNode) {
         var reader = LimitsReader(section: "limits", isConverting: true) { name, place in
             .unknownKey(key: place, source: name.source, suggestion: nil)
         }
-        for (name, value, isMerged) in node.mapping?.mergedEntries ?? [] {
-            let name = LimitsReader.Name(
-                text: name.scalar?.string ?? "",
-                source: .file(path: path, line: name.mark?.line ?? 0),
-                isMerged: isMerged
-            )
-            reader.take(name, value, &findings)
+        for entry in node.mapping ?? [] {
+            reader.take(LimitsReader.Name(entry, path: path), entry.value, &findings)
         }
         reader.finish(defaults: TenantLimits(), isStrategySet: true, &findings)
         for value in reader.values {
@@ -234,9 +241,12 @@ public struct CortexConversion: Sendable {
             isStrategySet: true,
             isConverting: true
         )
-        if let root = try ConfigurationFile.compose(file.bytes, path: file.path) {
-            reader.read(root)
-        }
+        let root = try ConfigurationFile.document(
+            in: file.bytes,
+            path: file.path,
+            limits: TenantOverrides.yamlLimits
+        )
+        if let root { reader.read(root) }
         leftOut += Self.lines(of: reader.findings)
         return TenantOverrides(
             defaults: defaults,
@@ -247,6 +257,10 @@ public struct CortexConversion: Sendable {
     }
 
     private mutating func leaveOut(_ key: String, _ line: Int, _ reason: String) {
+        guard leftOut.count < Self.maximumListedCount else {
+            unlistedCount += 1
+            return
+        }
         leftOut.append("\(key) in \(ValueSource.file(path: path, line: line)): \(reason)")
     }
 

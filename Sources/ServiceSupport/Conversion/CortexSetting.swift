@@ -18,6 +18,8 @@ struct CortexSetting: Sendable {
         var ours: @Sendable (String) -> String = { $0 }
         /// Turns a value of ours into one of Cortex.
         var cortex: @Sendable (String) -> String = { $0 }
+        /// The form of the value in Cortex; nil if it is the same as here.
+        var form: ValueForm?
     }
 
     /// With dots between the names.
@@ -166,9 +168,9 @@ struct CortexSetting: Sendable {
         "there is no tracing": "tracing",
     ]
 
-    private static let mode = Spelling {
-        $0.lowercased() == "false" ? "none" : "header"
-    } cortex: {
-        $0 == "none" ? "false" : "true"
-    }
+    private static let mode = Spelling(
+        ours: { $0 == "false" ? "none" : "header" },
+        cortex: { $0 == "none" ? "false" : "true" },
+        form: .boolean
+    )
 }

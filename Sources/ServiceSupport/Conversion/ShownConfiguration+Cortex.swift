@@ -58,7 +58,7 @@ extension ShownConfiguration {
             "["
                 + text.split(separator: ",").map { YAMLScalar.text(String($0)) }
                 .joined(separator: ", ") + "]"
-        case .text, .number, .boolean, .duration: YAMLScalar.text(text)
+        case .text, .number, .size, .boolean, .duration: YAMLScalar.text(text)
         }
     }
 

@@ -1,6 +1,6 @@
 internal import ClusterInterface
 internal import MetricsModel
-import Yams
+internal import YAMLCoding
 
 extension ValueType where Value == LabelSetLimits {
     /// Largest number of entries of a list.
@@ -41,7 +41,7 @@ extension ValueType where Value == LabelSetLimits {
     }
 
     private static func readEntry(
-        _ node: Node,
+        _ node: YAMLNode,
         _ place: String
     ) throws(ValueRefusal) -> (labels: Labels, maxSeries: Int) {
         var labels = Labels.empty
@@ -54,7 +54,7 @@ extension ValueType where Value == LabelSetLimits {
                     guard name == "max_series" else {
                         throw StructuredValue.refusal(place, "limits \"\(name)\", not max_series")
                     }
-                    maxSeries = Int(try StructuredValue.word(value, "max_series of \(place)"))
+                    maxSeries = value.integer
                 }
             default: throw StructuredValue.refusal(place, "has the unknown name \"\(name)\"")
             }

@@ -1,5 +1,5 @@
 internal import MetricsModel
-import Yams
+internal import YAMLCoding
 
 extension ValueType where Value == Labels {
     /// Labels by name.
@@ -10,7 +10,10 @@ extension ValueType where Value == Labels {
             .structure,
             parse: { text throws(ValueRefusal) in
                 guard let root = try StructuredValue.root(of: text) else { return .empty }
-                return try StructuredValue.labels(root, "the value")
+                // A label whose value is null is not set.
+                let entries = root.mapping?.filter { !$0.value.isNull }
+                let labels = entries.map { YAMLNode(.mapping($0)) } ?? root
+                return try StructuredValue.labels(labels, "the value")
             },
             format: { StructuredValue.text(of: $0) }
         )
@@ -21,7 +24,7 @@ extension StructuredValue {
     /// Largest number of labels in one mapping.
     private static let maximumLabelCount = 100
 
-    static func labels(_ node: Node, _ place: String) throws(ValueRefusal) -> Labels {
+    static func labels(_ node: YAMLNode, _ place: String) throws(ValueRefusal) -> Labels {
         var labels: [(String, String)] = []
         for (name, value) in try mapping(node, place) {
             let value = try word(value, "label \"\(name)\" in \(place)")

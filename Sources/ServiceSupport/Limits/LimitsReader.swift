@@ -1,5 +1,5 @@
 internal import ClusterInterface
-import Yams
+internal import YAMLCoding
 
 /// Reads limits with their values from a file, in all spellings: those of Engram, Cortex and Mimir.
 ///
@@ -54,7 +54,8 @@ struct LimitsReader {
     }
 
     /// Reads one limit.
-    mutating func take(_ name: Name, _ node: Node, _ findings: inout FileFindings) {
+    mutating func take(_ name: Name, _ node: YAMLNode, _ findings: inout FileFindings) {
+        if isConverting, node.isNull { return }
         let place = section + "." + TenantOverrides.short(name.text)
         if let key = LimitKey.named(name.text) {
             guard !values.contains(where: { $0.key.name == key.name }) else {
@@ -97,17 +98,17 @@ struct LimitsReader {
     }
 
     private func value(
-        of node: Node,
+        of node: YAMLNode,
         for key: LimitKey,
         _ name: Name,
         _ place: String,
         _ findings: inout FileFindings
     ) -> Value? {
-        guard let text = Self.text(of: node, for: key) else {
+        guard let text = key.property.text(in: node) else {
             findings.add(
                 .invalidValue(
                     key: place,
-                    value: node.scalar != nil ? "" : node.sequence == nil ? "a mapping" : "a list",
+                    value: node.text != nil ? "" : node.sequence == nil ? "a mapping" : "a list",
                     source: name.source,
                     reason: "expected \(key.property.expectation)"
                 )
@@ -127,21 +128,9 @@ struct LimitsReader {
         return Value(key: key, text: value.text, place: place, source: name.source)
     }
 
-    /// A value as text; nil if the limit has no such values.
-    private static func text(of node: Node, for key: LimitKey) -> String? {
-        if ConfigurationFile.isNull(node) { return nil }
-        if key.property.form == .structure { return StructuredValue.text(of: node) }
-        if let words = node.sequence {
-            guard key.property.form == .list else { return nil }
-            let texts = words.compactMap { $0.scalar?.string }
-            return texts.count == words.count ? texts.joined(separator: ",") : nil
-        }
-        return node.scalar?.string
-    }
-
     private mutating func takeOldSamples(
         _ name: Name,
-        _ node: Node,
+        _ node: YAMLNode,
         _ place: String,
         _ findings: inout FileFindings
     ) {
@@ -152,8 +141,8 @@ struct LimitsReader {
             if !name.isMerged { findings.add(.repeatedKey(key: place, source: name.source)) }
             return
         }
-        let text = node.scalar?.string ?? ""
-        guard isAge || Bool(text.lowercased()) != nil else {
+        let text = node.text ?? ""
+        guard isAge || node.boolean != nil else {
             findings.add(
                 .invalidValue(
                     key: place,
@@ -166,7 +155,7 @@ struct LimitsReader {
         }
         let value = Value(
             key: key,
-            text: isAge ? key.cortexValue(text).text : text.lowercased(),
+            text: isAge ? key.cortexValue(text).text : "\(node.boolean == true)",
             place: place,
             source: name.source
         )
@@ -198,6 +187,17 @@ struct LimitsReader {
                 place: place.place,
                 source: place.source
             )
+        )
+    }
+}
+
+extension LimitsReader.Name {
+    /// The key of an entry of the file at `path`.
+    init(_ entry: YAMLNode.Entry, path: String) {
+        self.init(
+            text: entry.name,
+            source: .file(path: path, line: entry.position.line),
+            isMerged: entry.isMerged
         )
     }
 }

@@ -1,5 +1,5 @@
 internal import ClusterInterface
-import Yams
+internal import YAMLCoding
 
 /// Reads the sections of an overrides file, and collects all its mistakes.
 ///
@@ -61,7 +61,7 @@ struct OverridesReader {
     /// Whether a mistake concerns more than the limits of single tenants.
     var isRefused: Bool { findings.mistakeCount > tenantMistakes }
 
-    mutating func read(_ root: Node) {
+    mutating func read(_ root: YAMLNode) {
         for (name, node) in pairs(of: root, "the file") {
             guard let section = Section.allCases.first(where: { $0.names.contains(name.text) })
             else {
@@ -102,8 +102,8 @@ struct OverridesReader {
         )
     }
 
-    private mutating func readOverrides(_ node: Node, _ section: String) {
-        guard node.mapping != nil || ConfigurationFile.isNull(node) else {
+    private mutating func readOverrides(_ node: YAMLNode, _ section: String) {
+        guard node.mapping != nil || node.isNull else {
             return refuse(node, "expected names with values below \(section)")
         }
         let start = findings.mistakeCount
@@ -117,10 +117,10 @@ struct OverridesReader {
 
     /// The content of a section by tenant.
     private mutating func tenants(
-        _ node: Node,
+        _ node: YAMLNode,
         _ section: String
-    ) -> [(tenant: String, content: Node)] {
-        var tenants: [(tenant: String, content: Node)] = []
+    ) -> [(tenant: String, content: YAMLNode)] {
+        var tenants: [(tenant: String, content: YAMLNode)] = []
         var names: Set<String> = []
         for (name, node) in pairs(of: node, section) {
             do throws(ValueRefusal) {
@@ -147,7 +147,7 @@ struct OverridesReader {
 
     /// - Parameter isGreatest: Whether the values are hard limits, for which it does not matter what a rate is for.
     private mutating func entry(
-        _ node: Node,
+        _ node: YAMLNode,
         _ place: String,
         isGreatest: Bool = false
     ) -> TenantOverrides.Entry {
@@ -182,7 +182,7 @@ struct OverridesReader {
     }
 
     /// Greatest values as text, by name of the limit.
-    private mutating func hardLimits(_ node: Node, _ place: String) -> [String: String] {
+    private mutating func hardLimits(_ node: YAMLNode, _ place: String) -> [String: String] {
         for (name, _) in pairs(of: node, place) {
             guard let key = LimitKey.named(name.text), !key.isOrdered else { continue }
             findings.add(
@@ -203,13 +203,13 @@ struct OverridesReader {
     }
 
     /// A list of limits, or `"*"` for all of them.
-    private mutating func allowed(_ node: Node, _ section: LimitsReader.Name) -> Set<String> {
-        if ConfigurationFile.isNull(node) { return [] }
+    private mutating func allowed(_ node: YAMLNode, _ section: LimitsReader.Name) -> Set<String> {
+        if node.isNull { return [] }
         guard let sequence = node.sequence else {
             findings.add(
                 .invalidValue(
                     key: section.text,
-                    value: node.scalar?.string ?? "a mapping",
+                    value: node.text ?? "a mapping",
                     source: section.source,
                     reason: "expected a list of limits, or [\"*\"] for all"
                 )
@@ -218,8 +218,8 @@ struct OverridesReader {
         }
         var names: Set<String> = []
         for word in sequence {
-            let text = word.scalar?.string ?? ""
-            let source = ValueSource.file(path: path, line: word.mark?.line ?? 0)
+            let text = word.text ?? ""
+            let source = ValueSource.file(path: path, line: word.position.line)
             let place = section.text + "." + TenantOverrides.short(text)
             if text == "*" {
                 names.formUnion(LimitKey.all.map(\.name))
@@ -250,31 +250,20 @@ struct OverridesReader {
 
     /// The entries of a mapping, merged ones last; none if there is nothing below a name.
     private mutating func pairs(
-        of node: Node,
+        of node: YAMLNode,
         _ place: String
-    ) -> [(name: LimitsReader.Name, value: Node)] {
-        if ConfigurationFile.isNull(node) { return [] }
+    ) -> [(name: LimitsReader.Name, value: YAMLNode)] {
+        if node.isNull { return [] }
         guard let mapping = node.mapping else {
             refuse(node, "expected names with values below \(place)")
             return []
         }
-        var pairs: [(name: LimitsReader.Name, value: Node)] = []
-        for (name, value, isMerged) in mapping.mergedEntries {
-            guard let text = name.scalar?.string else {
-                refuse(name, "a name is not a word")
-                continue
-            }
-            let source = ValueSource.file(path: path, line: name.mark?.line ?? 0)
-            pairs.append(
-                (LimitsReader.Name(text: text, source: source, isMerged: isMerged), value)
-            )
-        }
-        return pairs
+        return mapping.map { (LimitsReader.Name($0, path: path), $0.value) }
     }
 
-    private mutating func refuse(_ node: Node, _ problem: String) {
+    private mutating func refuse(_ node: YAMLNode, _ problem: String) {
         findings.add(
-            .fileMalformed(path: path, reason: "line \(node.mark?.line ?? 0): \(problem)")
+            .fileMalformed(path: path, reason: "line \(node.position.line): \(problem)")
         )
     }
 }

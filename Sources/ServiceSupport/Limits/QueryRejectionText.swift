@@ -1,6 +1,6 @@
 internal import ClusterInterface
 internal import MetricsModel
-import Yams
+internal import YAMLCoding
 
 extension ValueType where Value == QueryRejection {
     /// The form that Cortex has, with an `action` for each entry.
@@ -24,11 +24,13 @@ private enum QueryRejectionText {
         for (name, value) in try StructuredValue.mapping(root, "it") {
             switch name {
             case "enabled":
-                guard let isEnabled = Bool(try StructuredValue.word(value, name).lowercased())
-                else { throw StructuredValue.refusal(name, "is not true or false") }
+                guard let isEnabled = value.isNull ? false : value.boolean else {
+                    throw StructuredValue.refusal(name, "is not true or false")
+                }
                 rejection.isEnabled = isEnabled
             case "query_attributes":
-                guard let nodes = value.sequence, nodes.count <= maximumCount else {
+                guard let nodes = value.isNull ? [] : value.sequence, nodes.count <= maximumCount
+                else {
                     throw StructuredValue.refusal(name, "is not a list of up to \(maximumCount)")
                 }
                 for (index, node) in nodes.enumerated() {
@@ -40,14 +42,14 @@ private enum QueryRejectionText {
         return rejection
     }
 
-    private static func rule(_ node: Node, _ place: String) throws(ValueRefusal) -> QueryRule {
+    private static func rule(_ node: YAMLNode, _ place: String) throws(ValueRefusal) -> QueryRule {
         var rule = QueryRule()
         for (name, value) in try StructuredValue.mapping(node, place) {
             let here = "\(name) of \(place)"
             switch name {
             case "action": rule.action = try choice(value, here)
             case "api_type":
-                guard value.scalar?.string != "" else { continue }
+                guard value.text != "" else { continue }
                 rule.kind = try choice(value, here) as QueryRule.Kind
             case "regex": rule.text = try pattern(value, here)
             case "user_agent_regex": rule.userAgent = try pattern(value, here)
@@ -66,7 +68,7 @@ private enum QueryRejectionText {
     }
 
     private static func choice<Choice: RawRepresentable<String> & CaseIterable>(
-        _ node: Node,
+        _ node: YAMLNode,
         _ place: String
     ) throws(ValueRefusal) -> Choice {
         guard let choice = Choice(rawValue: try StructuredValue.word(node, place)) else {
@@ -77,7 +79,7 @@ private enum QueryRejectionText {
     }
 
     private static func pattern(
-        _ node: Node,
+        _ node: YAMLNode,
         _ place: String
     ) throws(ValueRefusal) -> SearchPattern? {
         let text = try StructuredValue.word(node, place)
@@ -90,7 +92,7 @@ private enum QueryRejectionText {
     }
 
     private static func bounds(
-        _ node: Node,
+        _ node: YAMLNode,
         _ names: (first: String, second: String),
         _ place: String
     ) throws(ValueRefusal) -> QueryRule.Bounds {

@@ -1,5 +1,5 @@
 import MetricsModel
-import Yams
+internal import YAMLCoding
 
 /// Relabelling rules and label names, as Prometheus and Cortex write them.
 private enum RelabelText {
@@ -8,7 +8,7 @@ private enum RelabelText {
     /// Largest size of one text of a rule, bytes.
     static let maximumSize = 4096
 
-    static func word(_ node: Node, _ place: String) throws(ValueRefusal) -> String {
+    static func word(_ node: YAMLNode, _ place: String) throws(ValueRefusal) -> String {
         let text = try StructuredValue.word(node, place)
         guard text.utf8.count <= maximumSize else {
             throw StructuredValue.refusal(place, "has more than \(maximumSize) bytes")
@@ -22,7 +22,7 @@ private enum RelabelText {
         }
     }
 
-    static func words(_ nodes: [Node], _ place: String) throws(ValueRefusal) -> [String] {
+    static func words(_ nodes: [YAMLNode], _ place: String) throws(ValueRefusal) -> [String] {
         try checkCount(nodes.count)
         var words: [String] = []
         for node in nodes {
@@ -79,20 +79,22 @@ extension ValueType where Value == [RelabelRule] {
         )
     }
 
-    private static func read(_ node: Node, _ place: String) throws(ValueRefusal) -> RelabelRule {
+    private static func read(_ node: YAMLNode, _ place: String) throws(ValueRefusal) -> RelabelRule
+    {
         var rule = RelabelRule()
         for (name, value) in try StructuredValue.mapping(node, place) {
             let here = "\(name) of \(place)"
             switch name {
             case "source_labels":
-                guard let sequence = value.sequence else {
+                guard let sequence = value.isNull ? [] : value.sequence else {
                     throw StructuredValue.refusal(here, "is not a list of label names")
                 }
-                rule.sourceLabels = try RelabelText.words(Array(sequence), here)
+                rule.sourceLabels = try RelabelText.words(sequence, here)
             case "separator": rule.separator = try RelabelText.word(value, here)
             case "regex": rule.regex = try RelabelText.word(value, here)
             case "modulus":
-                guard let modulus = UInt64(try RelabelText.word(value, here)) else {
+                let number = value.isNull ? "0" : value.integer.map(String.init) ?? value.text
+                guard let modulus = number.flatMap({ UInt64($0) }) else {
                     throw StructuredValue.refusal(here, "is not a whole number")
                 }
                 rule.modulus = modulus

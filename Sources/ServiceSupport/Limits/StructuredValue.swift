@@ -1,4 +1,4 @@
-import Yams
+internal import YAMLCoding
 
 /// Values of limits that are lists or mappings inside each other.
 ///
@@ -8,6 +8,11 @@ enum StructuredValue {
     static let maximumDepth = 8
     /// Largest size of a value as text, bytes.
     private static let maximumSize = 1 << 20
+    /// A text in a file is read once for each tenant that has it, so its own aliases must not multiply it much.
+    private static let limits = YAMLLimits(
+        maximumNodeCount: 50_000,
+        maximumRepeatedSize: maximumSize
+    )
 
     /// Why a value is refused, and where in it.
     static func refusal(_ place: String, _ problem: String) -> ValueRefusal {
@@ -15,53 +20,41 @@ enum StructuredValue {
     }
 
     /// The entries of a list; none if the text is empty or null.
-    static func list(of text: String) throws(ValueRefusal) -> [Node] {
+    static func list(of text: String) throws(ValueRefusal) -> [YAMLNode] {
         guard let root = try root(of: text) else { return [] }
         guard let sequence = root.sequence else {
             throw ValueRefusal(reason: "expected a list")
         }
-        return Array(sequence)
+        return sequence
     }
 
     /// The outermost node; nil if the text is empty or null.
-    static func root(of text: String) throws(ValueRefusal) -> Node? {
+    static func root(of text: String) throws(ValueRefusal) -> YAMLNode? {
         guard text.utf8.count <= maximumSize else {
             throw ValueRefusal(reason: "it has more than \(maximumSize) bytes")
         }
-        let root: Node?
-        do {
-            root = try Yams.compose(yaml: text)
-        } catch let error as YamlError {
-            throw refusal("it is not YAML:", ConfigurationFile.reason(of: error))
+        do throws(YAMLError) {
+            return try YAMLReader.document(in: text, limits: limits)
         } catch {
-            throw refusal("it is not YAML:", "\(error)")
+            throw refusal("it is not YAML:", error.description)
         }
-        guard let root, !ConfigurationFile.isNull(root) else { return nil }
-        return root
     }
 
-    /// The entries of a mapping whose names are words.
+    /// The entries of a mapping; none for null.
     static func mapping(
-        _ node: Node,
+        _ node: YAMLNode,
         _ place: String
-    ) throws(ValueRefusal) -> [(name: String, value: Node)] {
-        guard let mapping = node.mapping else {
+    ) throws(ValueRefusal) -> [(name: String, value: YAMLNode)] {
+        guard let mapping = node.isNull ? [] : node.mapping else {
             throw refusal(place, "is not a mapping of names to values")
         }
-        var pairs: [(name: String, value: Node)] = []
-        for (name, value, _) in mapping.mergedEntries {
-            guard let name = name.scalar?.string else {
-                throw refusal(place, "has a name that is not a word")
-            }
-            pairs.append((name, value))
-        }
-        return pairs
+        return mapping.map { ($0.name, $0.value) }
     }
 
-    /// The text of a scalar.
-    static func word(_ node: Node, _ place: String) throws(ValueRefusal) -> String {
-        guard let scalar = node.scalar else { throw refusal(place, "is not a single value") }
-        return scalar.string
+    /// The text of a scalar; empty for null.
+    static func word(_ node: YAMLNode, _ place: String) throws(ValueRefusal) -> String {
+        guard let text = node.text else { throw refusal(place, "is not a single value") }
+        return text
     }
 
     /// A text in quotes that JSON and YAML read in the same way, whatever is in it.
@@ -72,11 +65,11 @@ enum StructuredValue {
     }
 
     /// A node of the overrides file as the one text that other sources have; nil if it is nested too deeply.
-    static func text(of node: Node, depth: Int = 0) -> String? {
+    static func text(of node: YAMLNode, depth: Int = 0) -> String? {
         guard depth <= maximumDepth else { return nil }
-        if let scalar = node.scalar {
+        if let text = node.text {
             // The whole value may be one text in the file too.
-            return depth == 0 ? scalar.string : quoted(scalar.string)
+            return depth == 0 ? text : node.isNull ? "null" : quoted(text)
         }
         if let sequence = node.sequence {
             let items = sequence.map { text(of: $0, depth: depth + 1) }
@@ -85,10 +78,9 @@ enum StructuredValue {
         }
         guard let mapping = node.mapping else { return nil }
         var items: [String] = []
-        for (name, value, _) in mapping.mergedEntries {
-            guard let name = name.scalar?.string, let value = text(of: value, depth: depth + 1)
-            else { return nil }
-            items.append(quoted(name) + ":" + value)
+        for entry in mapping {
+            guard let value = text(of: entry.value, depth: depth + 1) else { return nil }
+            items.append(quoted(entry.name) + ":" + value)
         }
         return "{" + items.joined(separator: ",") + "}"
     }

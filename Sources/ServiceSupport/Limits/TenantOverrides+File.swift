@@ -1,10 +1,13 @@
 internal import ClusterInterface
+internal import YAMLCoding
 
 extension TenantOverrides {
     /// Largest file that is read, bytes; ten thousand tenants take less than a tenth of it.
     static let maxSize = 16 << 20
-    /// Characters of the file's text that a message repeats.
-    private static let quotedLength = 100
+    /// Enough for ten thousand tenants that each merge all limits, with rules for relabelling.
+    static let yamlLimits = YAMLLimits(maximumNodeCount: 5_000_000, maximumRepeatedSize: 128 << 20)
+    /// Bytes of the file's text that a message repeats.
+    private static let quotedSize = 100
 
     /// Reads the file that the settings name; without one, no tenant has limits of its own.
     static func load(
@@ -44,7 +47,10 @@ extension TenantOverrides {
         after earlier: TenantOverrides? = nil
     ) throws(ConfigurationError) {
         var reader = OverridesReader(path: path, defaults: defaults, isStrategySet: isStrategySet)
-        if let root = try ConfigurationFile.compose(bytes, path: path) { reader.read(root) }
+        if let root = try ConfigurationFile.document(in: bytes, path: path, limits: Self.yamlLimits)
+        {
+            reader.read(root)
+        }
         if earlier == nil || reader.isRefused { try reader.findings.check() }
         var entries = reader.entries
         for tenant in reader.refusedTenants { entries[tenant] = earlier?.fileEntry(of: tenant) }
@@ -62,6 +68,6 @@ extension TenantOverrides {
 
     /// The start of a text for a message.
     static func short(_ text: String) -> String {
-        text.count <= quotedLength ? text : text.prefix(quotedLength) + "…"
+        MessageLimits.excerpt(text, maximumSize: quotedSize)
     }
 }

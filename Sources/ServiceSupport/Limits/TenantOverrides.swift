@@ -207,7 +207,7 @@ public struct TenantOverrides: Sendable, Equatable {
         case .list: .list(text.split(separator: ",").map(String.init))
         case .boolean: .boolean(text == "true")
         case .number: Int(text).map(Value.number) ?? .text(text)
-        case .text, .duration: .text(text)
+        case .text, .size, .duration: .text(text)
         }
     }
 }

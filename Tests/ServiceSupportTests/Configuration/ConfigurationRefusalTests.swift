@@ -82,7 +82,10 @@ import Testing
         )
         #expect(refused.code == .configuration)
         let twice = try refusal(.engram, file: "http: {listen: ':1'}\nhttp: {listen: ':2'}\n")
-        #expect(twice.message == "file FILE: line 1: set twice: http")
+        #expect(
+            twice.message
+                == #"file FILE: line 2, column 1: the key "http" is already set in line 1"#
+        )
         let tab = try refusal(.engram, file: "http:\n\tlisten: ':1'\n")
         #expect(
             tab.message

@@ -148,7 +148,7 @@ import Testing
         #expect(found.warnings.isEmpty)
     }
 
-    @Test(arguments: ["maxSeries: 0x10", "maxSeries: inf", "maxSeries: 1.5", "max_exemplars: some"])
+    @Test(arguments: ["maxSeries: 0xG", "maxSeries: inf", "maxSeries: 1.5", "max_exemplars: some"])
     func `other texts are no numbers`(text: String) {
         #expect(throws: ConfigurationError.self) { try Self.read(text) }
     }

@@ -62,7 +62,8 @@ import Testing
                 + "    - {label_set: {a: b}, limits: {max_series: 2}}",
             "entry 2 has the same labels as an earlier one"
         ),
-        ("- 7", "entry 1 is not a mapping"), ("  a: b", "expected a list"), ("", "a YAML list of"),
+        ("- 7", "entry 1 is not a mapping"), ("  a: b", "expected a list"),
+        ("- " + String(repeating: "- ", count: 9) + "a", "a YAML list of"),
         ("  '[{'", "it is not YAML"),
     ])
     func `a mistake is named`(yaml: String, part: String) throws {

@@ -196,7 +196,10 @@ import Testing
             "overrides:\n  __markers__: {}\n",
             "overrides: \"__markers__\" from file FILE, line 2 is refused: ", tenant
         ),
-        ("overrides: {a: {}, a: {}}\n", "file FILE: line 1: set twice: a", ""),
+        (
+            "overrides: {a: {}, a: {}}\n", "file FILE: line 1, column 20: ",
+            #"the key "a" is already set in line 1"#
+        ),
         (
             "overides: {}\n", "unknown key overides in file FILE, line 1; ",
             "did you mean overrides?"
@@ -207,7 +210,10 @@ import Testing
             "overrides: {a: 1}\n", "file FILE: line 1: ",
             "expected names with values below overrides.a"
         ),
-        ("overrides: {[a]: {}}\n", "file FILE: line 1: a name is not a word", ""),
+        (
+            "overrides: {[a]: {}}\n", "file FILE: line 1, column 13: ",
+            "a key must be a text, not a list or a mapping"
+        ),
         ("a: 'unfinished\n", "file FILE: line 2, column 1: found unexpected end of stream", ""),
     ]
 

@@ -1,0 +1,124 @@
+internal import MetricsModel
+internal import PromQL
+internal import YAMLCoding
+
+/// The YAML of stored groups.
+enum GroupForm {
+    private static let groupFields: [ByteString] = [
+        "name", "interval", "query_offset", "limit", "source_tenants", "rules", "labels",
+    ]
+    private static let ruleFields: [ByteString] = [
+        "record", "alert", "expr", "for", "keep_firing_for", "labels", "annotations",
+    ]
+    private static let durationFields: Set<ByteString> = [
+        "interval", "query_offset", "evaluation_delay", "for", "keep_firing_for",
+    ]
+
+    /// The group as a rule file has it: without fields of Mimir that have no effect here, and with the old name of one
+    /// replaced.
+    ///
+    /// Earlier versions stored a field that was null with the text "null" or "~". Where that text cannot be meant, the
+    /// field is dropped.
+    static func adapted(_ group: YAMLNode) -> YAMLNode {
+        guard var entries = group.mapping?.filter({ !isNullDuration($0) }) else { return group }
+        entries.removeAll {
+            $0.key == "align_evaluation_time_on_interval"
+                && ($0.value.isNull || $0.value.boolean == false)
+        }
+        let hasOffset = entries.contains { $0.key == "query_offset" }
+        for (index, entry) in entries.enumerated() {
+            if entry.key == "evaluation_delay", !hasOffset { entries[index].key = "query_offset" }
+            if entry.key == "rules", let rules = entry.value.sequence {
+                entries[index].value.content = .sequence(rules.map(adaptedRule))
+            }
+        }
+        return YAMLNode(.mapping(entries), at: group.position)
+    }
+
+    private static func adaptedRule(_ rule: YAMLNode) -> YAMLNode {
+        guard var entries = rule.mapping?.filter({ !isNullDuration($0) }) else { return rule }
+        let names = entries.filter { isName($0) && $0.value.text != "" }
+        if names.count == 2, let unset = names.first(where: isSpelledAsNull) {
+            entries.removeAll { $0.key == unset.key }
+        }
+        return YAMLNode(.mapping(entries), at: rule.position)
+    }
+
+    private static func isName(_ entry: YAMLNode.Entry) -> Bool {
+        entry.key == "record" || entry.key == "alert"
+    }
+
+    private static func isNullDuration(_ entry: YAMLNode.Entry) -> Bool {
+        durationFields.contains(entry.key) && (entry.value.isNull || isSpelledAsNull(entry))
+    }
+
+    private static func isSpelledAsNull(_ entry: YAMLNode.Entry) -> Bool {
+        entry.value.text.map { !$0.isEmpty && YAMLNode.isSpellingOfNull($0) } ?? false
+    }
+
+    /// A group without a mistake as it is stored.
+    ///
+    /// - Parameter limit: The value that its field `limit` was read as.
+    static func normalized(_ group: YAMLNode, limit: Int) -> YAMLNode {
+        selected(groupFields, of: group) { name, value in
+            switch name {
+            case "rules": list(value, normalizedRule)
+            case "labels": texts(value)
+            case "source_tenants": list(value, text)
+            case "limit": limit == 0 ? nil : YAMLNode(.scalar("\(limit)", .plain))
+            default: scalar(name, value)
+            }
+        }
+    }
+
+    private static func normalizedRule(_ rule: YAMLNode) -> YAMLNode {
+        selected(ruleFields, of: rule) { name, value in
+            name == "labels" || name == "annotations" ? texts(value) : scalar(name, value)
+        }
+    }
+
+    /// The fields that are not empty and that `change` keeps, in a fixed order.
+    private static func selected(
+        _ names: [ByteString],
+        of node: YAMLNode,
+        _ change: (ByteString, YAMLNode) -> YAMLNode?
+    ) -> YAMLNode {
+        let entries = names.compactMap { name -> YAMLNode.Entry? in
+            guard let value = node[name], !isEmpty(value) else { return nil }
+            return change(name, value).map { YAMLNode.Entry(name.string, $0) }
+        }
+        return YAMLNode(.mapping(entries))
+    }
+
+    private static func isEmpty(_ value: YAMLNode) -> Bool {
+        switch value.content {
+        case .scalar: value.text == ""
+        case .sequence(let elements): elements.isEmpty
+        case .mapping(let entries): entries.isEmpty
+        }
+    }
+
+    /// A duration in its canonical form, or a text as it is; nil for a duration that is the default.
+    private static func scalar(_ name: ByteString, _ value: YAMLNode) -> YAMLNode? {
+        guard durationFields.contains(name),
+            let milliseconds = try? RuleDuration.milliseconds(value.text ?? "")
+        else { return text(value) }
+        // An offset of 0 is not the default of the tenant.
+        guard milliseconds != 0 || name == "query_offset" else { return nil }
+        return YAMLNode(.scalar(DurationText.text(milliseconds: milliseconds), .plain))
+    }
+
+    private static func list(_ node: YAMLNode, _ change: (YAMLNode) -> YAMLNode) -> YAMLNode {
+        YAMLNode(.sequence((node.sequence ?? []).map(change)))
+    }
+
+    private static func texts(_ node: YAMLNode) -> YAMLNode {
+        YAMLNode(.mapping((node.mapping ?? []).map { YAMLNode.Entry($0.name, text($0.value)) }))
+    }
+
+    /// In quotes, so that a number stays a text, or as a block if it has several lines.
+    private static func text(_ node: YAMLNode) -> YAMLNode {
+        let text = node.text ?? ""
+        return YAMLNode(.scalar(text, text.utf8.contains(UInt8(ascii: "\n")) ? .block : .quoted))
+    }
+}

@@ -1,0 +1,20 @@
+/// How much is said about the mistakes of one file or body.
+///
+/// Aliases repeat mistakes too, and a name in a message can be as long as the file.
+public enum MessageLimits {
+    /// Most mistakes that are listed; further ones are only counted.
+    public static let maximumCount = 100
+    /// Most bytes of a name or a value that a message repeats.
+    public static let maximumExcerptSize = 200
+    /// Most bytes of the reason in a message.
+    public static let maximumReasonSize = 1000
+
+    /// A text, or its start and "…" if it has more than `maximumSize` bytes.
+    public static func excerpt(_ text: String, maximumSize: Int = maximumExcerptSize) -> String {
+        let bytes = text.utf8
+        guard bytes.count > maximumSize else { return text }
+        var end = bytes.index(bytes.startIndex, offsetBy: maximumSize)
+        while UTF8.isContinuation(bytes[end]) { end = bytes.index(before: end) }
+        return String(decoding: bytes[..<end], as: UTF8.self) + "…"
+    }
+}

@@ -1,0 +1,25 @@
+/// How much a YAML text may grow when it is read.
+///
+/// An alias takes a few bytes and stands for all that its anchor has, so ten short lines can stand for billions of
+/// values. The reader adds up what each alias stands for, without copying it. Code that walks a document that was read
+/// within these limits needs no limits of its own for that.
+public struct YAMLLimits: Sendable {
+    /// Most lists and mappings inside each other, also through aliases.
+    public static let maximumDepth = 100
+
+    /// Most keys, scalars, lists and mappings; one that is repeated by an alias or a merge key counts each time.
+    public var maximumNodeCount: Int
+    /// Most bytes of keys and scalars that aliases repeat.
+    public var maximumRepeatedSize: Int
+
+    /// For files, unless their kind has other limits.
+    public static let standard = YAMLLimits(
+        maximumNodeCount: 1_000_000,
+        maximumRepeatedSize: 64 << 20
+    )
+
+    public init(maximumNodeCount: Int, maximumRepeatedSize: Int) {
+        self.maximumNodeCount = maximumNodeCount
+        self.maximumRepeatedSize = maximumRepeatedSize
+    }
+}

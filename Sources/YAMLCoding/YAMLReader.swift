@@ -1,0 +1,199 @@
+internal import MetricsModel
+
+/// Reads YAML; every file and every body goes through it.
+///
+/// Time and memory are linear in the size of the text and in ``YAMLLimits/maximumNodeCount``.
+public struct YAMLReader {
+    /// A value, and the number of lists and mappings inside each other that it has.
+    private typealias Measured = (node: YAMLNode, height: Int)
+
+    /// What an alias stands for.
+    private struct Anchor {
+        let value: Measured
+        let nodeCount: Int
+        let size: Int
+    }
+
+    private let parser: EventParser
+    private let limits: YAMLLimits
+    private var anchors: [ByteString: Anchor] = [:]
+    /// All nodes so far, with those that aliases repeat.
+    private var nodeCount = 0
+    /// The bytes of these nodes.
+    private var size = 0
+    /// The part of ``size`` that aliases repeat.
+    private var repeatedSize = 0
+
+    /// Reads a text with one document; empty documents may follow it.
+    ///
+    /// - Returns: nil if the document is empty or null.
+    public static func document(
+        in text: String,
+        limits: YAMLLimits = .standard
+    ) throws(YAMLError) -> YAMLNode? {
+        var reader = YAMLReader(text, limits)
+        let root = try reader.firstDocument()
+        try reader.expectEnd()
+        return root
+    }
+
+    /// Reads the first document of a text that may have more.
+    ///
+    /// - Returns: The document, or nil if it is empty or null; and where more than empty documents follow, if they do.
+    public static func firstDocument(
+        in text: String,
+        limits: YAMLLimits = .standard
+    ) throws(YAMLError) -> (root: YAMLNode?, rest: YAMLPosition?) {
+        var reader = YAMLReader(text, limits)
+        let root = try reader.firstDocument()
+        do throws(YAMLError) {
+            try reader.expectEnd()
+            return (root, nil)
+        } catch {
+            return (root, error.position)
+        }
+    }
+
+    private init(_ text: String, _ limits: YAMLLimits) {
+        parser = EventParser(text)
+        self.limits = limits
+    }
+
+    private mutating func firstDocument() throws(YAMLError) -> YAMLNode? {
+        guard case .documentStart = try parser.next().kind,
+            let root = try value(depth: 0)?.node
+        else { return nil }
+        _ = try parser.next()
+        return root.isNull ? nil : root
+    }
+
+    private func expectEnd() throws(YAMLError) {
+        while case let start = try parser.next(), case .documentStart = start.kind {
+            guard case .scalar(let text, .plain) = try parser.next().kind,
+                YAMLNode.isSpellingOfNull(text)
+            else { throw YAMLError(.secondDocument, at: start.position) }
+            _ = try parser.next()
+        }
+    }
+
+    /// The next value; nil at the end of the list or mapping around it.
+    ///
+    /// - Parameter depth: The number of lists and mappings around it.
+    private mutating func value(depth: Int) throws(YAMLError) -> Measured? {
+        let event = try parser.next()
+        let before = (nodeCount: nodeCount, size: size)
+        let value: Measured
+        switch event.kind {
+        case .end, .endOfText, .documentStart: return nil
+        case .alias(let name): return try alias(name, at: event.position, depth: depth)
+        case .scalar(let text, let style):
+            size += text.utf8.count
+            value = (YAMLNode(.scalar(text, style), at: event.position), 0)
+        case .sequenceStart: value = try sequence(at: event.position, depth: depth + 1)
+        case .mappingStart: value = try mapping(at: event.position, depth: depth + 1)
+        }
+        try count(nodes: 1, at: event.position)
+        if let name = event.anchor {
+            anchors[name] = Anchor(
+                value: value,
+                nodeCount: nodeCount - before.nodeCount,
+                size: size - before.size
+            )
+        }
+        return value
+    }
+
+    private mutating func alias(
+        _ name: ByteString,
+        at position: YAMLPosition,
+        depth: Int
+    ) throws(YAMLError) -> Measured {
+        // An anchor is known only once its value is complete, so no value can contain itself.
+        guard let anchor = anchors[name] else { throw YAMLError(.aliasWithoutAnchor, at: position) }
+        try check(depth: depth + anchor.value.height, at: position)
+        try count(nodes: anchor.nodeCount, at: position)
+        size += anchor.size
+        repeatedSize += anchor.size
+        guard repeatedSize <= limits.maximumRepeatedSize else {
+            throw YAMLError(.tooMuchRepeated(limit: limits.maximumRepeatedSize), at: position)
+        }
+        return anchor.value
+    }
+
+    private mutating func sequence(
+        at position: YAMLPosition,
+        depth: Int
+    ) throws(YAMLError) -> Measured {
+        try check(depth: depth, at: position)
+        var elements: [YAMLNode] = []
+        var height = 1
+        while let element = try value(depth: depth) {
+            elements.append(element.node)
+            height = max(height, element.height + 1)
+        }
+        return (YAMLNode(.sequence(elements), at: position), height)
+    }
+
+    /// A mapping's own entry replaces a merged one with the same key, and so does one that is merged earlier.
+    private mutating func mapping(
+        at position: YAMLPosition,
+        depth: Int
+    ) throws(YAMLError) -> Measured {
+        try check(depth: depth, at: position)
+        var entries: [YAMLNode.Entry] = []
+        var merged: [YAMLNode.Entry] = []
+        var lines: [ByteString: Int] = [:]
+        var height = 1
+        while let key = try value(depth: depth)?.node, let value = try value(depth: depth) {
+            guard case .scalar(let name, let style) = key.content else {
+                throw YAMLError(.keyIsNotScalar, at: key.position)
+            }
+            if name == "<<", style == .plain {
+                merged += try self.entries(toMerge: value.node, at: key.position)
+                height = max(height, value.node.sequence == nil ? value.height : value.height - 1)
+                continue
+            }
+            if let line = lines.updateValue(key.position.line, forKey: ByteString(name)) {
+                let excerpt = MessageLimits.excerpt(name)
+                throw YAMLError(.repeatedKey(key: excerpt, firstLine: line), at: key.position)
+            }
+            entries.append(YAMLNode.Entry(name, value.node, at: key.position))
+            height = max(height, value.height + 1)
+        }
+        for var entry in merged where lines.updateValue(0, forKey: entry.key) == nil {
+            entry.isMerged = true
+            entries.append(entry)
+        }
+        return (YAMLNode(.mapping(entries), at: position), height)
+    }
+
+    /// The entries behind `<<: *small` or `<<: [*small, *late]`.
+    private mutating func entries(
+        toMerge node: YAMLNode,
+        at position: YAMLPosition
+    ) throws(YAMLError) -> [YAMLNode.Entry] {
+        var entries: [YAMLNode.Entry] = []
+        for source in node.sequence ?? [node] where !source.isNull {
+            guard let mapping = source.mapping else {
+                throw YAMLError(.mergedValueIsNotMapping, at: position)
+            }
+            // Merge keys inside each other copy the same entries again, also without an alias.
+            try count(nodes: mapping.count, at: position)
+            entries += mapping
+        }
+        return entries
+    }
+
+    private mutating func count(nodes: Int, at position: YAMLPosition) throws(YAMLError) {
+        nodeCount += nodes
+        guard nodeCount <= limits.maximumNodeCount else {
+            throw YAMLError(.tooManyNodes(limit: limits.maximumNodeCount), at: position)
+        }
+    }
+
+    private func check(depth: Int, at position: YAMLPosition) throws(YAMLError) {
+        guard depth <= YAMLLimits.maximumDepth else {
+            throw YAMLError(.tooDeep(limit: YAMLLimits.maximumDepth), at: position)
+        }
+    }
+}

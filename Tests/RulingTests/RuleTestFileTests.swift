@@ -1,0 +1,60 @@
+import RuleScripts
+import Ruling
+import Testing
+
+@Suite struct RuleTestFileTests {
+    private func failures(_ test: String) async throws -> [String] {
+        let rules = "groups: [{name: g, rules: [{alert: Down, expr: up == 0}]}]"
+        let run = RuleTestRun(
+            try RuleTestFile(yaml: "tests: [{\(test)}]"),
+            groups: try RuleFile(yaml: rules).groups
+        )
+        let result = await run.run()
+        #expect(result.checkCount == 1)
+        return result.failures
+    }
+
+    @Test(arguments: [
+        "input_series: [{series: up, values: null}, {series: down}], promql_expr_test: [{expr: up, exp_samples: ~}]",
+        "input_series: [{series: up, values: 0 0}], alert_rule_test: [{alertname: Down, exp_alerts: [{exp_labels: {pod: null}}]}]",
+        "promql_expr_test: [{expr: 1500000, eval_time: 0, exp_samples: [{value: 1_500_000}]}]",
+        "promql_expr_test: [{expr: -1/0, exp_samples: [{value: -.inf}]}]",
+        "promql_expr_test: [{<<: {expr: time()}, eval_time: 1m, exp_samples: [{value: 60}]}]",
+        "start_timestamp: 1_600_000_000, input_series: [{series: up, values: 0 0}], promql_expr_test: [{expr: timestamp(up), eval_time: 1m, exp_samples: [{value: 1600000060}]}]",
+        "start_timestamp: 2020-09-13T14:26:40+02:00, promql_expr_test: [{expr: time(), exp_samples: [{value: 1600000000}]}]",
+    ])
+    func `nulls, numbers, times and merge keys are read as promtool reads them`(
+        test: String
+    ) async throws {
+        #expect(try await failures(test) == [])
+    }
+
+    @Test func `a label that only looks like the expected one fails the check`() async throws {
+        let test =
+            "input_series: [{series: 'up{a=\"\u{e9}\"}', values: 0}], "
+            + "alert_rule_test: [{alertname: Down, exp_alerts: [{exp_labels: {a: e\u{301}}}]}]"
+        #expect(try await failures(test).count == 1)
+    }
+
+    @Test(arguments: [
+        (
+            "tests:\n\t- name: a",
+            "2:1: found character that cannot start any token; indent with spaces, not with tabs"
+        ),
+        ("tests:\n- alert_rule_tests: []", #"2:3: a test has no field "alert_rule_tests""#),
+        (
+            "tests:\n- promql_expr_test: [{eval_time: 1m}]",
+            "2:22: a check of an expression has no expr"
+        ),
+        ("tests: {}", "1:8: tests must be a list"),
+        (
+            "tests: []\n---\ntests: []",
+            "2:1: a second YAML document starts here; only one is allowed"
+        ),
+        ("# nothing", "1:1: the file is empty"),
+    ])
+    func `a mistake is named with line and cause`(yaml: String, message: String) {
+        let error = #expect(throws: RuleFileError.self) { try RuleTestFile(yaml: yaml) }
+        #expect(error?.description == message)
+    }
+}
