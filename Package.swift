@@ -385,6 +385,7 @@ let package = Package(
             swiftSettings: strict
         ),
         .testTarget(name: "ArchitectureTests", swiftSettings: strict),
+        .testTarget(name: "TestRunnerTests", dependencies: ["TestSupport"], swiftSettings: strict),
         .testTarget(
             name: "RulingTests",
             dependencies: [
