@@ -103,8 +103,9 @@ import Testing
         #expect(!run.lines.contains { $0.hasPrefix("== requests") && $0.contains(" 0 failed") })
     }
 
-    @Test(arguments: [passed, passed + end])
-    func `a crash outside of any test counts as a failure`(output: String) throws {
+    @Test(arguments: [false, true])
+    func `a crash outside of any test counts as a failure`(isAfterLastLine: Bool) throws {
+        let output = Self.passed + (isAfterLastLine ? Self.end : "")
         let run = try run(output, ending: "kill -KILL $$", pattern: "PrometheusAPITests")
         #expect(run.status == 1)
         #expect(
