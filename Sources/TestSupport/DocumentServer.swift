@@ -17,8 +17,10 @@ public final class DocumentServer: Sendable {
                 let received = try? connection.readBody(headers)
             else { return }
             last.withLock { $0 = (headers, String(decoding: received, as: UTF8.self)) }
-            requests.add(1, ordering: .relaxed)
-            let (status, body) = answer.withLock { $0 }
+            let (status, body) = answer.withLock { answer in
+                requests.add(1, ordering: .relaxed)
+                return answer
+            }
             let head =
                 "HTTP/1.1 \(status) Answer\r\nConnection: close\r\n"
                 + "Content-Length: \(body.utf8.count)\r\n\r\n"
@@ -57,7 +59,12 @@ public final class DocumentServer: Sendable {
     /// The headers of the last request, with names in lower case.
     public var lastHeaders: [String: String] { state.last.withLock { $0.headers } }
 
-    public func answer(_ body: String, status: Int = 200) {
-        state.answer.withLock { $0 = (status, body) }
+    /// - Returns: The number of requests that got an earlier answer.
+    @discardableResult
+    public func answer(_ body: String, status: Int = 200) -> Int {
+        state.answer.withLock { answer in
+            answer = (status, body)
+            return requests
+        }
     }
 }

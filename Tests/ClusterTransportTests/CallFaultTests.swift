@@ -114,7 +114,8 @@ import Testing
 
     @Test func `the work for a client that has fallen silent ends`() async throws {
         var settings = Loopback.settings
-        settings.keepaliveTime = .milliseconds(600)
+        // The write has to start before the silence is noticed, also on a busy machine.
+        settings.keepaliveTime = .seconds(2)
         let cancelled = Event()
         let ingester = FakeIngester(write: { _ in
             defer { cancelled.signal() }

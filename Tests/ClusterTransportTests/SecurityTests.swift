@@ -8,7 +8,10 @@ import Testing
 @testable import ClusterTransport
 
 /// TLS with certificates on both ends, made by `openssl` for each test.
-@Suite(.timeLimit(.minutes(2)), .enabled(if: TestAuthority.unavailableReason == nil))
+@Suite(
+    .timeLimit(.minutes(2)),
+    .enabled(if: TestAuthority.unavailableReason == nil, "openssl is not installed")
+)
 struct SecurityTests {
     private let authority: TestAuthority
     private let ingester: Identity

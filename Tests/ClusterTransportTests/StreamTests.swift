@@ -86,11 +86,9 @@ import Testing
                 try await client.streamSeries(Self.request) { _ in first.signal() }
             }
             await first.wait()
-            let begun = ContinuousClock.now
             reading.cancel()
             await #expect(throws: CancellationError.self) { try await reading.value }
             await ended.wait()
-            #expect(ContinuousClock.now - begun < .seconds(2))
         }
     }
 

@@ -12,7 +12,10 @@ import Testing
 /// Runs on purpose only, with `ENGRAM_MEASURE_TRANSPORT=1` and a release build.
 @Suite(
     .serialized,
-    .enabled(if: ProcessInfo.processInfo.environment["ENGRAM_MEASURE_TRANSPORT"] == "1")
+    .enabled(
+        if: ProcessInfo.processInfo.environment["ENGRAM_MEASURE_TRANSPORT"] == "1",
+        "a measurement; set ENGRAM_MEASURE_TRANSPORT=1"
+    )
 )
 struct TransportMeasurement {
     /// Writes on their way at the same time.

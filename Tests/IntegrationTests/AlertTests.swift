@@ -7,10 +7,9 @@ import Testing
 extension IntegrationTests {
     /// The rules of `deploy/alerts` in a real Prometheus.
     @Suite(
-        .enabled(
-            if: PrometheusProcess.isInstalled && ThrowawayPostgres.unavailableReason == nil
-                && TestAuthority.unavailableReason == nil
-        )
+        .enabled(if: PrometheusProcess.isInstalled, "prometheus is not installed"),
+        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"),
+        .enabled(if: TestAuthority.unavailableReason == nil, "openssl is not installed")
     )
     struct AlertTests {}
 }
@@ -18,7 +17,7 @@ extension IntegrationTests {
 extension IntegrationTests.AlertTests {
     private static let tenant = "crowded"
 
-    @Test(.timeLimit(.minutes(4)))
+    @Test(.timeLimit(.minutes(10)))
     func `each thing that breaks in a cluster raises its alert`() throws {
         let authority = try TestAuthority()
         // Valid for a day.
@@ -91,8 +90,9 @@ extension IntegrationTests.AlertTests {
     }
 
     @Test(
-        .timeLimit(.minutes(4)),
-        .enabled(if: SmallDisk.isPossible && PostgresExporter.isInstalled)
+        .timeLimit(.minutes(10)),
+        .enabled(if: SmallDisk.isPossible, "the machine allows no mount of a small disk"),
+        .enabled(if: PostgresExporter.isInstalled, "postgres_exporter is not installed")
     )
     func `each thing that breaks on one machine or in its database raises its alert`() throws {
         let postgres = try ThrowawayPostgres.start(settings: [

@@ -62,7 +62,10 @@ extension IntegrationTests.AlertmanagerTests {
         }
     }
 
-    @Test(.timeLimit(.minutes(2)), .enabled(if: AlertmanagerProcess.isInstalled))
+    @Test(
+        .timeLimit(.minutes(10)),
+        .enabled(if: AlertmanagerProcess.isInstalled, "Alertmanager is not installed")
+    )
     func `two workers raise one alert, and a webhook gets what Alertmanager sends`() throws {
         let (throughAlertmanager, direct) = (try DocumentServer(""), try DocumentServer(""))
         let alertmanager = try AlertmanagerProcess(webhook: throughAlertmanager.port)
@@ -126,8 +129,9 @@ extension IntegrationTests.AlertmanagerTests {
     }
 
     @Test(
-        .timeLimit(.minutes(2)),
-        .enabled(if: AlertmanagerProcess.isInstalled && TestAuthority.unavailableReason == nil)
+        .timeLimit(.minutes(10)),
+        .enabled(if: AlertmanagerProcess.isInstalled, "Alertmanager is not installed"),
+        .enabled(if: TestAuthority.unavailableReason == nil, "openssl is not installed")
     )
     func `an Alertmanager with certificates on both sides and a password gets alerts`() throws {
         let authority = try TestAuthority()

@@ -81,7 +81,7 @@ extension IntegrationTests.BackfillTests {
         #expect(try engram.stop() == 0)
     }
 
-    @Test(.timeLimit(.minutes(1)))
+    @Test(.timeLimit(.minutes(5)))
     func `too old samples and rules that read themselves are explained`() throws {
         let engram = try EngramProcess.single(["--limits-late-window", "10m"])
         let folder = try ScratchFolder("backfill")

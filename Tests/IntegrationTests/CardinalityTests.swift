@@ -38,7 +38,7 @@ extension IntegrationTests.CardinalityTests {
         return (lines.dropLast().joined(separator: "\n"), String(lines.last ?? ""))
     }
 
-    @Test(.timeLimit(.minutes(2)))
+    @Test(.timeLimit(.minutes(10)))
     func `counts are exact and the same before and after a flush, and blocks verify`() throws {
         let engram = try EngramProcess.single()
         try push(to: engram)
@@ -101,7 +101,10 @@ extension IntegrationTests.CardinalityTests {
         #expect(try failing(["list", "--store-url", "mysql:x"]).status == "exit 78")
     }
 
-    @Test(.timeLimit(.minutes(3)), .enabled(if: ThrowawayPostgres.unavailableReason == nil))
+    @Test(
+        .timeLimit(.minutes(10)),
+        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
+    )
     func `replicas count once, before and after a flush of a cluster, and its blocks verify`()
         throws
     {

@@ -5,14 +5,14 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil))
+    @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
     struct ClusterFaultTests {}
 }
 
 extension IntegrationTests.ClusterFaultTests {
     private static let tenant = "faults"
 
-    @Test(.timeLimit(.minutes(4)))
+    @Test(.timeLimit(.minutes(10)))
     func `after one ingester is killed writes and queries continue, and nothing is lost`() throws {
         let cluster = try LocalCluster()
         var random = SeededGenerator(seed: 8)
@@ -31,7 +31,7 @@ extension IntegrationTests.ClusterFaultTests {
         try load.check("all flushed")
     }
 
-    @Test(.timeLimit(.minutes(4)))
+    @Test(.timeLimit(.minutes(10)))
     func `after a whole zone is killed writes and queries continue, and nothing is lost`() throws {
         let cluster = try LocalCluster(ingestersPerZone: 2)
         var load = ClusterLoad(cluster, tenant: Self.tenant)
@@ -44,11 +44,11 @@ extension IntegrationTests.ClusterFaultTests {
         try load.check("all flushed")
     }
 
-    @Test(.timeLimit(.minutes(4)))
+    @Test(.timeLimit(.minutes(10)))
     func `if an ingester returns without its disk no acknowledged sample is lost`() throws {
         let cluster = try LocalCluster()
         var load = ClusterLoad(cluster, tenant: Self.tenant)
-        try load.run { breathe(0.5) }
+        try load.run(atLeast: 0.5)
         let victim = cluster.ingesters[1]
         try load.run {
             victim.killNow()
@@ -59,7 +59,7 @@ extension IntegrationTests.ClusterFaultTests {
         try cluster.awaitRing()
         try cluster.awaitConnections(tenant: "probe")
         try load.check("its disk is empty")
-        try load.run { breathe(0.3) }
+        try load.run(atLeast: 0.3)
         try load.expectNoRefusal("after its return")
         try cluster.flush()
         try load.check("all flushed")
@@ -82,7 +82,7 @@ extension IntegrationTests.ClusterFaultTests {
         // The other ingesters have every sample that they have acknowledged.
         try load.check("\(stage), without them")
         let before = load.acknowledgedCount
-        try load.run { breathe(0.3) }
+        try load.run(atLeast: 0.3)
         try load.expectNoRefusal("\(stage), without them")
         #expect(load.acknowledgedCount > before)
         for victim in victims { try victim.start() }
@@ -92,19 +92,19 @@ extension IntegrationTests.ClusterFaultTests {
         try load.check("\(stage), all back")
     }
 
-    @Test(.timeLimit(.minutes(4)))
+    @Test(.timeLimit(.minutes(10)))
     func `an ingester that hangs delays neither writes nor queries`() throws {
         let cluster = try LocalCluster()
         var load = ClusterLoad(cluster, tenant: Self.tenant)
-        try load.run { breathe(0.5) }
+        try load.run(atLeast: 0.5)
         let victim = cluster.ingesters[2]
         victim.pause()
         // Longer than distributors need to notice it, and shorter than the heartbeat timeout.
-        try load.run { breathe(4) }
+        try load.run(atLeast: 4)
         try load.expectNoRefusal("while one hangs")
         try load.check("one hangs")
         let before = load.acknowledgedCount
-        try load.run { breathe(0.5) }
+        try load.run(atLeast: 0.5)
         try load.expectNoRefusal("while one is known to hang")
         #expect(load.acknowledgedCount > before)
         victim.resume()
@@ -112,7 +112,7 @@ extension IntegrationTests.ClusterFaultTests {
         try load.check("it goes on")
     }
 
-    @Test(.timeLimit(.minutes(3)))
+    @Test(.timeLimit(.minutes(10)))
     func `kill -9 of all ingesters at once loses no acknowledged sample`() throws {
         let cluster = try LocalCluster()
         var load = ClusterLoad(cluster, tenant: Self.tenant)
@@ -134,11 +134,11 @@ extension IntegrationTests.ClusterFaultTests {
         }
     }
 
-    @Test(.timeLimit(.minutes(4)))
+    @Test(.timeLimit(.minutes(10)))
     func `during a rolling restart no write is refused and no sample is missing`() throws {
         let cluster = try LocalCluster()
         var load = ClusterLoad(cluster, tenant: Self.tenant)
-        try load.run { breathe(0.3) }
+        try load.run(atLeast: 0.3)
         let settled = try SettledAnswer(load, of: Self.tenant, in: cluster)
         for (round, ingester) in cluster.ingesters.enumerated() {
             try settled.expectNoOther("round \(round)") {
@@ -154,11 +154,11 @@ extension IntegrationTests.ClusterFaultTests {
         }
     }
 
-    @Test(.timeLimit(.minutes(3)))
+    @Test(.timeLimit(.minutes(10)))
     func `without a quorum no write is acknowledged, and no query is incomplete`() throws {
         let cluster = try LocalCluster()
         var load = ClusterLoad(cluster, tenant: Self.tenant)
-        try load.run { breathe(0.3) }
+        try load.run(atLeast: 0.3)
         for ingester in cluster.ingesters.dropFirst() { ingester.killNow() }
 
         var body = WriteRequestEncoder()
@@ -189,21 +189,21 @@ extension IntegrationTests.ClusterFaultTests {
         #expect(try cluster.send(HTTPRequest.push(body).tenant(Self.tenant)).status == 204)
     }
 
-    @Test(.timeLimit(.minutes(4)))
+    @Test(.timeLimit(.minutes(10)))
     func `without the database writes continue, and all samples are stored later`() throws {
         let cluster = try LocalCluster()
         var load = ClusterLoad(cluster, tenant: Self.tenant)
-        try load.run { breathe(0.3) }
+        try load.run(atLeast: 0.3)
         try cluster.flush()
-        try load.run { breathe(0.3) }
+        try load.run(atLeast: 0.3)
         try load.check("before")
 
         cluster.postgres.stopImmediately()
-        try load.run { breathe(1) }
+        try load.run(atLeast: 1)
         try load.expectNoRefusal("without the database")
         let before = load.acknowledgedCount
         breathe(2)
-        try load.run { breathe(0.5) }
+        try load.run(atLeast: 0.5)
         try load.expectNoRefusal("without the database for a while")
         #expect(load.acknowledgedCount > before)
         for querier in cluster.queriers {

@@ -4,7 +4,7 @@ import Testing
 
 extension IntegrationTests {
     /// Rules that the queriers of a cluster evaluate together.
-    @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil))
+    @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
     struct ClusterRuleTests {}
 }
 
@@ -12,7 +12,7 @@ extension IntegrationTests.ClusterRuleTests {
     private static let tenant = "rules"
     private static let names = (0..<12).map { "recording_\($0)" }
 
-    @Test(.timeLimit(.minutes(4)))
+    @Test(.timeLimit(.minutes(10)))
     func `if a querier is killed another one goes on with its rules, and no evaluation is missing`()
         throws
     {

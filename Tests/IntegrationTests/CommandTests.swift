@@ -43,7 +43,7 @@ extension IntegrationTests.CommandTests {
         #expect(try engram.threadNames().contains("jemalloc_bg_thd"))
     }
 
-    @Test(.enabled(if: ThrowawayPostgres.unavailableReason == nil))
+    @Test(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
     func `a server that migrates at its start does not ask for engram migrate`() throws {
         let url = try ThrowawayPostgres.shared.get().freshDatabase()
         let engram = try EngramProcess.single(["--store-url", url])

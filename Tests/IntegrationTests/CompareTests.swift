@@ -4,12 +4,13 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    @Suite(.enabled(if: PrometheusProcess.isInstalled)) struct CompareTests {}
+    @Suite(.enabled(if: PrometheusProcess.isInstalled, "prometheus is not installed"))
+    struct CompareTests {}
 }
 
 /// `engram compare` between Engram and the Prometheus that writes to it.
 extension IntegrationTests.CompareTests {
-    @Test(.timeLimit(.minutes(2)))
+    @Test(.timeLimit(.minutes(10)))
     func `two servers with the same samples agree, and a difference is named`() throws {
         let engram = try EngramProcess.single()
         let prometheus = try PrometheusProcess(targets: [], receivers: [engram.port])

@@ -73,7 +73,7 @@ extension IntegrationTests.ConfigurationTests {
         }
     }
 
-    @Test(.enabled(if: ThrowawayPostgres.unavailableReason == nil))
+    @Test(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
     func `passwords are masked by --check-config and by /config`() throws {
         let secret = "pa55-w0rd"
         // The server accepts any password.

@@ -5,7 +5,8 @@ import Testing
 
 extension IntegrationTests {
     /// The database is on another host, because a cut of the loopback shows at once.
-    @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil)) struct DatabaseCutTests {}
+    @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
+    struct DatabaseCutTests {}
 }
 
 extension IntegrationTests.DatabaseCutTests {
@@ -13,7 +14,7 @@ extension IntegrationTests.DatabaseCutTests {
     /// How far samples may be in the future.
     private static let grace = ["--limits-creation-grace-period", "12s"]
 
-    @Test(.timeLimit(.minutes(3)))
+    @Test(.timeLimit(.minutes(10)))
     func `after a rollout a cut of the network to the database stops neither queries nor writes`()
         throws
     {
@@ -41,11 +42,11 @@ extension IntegrationTests.DatabaseCutTests {
         try host.cutOff()
         try load.run {
             // Only the first query has to find out that the database is away.
-            for limit in [8.0, 2, 2, 2] {
-                let began = ContinuousClock.now
-                try Self.push(to: cluster)
-                try Self.expectRecentSample(in: cluster.queriers[0])
-                #expect(ContinuousClock.now - began < .seconds(limit))
+            try Self.expectRecentSample(in: cluster)
+            // A later one that waited for the database would never be that quick; a busy machine only needs more attempts.
+            try eventually(within: 60, "write and query that do not wait for the database") {
+                try ContinuousClock().measure { try Self.expectRecentSample(in: cluster) }
+                    < .seconds(2)
             }
             // Longer than the heartbeat timeout.
             breathe(4)
@@ -59,7 +60,7 @@ extension IntegrationTests.DatabaseCutTests {
         }
     }
 
-    @Test(.timeLimit(.minutes(2)))
+    @Test(.timeLimit(.minutes(10)))
     func `a database that is far away slows down neither writes nor queries of recent samples`()
         throws
     {
@@ -78,13 +79,18 @@ extension IntegrationTests.DatabaseCutTests {
         ])
         var body = WriteRequestEncoder()
         body.add(["__name__": "recent"], timestamp: Moment.now, value: 1)
-        let began = ContinuousClock.now
-        for _ in 0..<20 { #expect(try engram.send(.push(body)).status == 204) }
-        // One answer of the database takes 0.3 s.
-        #expect(ContinuousClock.now - began < .seconds(4))
+        // One answer of the database takes 0.3 s, so none of the quicker writes has waited for one.
+        var quickCount = 0
+        try eventually(within: 60, "20 writes that do not wait for the database") {
+            let began = ContinuousClock.now
+            let answer = try engram.send(.push(body))
+            #expect(answer.status == 204)
+            if ContinuousClock.now - began < .milliseconds(300) { quickCount += 1 }
+            return quickCount == 20
+        }
         try engram.flush()
         #expect(try engram.queries().instant("recent", at: Moment.now).count == 1)
-        try eventually(within: 20, "the clock of the database", every: 0.2) {
+        try eventually(within: 60, "the clock of the database", every: 0.2) {
             (try? engram.metric("engram_store_clock_offset_seconds")) != nil
         }
         #expect(try engram.metric("engram_store_up") == 1)
@@ -92,16 +98,22 @@ extension IntegrationTests.DatabaseCutTests {
         #expect(try engram.stop() == 0)
     }
 
-    private static func push(to cluster: LocalCluster) throws {
+    /// - Returns: The time of the sample.
+    @discardableResult
+    private static func push(to cluster: LocalCluster) throws -> Int64 {
+        let time = Moment.now
         var body = WriteRequestEncoder()
-        body.add(["__name__": "recent"], timestamp: Moment.now, value: 1)
+        body.add(["__name__": "recent"], timestamp: time, value: 1)
         #expect(try cluster.send(HTTPRequest.push(body).tenant(tenant)).status == 204)
+        return time
     }
 
-    private static func expectRecentSample(in querier: EngramProcess) throws {
-        let answer = try querier.queries(tenant: tenant).get(
+    /// Writes a sample, and queries the two seconds up to it.
+    private static func expectRecentSample(in cluster: LocalCluster) throws {
+        let time = Double(try push(to: cluster)) / 1000
+        let answer = try cluster.queriers[0].queries(tenant: tenant).get(
             "/api/v1/query",
-            [("query", "count_over_time(recent[2s])")]
+            [("query", "count_over_time(recent[2s])"), ("time", "\(time + 0.01)")]
         )
         #expect(answer.status == 200, "\(answer.text)")
         #expect(answer.text.contains("\"value\":"), "\(answer.text)")

@@ -24,7 +24,7 @@ extension IntegrationTests.ExemplarTests {
         return writer.compressed
     }
 
-    @Test(.timeLimit(.minutes(2)))
+    @Test(.timeLimit(.minutes(10)))
     func `exemplars and metadata survive kill -9, and answers are the same from blocks`() throws {
         let engram = try EngramProcess.single(["--limits-max-exemplars", "1000"])
         let start = Moment.now - 60_000
@@ -79,7 +79,10 @@ extension IntegrationTests.ExemplarTests {
         #expect(try engram.metric("engram_ingester_wal_damaged_records") == 0)
     }
 
-    @Test(.timeLimit(.minutes(3)), .enabled(if: PrometheusProcess.isInstalled))
+    @Test(
+        .timeLimit(.minutes(10)),
+        .enabled(if: PrometheusProcess.isInstalled, "prometheus is not installed")
+    )
     func `exemplars and metadata that a Prometheus forwards are the same in queries`() throws {
         let engram = try EngramProcess.single(["--limits-max-exemplars", "10000"])
         let page = try OpenMetricsPage()
@@ -134,7 +137,7 @@ extension IntegrationTests.ExemplarTests {
         )
     }
 
-    @Test(.timeLimit(.minutes(1)))
+    @Test(.timeLimit(.minutes(10)))
     func `invalid exemplars and metadata are refused, and samples are stored`() throws {
         let engram = try EngramProcess.single(["--limits-max-exemplars", "100"])
         let now = Moment.now

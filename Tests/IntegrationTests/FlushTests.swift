@@ -21,7 +21,7 @@ extension IntegrationTests.FlushTests {
     /// The border between two windows is in the third round.
     private static let start = Moment.windowBorder - Int64(samplesPerRound) * step * 5 / 2
 
-    @Test(.timeLimit(.minutes(2)))
+    @Test(.timeLimit(.minutes(10)))
     func `a query answers the same before, during and after a flush to the embedded store`() throws
     {
         let engram = try EngramProcess.single(["--auth-mode", "header"])
@@ -32,12 +32,21 @@ extension IntegrationTests.FlushTests {
         #expect(try engram.metric("engram_ingester_blocks_flushed_total") >= Double(Self.rounds))
     }
 
-    @Test(.timeLimit(.minutes(3)), .enabled(if: ThrowawayPostgres.unavailableReason == nil))
+    @Test(
+        .timeLimit(.minutes(10)),
+        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
+    )
     func `a query answers the same before, during and after a flush of a cluster`() throws {
         try checkCluster(LocalCluster())
     }
 
-    @Test(.timeLimit(.minutes(3)), .enabled(if: ThrowawayPgBouncer.unavailableReason == nil))
+    @Test(
+        .timeLimit(.minutes(10)),
+        .enabled(
+            if: ThrowawayPgBouncer.unavailableReason == nil,
+            "pgbouncer or PostgreSQL is not installed"
+        )
+    )
     func `a query answers the same before, during and after a flush through pgbouncer`() throws {
         try checkCluster(LocalCluster(isPooled: true))
     }

@@ -2,11 +2,12 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    @Suite(.enabled(if: SmallDisk.isPossible)) struct FullDiskTests {}
+    @Suite(.enabled(if: SmallDisk.isPossible, "the machine allows no mount of a small disk"))
+    struct FullDiskTests {}
 }
 
 extension IntegrationTests.FullDiskTests {
-    @Test(.timeLimit(.minutes(3)))
+    @Test(.timeLimit(.minutes(10)))
     func
         `a full disk stops writes with a reason, loses nothing, and writes go on once there is room`()
         throws
@@ -32,7 +33,7 @@ extension IntegrationTests.FullDiskTests {
         let refused = try #require(refusal)
         #expect(refused.status == 503)
         #expect(refused.text.contains("No space left on device"))
-        try eventually(within: 10, "a probe that fails") {
+        try eventually(within: 60, "a probe that fails") {
             let probe = try engram.send(.get("/ready"))
             return probe.status == 503 && probe.text.contains("No space left on device")
         }
@@ -42,7 +43,7 @@ extension IntegrationTests.FullDiskTests {
             writer.run(until: StopFlag(), atMost: 1) == nil
         }
         #expect(writer.run(until: StopFlag(), atMost: 20) == nil)
-        try engram.waitUntilReady(within: 10)
+        try engram.waitUntilReady(within: 60)
         engram.killNow()
         try engram.start()
         #expect(try writer.faults(in: engram.queries()).isEmpty)
@@ -50,8 +51,8 @@ extension IntegrationTests.FullDiskTests {
     }
 
     @Test(
-        .timeLimit(.minutes(4)),
-        .enabled(if: ThrowawayPostgres.unavailableReason == nil)
+        .timeLimit(.minutes(10)),
+        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
     )
     func `an ingester with a full disk is READONLY in the ring, and ACTIVE once there is room`()
         throws
@@ -59,7 +60,7 @@ extension IntegrationTests.FullDiskTests {
         let disk = try SmallDisk(megabytes: 200)
         let cluster = try LocalCluster(dataDirectories: ["b": disk.path + "/data"])
         var load = ClusterLoad(cluster, tenant: "disk")
-        try load.run { breathe(0.3) }
+        try load.run(atLeast: 0.3)
         try disk.fill()
         try load.run {
             // A flush begins a new segment, which has no room.
@@ -67,12 +68,12 @@ extension IntegrationTests.FullDiskTests {
             try cluster.awaitRing(1, "READONLY")
         }
         // The two others are a quorum.
-        try load.run { breathe(0.3) }
+        try load.run(atLeast: 0.3)
         try load.expectNoRefusal("while one disk is full")
         try load.check("while one disk is full")
         try disk.makeRoom()
         try cluster.awaitRing()
-        try load.run { breathe(0.3) }
+        try load.run(atLeast: 0.3)
         try load.expectNoRefusal("with room again")
         try load.check("with room again")
     }

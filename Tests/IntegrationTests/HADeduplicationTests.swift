@@ -6,7 +6,10 @@ import Testing
 
 extension IntegrationTests {
     /// Two HA replicas that send the same series, and distributors that share elections through the store.
-    @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil), .timeLimit(.minutes(4)))
+    @Suite(
+        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"),
+        .timeLimit(.minutes(10))
+    )
     struct HADeduplicationTests {}
 }
 
@@ -99,14 +102,24 @@ extension IntegrationTests.HADeduplicationTests {
             Replica("two", port: ports[1], start: start + Self.offset),
             stopSecond
         )
+        // Longer than the failover timeout, and until the second replica has sent more than ten requests.
         breathe(4)
+        try eventually(within: 60, "requests of the second", every: 0.1) {
+            let name = "engram_distributor_deduped_samples_total"
+            return ((try? cluster.distributors[1].metric(name, where: "cluster=\"eu\"")) ?? 0) > 33
+        }
         #expect(try elected(in: cluster.distributors[1]) == "one")
         stopFirst.set()
         let one = try first.join()
         try eventually(within: 60, "failover", every: 0.1) {
             try cluster.distributors.allSatisfy { try elected(in: $0) == "two" }
         }
-        breathe(2)
+        let failover = Moment.now
+        try eventually(within: 60, "samples of the second after the failover", every: 0.2) {
+            let times = try cluster.queriers[0].queries(tenant: Self.tenant)
+                .samples("scraped_total", failover...Moment.now + 1).first?.values
+            return (times?.count ?? 0) > 6
+        }
         stopSecond.set()
         let two = try second.join()
 

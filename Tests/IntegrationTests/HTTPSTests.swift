@@ -3,7 +3,10 @@ import Testing
 
 extension IntegrationTests {
     /// The HTTP server with TLS, as curl sees it.
-    @Suite(.enabled(if: TestAuthority.unavailableReason == nil), .timeLimit(.minutes(3)))
+    @Suite(
+        .enabled(if: TestAuthority.unavailableReason == nil, "openssl is not installed"),
+        .timeLimit(.minutes(10))
+    )
     struct HTTPSTests {}
 }
 

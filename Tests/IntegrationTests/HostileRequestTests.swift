@@ -11,7 +11,7 @@ extension IntegrationTests.HostileRequestTests {
     /// By how many bytes the process may grow while it refuses bodies.
     private static let growthBound = 96 << 20
 
-    @Test(.timeLimit(.minutes(2)))
+    @Test(.timeLimit(.minutes(10)))
     func `malformed bodies are refused, store nothing and cost no memory`() throws {
         let engram = try EngramProcess.measured()
         try #require(try engram.send(.push(request(series: "good", count: 3))).status == 204)
@@ -51,7 +51,7 @@ extension IntegrationTests.HostileRequestTests {
         ]
     }
 
-    @Test(.timeLimit(.minutes(1)))
+    @Test(.timeLimit(.minutes(10)))
     func `a body above the limit is answered 413, also if it only declares its size`() throws {
         let engram = try EngramProcess.measured(["--distributor-max-request-size", "1MiB"])
         let large = [UInt8](repeating: 7, count: 3 << 20)
@@ -77,7 +77,7 @@ extension IntegrationTests.HostileRequestTests {
         #expect(try engram.peakSize() < 512 << 20)
     }
 
-    @Test(.timeLimit(.minutes(1)))
+    @Test(.timeLimit(.minutes(10)))
     func `bodies that never end do not fill the memory`() throws {
         let engram = try EngramProcess.measured()
         let before = try engram.peakSize()
@@ -91,7 +91,7 @@ extension IntegrationTests.HostileRequestTests {
                 request.claimedLength = String(25 << 20)
                 // The server may refuse the body before it has received everything.
                 try? connection.write(request.bytes)
-                try eventually(within: 30, "end") { stop.isSet }
+                try eventually(within: 120, "end") { stop.isSet }
             }
         }
         breathe(4)
@@ -100,7 +100,7 @@ extension IntegrationTests.HostileRequestTests {
         for writer in writers { try writer.join() }
 
         #expect(peak - before < 400 << 20, "grew by \((peak - before) >> 20) MiB")
-        try eventually(within: 10, "a write afterwards") {
+        try eventually(within: 60, "a write afterwards") {
             try engram.send(.push(request(series: "good", count: 1))).status == 204
         }
     }

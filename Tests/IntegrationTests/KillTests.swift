@@ -8,12 +8,12 @@ extension IntegrationTests {
 extension IntegrationTests.KillTests {
     private static let writerCount = 4
 
-    @Test(.timeLimit(.minutes(5)))
+    @Test(.timeLimit(.minutes(10)))
     func `kill -9 at any moment under load loses no acknowledged sample`() throws {
         try killAgainAndAgain(rounds: 22, seed: 20, [])
     }
 
-    @Test(.timeLimit(.minutes(5)), arguments: ["interval", "off"])
+    @Test(.timeLimit(.minutes(10)), arguments: ["interval", "off"])
     func `a killed process loses nothing even without a sync for each write`(
         mode: String
     ) throws {
@@ -29,6 +29,7 @@ extension IntegrationTests.KillTests {
         }
         for round in 0..<rounds {
             let before = writers.map(\.nextRequest)
+            for index in writers.indices { try writers[index].sendOne() }
             let stop = StopFlag()
             let running = writers.map { writer in
                 Background { () -> (LoadWriter, HTTPAnswer?) in

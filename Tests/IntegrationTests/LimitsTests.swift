@@ -6,7 +6,7 @@ import Testing
 
 extension IntegrationTests {
     /// Limits of single tenants in a file that changes while the process runs.
-    @Suite(.timeLimit(.minutes(3))) struct LimitsTests {}
+    @Suite(.timeLimit(.minutes(10))) struct LimitsTests {}
 }
 
 extension IntegrationTests.LimitsTests {
@@ -50,7 +50,7 @@ extension IntegrationTests.LimitsTests {
         #expect(abs(started - Double(Moment.now) / 1000) < 120)
 
         try node.change("overrides:\n  team-b:\n    \(feature)\n    max_exemplars: 100000\n")
-        try eventually(within: 5, "new limits") {
+        try eventually(within: 60, "new limits") {
             try node.status(of: query, tenant: "team-b") == 200
         }
         #expect(try node.status(of: query, tenant: "team-a") == 400)
@@ -75,13 +75,13 @@ extension IntegrationTests.LimitsTests {
         #expect(all.contains(#""promql_features":[]"#), "\(all)")
 
         try node.change("overrides:\n  team-b:\n    lateWindow: long\n")
-        try eventually(within: 5, "refusal") { try engram.metric(Self.failed) == 1 }
+        try eventually(within: 60, "refusal") { try engram.metric(Self.failed) == 1 }
         #expect(try node.status(of: query, tenant: "team-b") == 200)
         #expect(try engram.send(.get("/runtime_config")).text == shown)
         #expect(engram.log.contains("overrides.team-b.lateWindow"), "\(engram.log)")
 
         try node.change("overrides: {}\n")
-        try eventually(within: 5, "reload") { try engram.metric(Self.failed) == 0 }
+        try eventually(within: 60, "reload") { try engram.metric(Self.failed) == 0 }
         #expect(try node.status(of: query, tenant: "team-b") == 400)
         #expect(try engram.send(.get("/runtime_config")).text == "overrides: {}\n")
         #expect(try engram.stop() == 0)
@@ -129,7 +129,7 @@ extension IntegrationTests.LimitsTests {
         let changed = text.replacing("max_exemplars: -1", with: "max_exemplars: few")
             .replacing("ingestion_burst_size: 0", with: "block_writes: true")
         try node.change(changed)
-        try eventually(within: 5, "a blocked tenant") {
+        try eventually(within: 60, "a blocked tenant") {
             try push(now, value: 1, to: engram, tenant: "games").status == 403
         }
         #expect(try engram.metric(Self.failed) == 1)

@@ -6,11 +6,11 @@ import Testing
 
 extension IntegrationTests {
     /// The files of `deploy/moving`, for those who run another system beside Engram for a while.
-    @Suite(.enabled(if: NginxProcess.isInstalled)) struct MovingTests {}
+    @Suite(.enabled(if: NginxProcess.isInstalled, "nginx is not installed")) struct MovingTests {}
 }
 
 extension IntegrationTests.MovingTests {
-    @Test(.timeLimit(.minutes(2)))
+    @Test(.timeLimit(.minutes(10)))
     func `nginx copies each write to a second server, and does not need it`() throws {
         let file = URL(filePath: #filePath).deletingLastPathComponent()
             .appending(path: "../../deploy/moving/nginx.conf").standardized
@@ -29,7 +29,7 @@ extension IntegrationTests.MovingTests {
         }
         #expect(try write("both") == 204)
         for server in servers {
-            try eventually(within: 20, "a sample in both servers") {
+            try eventually(within: 60, "a sample in both servers") {
                 try !server.queries(tenant: "team-a").instant("both", at: Moment.now).isEmpty
             }
         }
@@ -41,7 +41,10 @@ extension IntegrationTests.MovingTests {
         #expect(try HTTPConnection.send(.get("/engram"), port: nginx.port).status == 404)
     }
 
-    @Test(.timeLimit(.minutes(2)), .enabled(if: ThrowawayPostgres.unavailableReason == nil))
+    @Test(
+        .timeLimit(.minutes(10)),
+        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
+    )
     func `the gateway of a Cortex works in front of a cluster`() throws {
         let cluster = try LocalCluster()
         let folder = try ScratchFolder("gateway")
@@ -84,7 +87,7 @@ extension IntegrationTests.MovingTests {
         ] {
             var answer = HTTPAnswer(status: 0, headers: [:], body: [])
             // The last ingester may get its copy a moment later.
-            try eventually(within: 20, "\(path): \(answer.status) \(answer.text)") {
+            try eventually(within: 60, "\(path): \(answer.status) \(answer.text)") {
                 answer = try send(.get(path))
                 return answer.text.contains(part)
             }

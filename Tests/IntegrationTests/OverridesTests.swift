@@ -6,7 +6,7 @@ import Testing
 
 extension IntegrationTests {
     /// Limits that are changed over HTTP while the processes run.
-    @Suite(.timeLimit(.minutes(4))) struct OverridesTests {}
+    @Suite(.timeLimit(.minutes(10))) struct OverridesTests {}
 }
 
 extension IntegrationTests.OverridesTests {
@@ -15,7 +15,7 @@ extension IntegrationTests.OverridesTests {
     /// Processes read changed limits at least every 10 s.
     ///
     /// The rest is for a busy machine.
-    private static let promise = 15.0
+    private static let promise = 60.0
 
     private func request(_ series: Range<Int>) -> WriteRequestEncoder {
         var body = WriteRequestEncoder()

@@ -10,8 +10,9 @@ extension IntegrationTests.PrometheusTests {
     private static let tenant = "prometheus"
 
     @Test(
-        .timeLimit(.minutes(5)),
-        .enabled(if: PrometheusProcess.isInstalled && ThrowawayPostgres.unavailableReason == nil)
+        .timeLimit(.minutes(10)),
+        .enabled(if: PrometheusProcess.isInstalled, "prometheus is not installed"),
+        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
     )
     func `queries agree with the Prometheus that wrote the data`() throws {
         let single = try EngramProcess.single()
@@ -62,7 +63,7 @@ extension IntegrationTests.PrometheusTests {
         cluster.ingesters[1].killNow()
         for subject in subjects { try comparison.check(subject, "an ingester less") }
         let accepted = proxy.acceptedCount
-        try eventually(within: 20, "writes with an ingester less") {
+        try eventually(within: 60, "writes with an ingester less") {
             proxy.acceptedCount > accepted + 2
         }
         try cluster.start()

@@ -7,7 +7,8 @@ import Testing
 extension IntegrationTests {
     /// The recipe "On another machine" of `docs/operations.md`.
     @Suite(
-        .enabled(if: ThrowawayPostgres.unavailableReason == nil && Command.find("pg_dump") != nil)
+        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"),
+        .enabled(if: Command.find("pg_dump") != nil, "pg_dump is not installed")
     )
     struct RestoredDumpTests {}
 }
@@ -15,7 +16,7 @@ extension IntegrationTests {
 extension IntegrationTests.RestoredDumpTests {
     private static let tenant = "moved"
 
-    @Test(.timeLimit(.minutes(3)))
+    @Test(.timeLimit(.minutes(10)))
     func `a dump is restored into a new database and queried`() throws {
         let postgres = try ThrowawayPostgres.start()
         let (old, new) = (try postgres.freshDatabase(), try postgres.freshDatabase())

@@ -5,11 +5,11 @@ import Testing
 extension IntegrationTests {
     /// A cluster behind nginx, with TLS on both sides of the proxy.
     @Suite(
-        .enabled(if: TestAuthority.unavailableReason == nil),
-        .enabled(if: ThrowawayPostgres.unavailableReason == nil),
+        .enabled(if: TestAuthority.unavailableReason == nil, "openssl is not installed"),
+        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"),
         .enabled(if: NginxProcess.isInstalled, "nginx is not installed"),
         .enabled(if: PrometheusProcess.isInstalled, "prometheus is not installed"),
-        .timeLimit(.minutes(4))
+        .timeLimit(.minutes(10))
     )
     struct ReverseProxyTests {}
 }

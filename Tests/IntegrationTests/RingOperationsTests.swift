@@ -4,25 +4,25 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil))
+    @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
     struct RingOperationsTests {}
 }
 
 extension IntegrationTests.RingOperationsTests {
     private static let tenant = "operators"
 
-    @Test(.timeLimit(.minutes(4)))
+    @Test(.timeLimit(.minutes(10)))
     func `an ingester stays read-only after a restart, and leaves on request`() throws {
         let cluster = try LocalCluster()
         var load = ClusterLoad(cluster, tenant: Self.tenant)
-        try load.run { breathe(0.3) }
+        try load.run(atLeast: 0.3)
         let ingester = cluster.ingesters[0]
 
         #expect(try ingester.send(.get("/ingester/mode")).text == "ACTIVE\n")
         #expect(try ingester.send(.post("/ingester/mode?mode=sleepy")).status == 400)
         #expect(try ingester.send(.post("/ingester/mode?mode=READONLY")).text == "READONLY\n")
         try cluster.awaitRing(1, "READONLY")
-        try load.run { breathe(0.3) }
+        try load.run(atLeast: 0.3)
         try load.check("one is read-only")
         #expect(try ingester.stop() == 0)
         try ingester.launch()
@@ -49,7 +49,7 @@ extension IntegrationTests.RingOperationsTests {
         #expect(try leaving.stop() == 0)
     }
 
-    @Test(.timeLimit(.minutes(2)))
+    @Test(.timeLimit(.minutes(10)))
     func `only a dead ingester can be removed from the ring`() throws {
         let cluster = try LocalCluster()
         let form = HTTPRequest.post("/ingester/ring", Array("forget=ingester-b".utf8))
@@ -74,7 +74,7 @@ extension IntegrationTests.RingOperationsTests {
         cluster.ingesters[1].killNow()
         let timeout = ["--dead-after", "1"]
         // It has not been dead for long, so other processes may not have noticed.
-        try eventually(within: 20, "death", every: 0.2) {
+        try eventually(within: 60, "death", every: 0.2) {
             try Self.ring(cluster, timeout).text.contains("ingester-b is dead and kept")
         }
         #expect(try forget(["--replication-factor", "3"] + timeout).status == 1)
@@ -89,7 +89,7 @@ extension IntegrationTests.RingOperationsTests {
         try cluster.awaitRing()
     }
 
-    @Test(.timeLimit(.minutes(2)))
+    @Test(.timeLimit(.minutes(10)))
     func `scripts for Cortex find the statistics of tenants, and make an ingester leave`() throws {
         let cluster = try LocalCluster()
         try cluster.awaitConnections(tenant: "probe")
@@ -100,7 +100,7 @@ extension IntegrationTests.RingOperationsTests {
         #expect(try cluster.send(.push(body).tenant(Self.tenant)).status == 204)
         for process in [cluster.distributors[0], cluster.queriers[0]] {
             // The third ingester may get its copy a moment later.
-            try eventually(within: 20, "ten series") {
+            try eventually(within: 60, "ten series") {
                 try process.send(.get("/api/v1/user_stats").tenant(Self.tenant)).text
                     .contains(#""numSeries":10,"#)
             }

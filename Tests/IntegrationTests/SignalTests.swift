@@ -5,13 +5,14 @@ import Testing
 
 extension IntegrationTests {
     /// What operators are told.
-    @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil)) struct SignalTests {}
+    @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
+    struct SignalTests {}
 }
 
 extension IntegrationTests.SignalTests {
     private static let tenant = "signals"
 
-    @Test(.timeLimit(.minutes(3)))
+    @Test(.timeLimit(.minutes(10)))
     func `processes are ready exactly as long as they can do their job`() throws {
         let cluster = try LocalCluster(heartbeatTimeout: "5s")
         let (distributor, querier) = (cluster.distributors[0], cluster.queriers[0])

@@ -80,7 +80,7 @@ extension IntegrationTests.StartTimestampTests {
         )
     }
 
-    @Test(.timeLimit(.minutes(2)))
+    @Test(.timeLimit(.minutes(10)))
     func `start timestamps are used from memory and blocks, also after kill -9`() throws {
         let engram = try EngramProcess.single(Self.features)
         let first = Moment.windowBorder + 60_000
@@ -104,7 +104,10 @@ extension IntegrationTests.StartTimestampTests {
         #expect(try engram.queries().metadata("load_total")["load_total"]?.first?.help == "Load.")
     }
 
-    @Test(.timeLimit(.minutes(3)), .enabled(if: ThrowawayPostgres.unavailableReason == nil))
+    @Test(
+        .timeLimit(.minutes(10)),
+        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
+    )
     func `start timestamps are used in a cluster, from replicas and blocks`() throws {
         let cluster = try LocalCluster(queriers: Self.features)
         let first = Moment.windowBorder + 60_000
@@ -120,7 +123,7 @@ extension IntegrationTests.StartTimestampTests {
         for client in clients { try Self.check(client, first: first, "from blocks") }
     }
 
-    @Test(.timeLimit(.minutes(1)))
+    @Test(.timeLimit(.minutes(10)))
     func `without the feature start timestamps are stored, and change no result`() throws {
         let engram = try EngramProcess.single()
         let first = Moment.windowBorder + 60_000

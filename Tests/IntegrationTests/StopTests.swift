@@ -6,7 +6,7 @@ extension IntegrationTests {
 }
 
 extension IntegrationTests.StopTests {
-    @Test(.timeLimit(.minutes(2)))
+    @Test(.timeLimit(.minutes(10)))
     func `after SIGTERM under load the process exits with 0, and nothing is lost`() throws {
         let engram = try EngramProcess.single()
         var writers = (0..<3).map { number in
@@ -17,6 +17,7 @@ extension IntegrationTests.StopTests {
             )
         }
         for round in 0..<4 {
+            for index in writers.indices { try writers[index].sendOne() }
             let stop = StopFlag()
             let running = writers.map { writer in
                 Background { () -> LoadWriter in
@@ -41,9 +42,9 @@ extension IntegrationTests.StopTests {
         }
     }
 
-    @Test(.timeLimit(.minutes(1)))
+    @Test(.timeLimit(.minutes(10)))
     func `after SIGTERM the process says so, and serves requests until the delay is over`() throws {
-        let engram = try EngramProcess.single(["--http-drain-delay", "5s"])
+        let engram = try EngramProcess.single(["--http-drain-delay", "10s"])
         let (kept, idle) = (
             try HTTPConnection(port: engram.port), try HTTPConnection(port: engram.port)
         )
@@ -51,15 +52,15 @@ extension IntegrationTests.StopTests {
         #expect(try kept.send(query).headers["connection"] != "close")
         let start = ContinuousClock.now
         engram.terminate()
-        try eventually(within: 3, "a probe that fails") {
+        try eventually(within: 10, "a probe that fails") {
             try engram.send(.get("/-/ready")).text == "process: stopping\n"
         }
         // The client learns that it needs another connection, and gets one.
         let last = try kept.send(query)
         #expect(last.status == 200 && last.headers["connection"] == "close")
         #expect(try engram.send(query).status == 200)
-        #expect(try engram.exitStatus(within: 30) == 0)
-        #expect(ContinuousClock.now - start >= .seconds(5))
+        #expect(try engram.exitStatus() == 0)
+        #expect(ContinuousClock.now - start >= .seconds(10))
         #expect(throws: TestSupportError.self) { try idle.send(query) }
     }
 

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    @Suite(.enabled(if: TestAuthority.unavailableReason == nil))
+    @Suite(.enabled(if: TestAuthority.unavailableReason == nil, "openssl is not installed"))
     struct TLSTests {}
 }
 
@@ -14,7 +14,10 @@ extension IntegrationTests.TLSTests {
     private static let failures = "engram_rpc_tls_reload_failures_total"
     private static let notAfter = "engram_rpc_tls_certificate_not_after_seconds"
 
-    @Test(.enabled(if: ThrowawayPostgres.unavailableReason == nil), .timeLimit(.minutes(4)))
+    @Test(
+        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"),
+        .timeLimit(.minutes(10))
+    )
     func `a cluster with TLS works, also after its certificates were changed`()
         throws
     {
@@ -65,7 +68,10 @@ extension IntegrationTests.TLSTests {
         }
     }
 
-    @Test(.enabled(if: ThrowawayPostgres.unavailableReason == nil), .timeLimit(.minutes(4)))
+    @Test(
+        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"),
+        .timeLimit(.minutes(10))
+    )
     func `a running cluster changes to TLS, ingesters first`() throws {
         let authority = try TestAuthority()
         let end = try authority.issue("engram")
@@ -78,7 +84,10 @@ extension IntegrationTests.TLSTests {
         try Self.writeAndRead(cluster, 1)
     }
 
-    @Test(.enabled(if: ThrowawayPostgres.unavailableReason == nil), .timeLimit(.minutes(2)))
+    @Test(
+        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"),
+        .timeLimit(.minutes(10))
+    )
     func `a querier does not call another machine without TLS, and says so`() throws {
         let common = [
             "--store-url", try ThrowawayPostgres.shared.get().freshDatabase(),
@@ -106,7 +115,10 @@ extension IntegrationTests.TLSTests {
         #expect(try ingester.stop() == 0)
     }
 
-    @Test(.enabled(if: ThrowawayPostgres.unavailableReason == nil), .timeLimit(.minutes(2)))
+    @Test(
+        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"),
+        .timeLimit(.minutes(10))
+    )
     func `what has to be changed is said before anything fails`() throws {
         let authority = try TestAuthority()
         let postgres = try ThrowawayPostgres.start()

@@ -3,7 +3,7 @@ import Testing
 
 extension IntegrationTests {
     /// Tenants that use only some ingesters of a cluster.
-    @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil))
+    @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
     struct TenantShardTests {}
 }
 
@@ -64,13 +64,13 @@ extension IntegrationTests.TenantShardTests {
         }
     }
 
-    @Test(.timeLimit(.minutes(5)))
+    @Test(.timeLimit(.minutes(10)))
     func `writes use only the shard, and no query is incomplete while its size changes`() throws {
         let shards = try Shards(size: 3)
         let cluster = shards.cluster
         var load = ClusterLoad(cluster, tenant: Self.tenant)
         let begin = shards.taken()
-        try load.run { breathe(0.5) }
+        try load.run(atLeast: 0.5)
         try load.expectNoRefusal("size 3")
         try load.check("size 3")
         let small = shards.takers(since: begin)
@@ -81,7 +81,7 @@ extension IntegrationTests.TenantShardTests {
         try load.check("size 3, stored")
 
         for size in [6, 3] {
-            try load.run { breathe(0.3) }
+            try load.run(atLeast: 0.3)
             let before = shards.taken()
             try Self.resize(shards, to: size, under: &load)
             try load.expectNoRefusal("size \(size)")
@@ -91,7 +91,7 @@ extension IntegrationTests.TenantShardTests {
         }
 
         shards.settle()
-        try load.run { breathe(0.3) }
+        try load.run(atLeast: 0.3)
         try cluster.flush()
         // Queriers learn of it with the next heartbeat.
         breathe(2)
@@ -99,7 +99,7 @@ extension IntegrationTests.TenantShardTests {
             ingester.killNow()
         }
         // One ingester in each zone is dead, and this tenant is not affected.
-        try load.run { breathe(0.5) }
+        try load.run(atLeast: 0.5)
         try load.expectNoRefusal("half of the ingesters dead")
         try load.check("half of the ingesters dead")
         let other = try cluster.queriers[0].queries(tenant: "other")

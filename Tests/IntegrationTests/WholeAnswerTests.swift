@@ -48,7 +48,7 @@ extension IntegrationTests.WholeAnswerTests {
                 "%header{content-length}", "http://127.0.0.1:\(port)\(path)",
             ])
         }
-        try eventually(within: 20, "a first byte") { try Self.size(of: body) > 0 }
+        try eventually(within: 60, "a first byte") { try Self.size(of: body) > 0 }
         engram.terminate()
         let length = try #require(Int(try download.join()))
         #expect(length > 7_000_000)

@@ -6,7 +6,7 @@ import Testing
 
 extension IntegrationTests {
     /// Rates, counts of series and relabelling in real processes.
-    @Suite(.timeLimit(.minutes(3))) struct WriteLimitTests {}
+    @Suite(.timeLimit(.minutes(10))) struct WriteLimitTests {}
 }
 
 extension IntegrationTests.WriteLimitTests {
@@ -142,7 +142,7 @@ extension IntegrationTests.WriteLimitTests {
         // There are as many ingesters as copies, so each has every metric and every exemplar.
         let refused = "engram_ingester_metadata_refused_total"
         for ingester in cluster.ingesters {
-            try eventually(within: 20, "refusals in \(ingester.log)", every: 0.1) {
+            try eventually(within: 60, "refusals in \(ingester.log)", every: 0.1) {
                 try ingester.metric(refused, where: "per_user_metadata_limit") == 2
                     && ingester.metric(refused, where: "per_metric_metadata_limit") == 1
             }

@@ -96,7 +96,7 @@ import WriteAheadLog
         log.close()
     }
 
-    @Test(.enabled(if: SmallDisk.isPossible))
+    @Test(.enabled(if: SmallDisk.isPossible, "the machine allows no mount of a small disk"))
     func `a full disk stops the log, which continues once there is room`() async throws {
         let disk = try SmallDisk(megabytes: 4)
         let path = disk.path + "/wal"
@@ -117,7 +117,7 @@ import WriteAheadLog
         #expect(ids == [3])
     }
 
-    @Test(.enabled(if: SmallDisk.isPossible))
+    @Test(.enabled(if: SmallDisk.isPossible, "the machine allows no mount of a small disk"))
     func `a log on a read-only disk is an error that says so`() throws {
         let disk = try SmallDisk(megabytes: 2)
         try disk.setReadOnly(true)

@@ -13,7 +13,10 @@ import Testing
 /// separated by spaces.
 @Suite(
     .serialized,
-    .enabled(if: ProcessInfo.processInfo.environment["ENGRAM_STORE_BENCHMARK"] == "1")
+    .enabled(
+        if: ProcessInfo.processInfo.environment["ENGRAM_STORE_BENCHMARK"] == "1",
+        "a measurement; set ENGRAM_STORE_BENCHMARK=1"
+    )
 )
 struct CeilingTests {
     private static let taskCount = 4

@@ -36,7 +36,7 @@ struct OutageTests {
         await expectUnavailable { try await store.check() }
 
         try postgres.startAgain()
-        let deadline = ContinuousClock.now + .seconds(20)
+        let deadline = ContinuousClock.now + .seconds(60)
         while (try? await store.check()) == nil, ContinuousClock.now < deadline {
             try await Task.sleep(for: .milliseconds(20))
         }

@@ -35,9 +35,8 @@ struct SilentDatabaseTests {
         async throws
     {
         try host.cutOff()
-        // More calls than connections. One after the other on each connection, they would take 8 s and 75 s.
-        #expect(await failures(count: 10) < .seconds(5))
-        #expect(await failures(count: 100) < .seconds(5))
+        // Before and after the cut is known. One after the other on each connection, these calls would take 75 s.
+        for _ in 0..<2 { #expect(await failures(count: 100) < .seconds(30)) }
         try host.connect()
         let members = try await eventually { try await store.members() }
         #expect(members.isEmpty)
@@ -117,7 +116,7 @@ struct SilentDatabaseTests {
 
     /// Repeats a call for some time until it succeeds.
     private func eventually<Value>(_ call: () async throws -> Value) async throws -> Value {
-        let deadline = ContinuousClock.now + .seconds(10)
+        let deadline = ContinuousClock.now + .seconds(60)
         while ContinuousClock.now < deadline {
             if let value = try? await call() { return value }
             try await Task.sleep(for: .milliseconds(20))

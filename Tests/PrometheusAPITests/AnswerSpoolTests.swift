@@ -68,7 +68,7 @@ import Testing
 }
 
 /// Clients that ask for long answers and do not take them.
-@Suite(.timeLimit(.minutes(1))) struct SlowClientTests {
+@Suite(.timeLimit(.minutes(5))) struct SlowClientTests {
     /// Whether this process has a file of this size open.
     private static func hasFile(of size: Int) -> Bool {
         (Int32(0)..<4096).contains { descriptor in

@@ -2,7 +2,7 @@ import Testing
 
 @testable import PrometheusAPI
 
-@Suite(.timeLimit(.minutes(1))) struct DisconnectTests {
+@Suite(.timeLimit(.minutes(5))) struct DisconnectTests {
     /// Much longer than a cancellation takes, and much shorter than the timeout of a query.
     private static let bound = Duration.seconds(20)
 

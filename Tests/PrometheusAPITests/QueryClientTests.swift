@@ -3,7 +3,7 @@ import Testing
 @testable import QueryClient
 
 /// The client of `engram query` and a running server.
-@Suite(.timeLimit(.minutes(1))) struct QueryClientTests {
+@Suite(.timeLimit(.minutes(5))) struct QueryClientTests {
     @Test(arguments: [
         ("1+1", Query.Time.instant(nil), "2\n"), ("\"te xt\"", .instant(nil), "te xt\n"),
         ("up", .instant(nil), "SERIES  VALUE\n"),

@@ -3,7 +3,7 @@ import Testing
 @testable import PrometheusAPI
 
 /// Responses larger than any socket's buffers, to a client that takes them in small pieces.
-@Suite(.timeLimit(.minutes(1))) struct WholeAnswerTests {
+@Suite(.timeLimit(.minutes(5))) struct WholeAnswerTests {
     /// 300,000 points, 8 MB.
     private static let query = "query=vector(1.2345678)%5B300000s:1s%5D"
 

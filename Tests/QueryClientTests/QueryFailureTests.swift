@@ -61,11 +61,17 @@ import Testing
         var free = 0
         try await ScriptedPeer().run([]) { free = $0 }
         let query = try query(port: free)
-        let start = ContinuousClock.now
-        await #expect(
-            throws: QueryFailure("cannot connect to 127.0.0.1:\(free): connection refused")
-        ) { try await query.run() }
-        #expect(ContinuousClock.now - start < .seconds(4))
+        // A client that tries again until a timeout is slow each time; a busy machine is not.
+        var shortest = Duration.seconds(60)
+        for _ in 0..<5 where shortest >= .seconds(4) {
+            let took = await ContinuousClock().measure {
+                await #expect(
+                    throws: QueryFailure("cannot connect to 127.0.0.1:\(free): connection refused")
+                ) { try await query.run() }
+            }
+            shortest = min(shortest, took)
+        }
+        #expect(shortest < .seconds(4))
     }
 
     @Test func `a query ends after its timeout if the server does not answer`() async throws {

@@ -86,7 +86,10 @@ import Testing
             ["a": [5], "b": [5], "c": [5], "d": [5]],
         ]
         for part in parts { joined.add(Self.result(part), within: 1...5) }
-        guard case .matrix(let series) = joined.finish().value else { return }
+        guard case .matrix(let series) = joined.finish().value else {
+            Issue.record("the result is not a matrix")
+            return
+        }
         let found = series.map { "\($0.labels.name) \($0.timestamps)" }
         #expect(found == ["a [2, 5]", "b [1, 3, 5]", "c [1, 2, 5]", "d [2, 3, 5]"])
         #expect(joined.pointCount == 11)

@@ -9,7 +9,7 @@ import Testing
 @testable import Services
 
 /// Limits in the store: how processes read and change them.
-@Suite(.timeLimit(.minutes(1))) struct StoredLimitsTests {
+@Suite(.timeLimit(.minutes(5))) struct StoredLimitsTests {
     private let red: TenantID
     private let blue: TenantID
 

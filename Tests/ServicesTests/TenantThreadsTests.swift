@@ -6,7 +6,7 @@ import Testing
 
 @testable import Services
 
-@Suite(.timeLimit(.minutes(1))) struct TenantThreadsTests {
+@Suite(.timeLimit(.minutes(5))) struct TenantThreadsTests {
     private let flood: TenantID
     private let small: TenantID
 

@@ -16,7 +16,10 @@ import Testing
         _ body: (EmbeddedStore, String) async throws -> Void
     ) async throws {
         try await StoreKind.sqlite.withPlace { place in
-            guard case .sqlite(let path) = place else { return }
+            guard case .sqlite(let path) = place else {
+                Issue.record("\(place) is not a file")
+                return
+            }
             var settings = EmbeddedSettings()
             settings.foreignChangesWithin = foreignChangesWithin
             let store = try EmbeddedStore(path: path, settings: settings)

@@ -97,10 +97,12 @@ import Testing
                 try await store.compareAndSet(change(from: first.version)).row
             )
             #expect(heard.electedAge >= 50)
+            let begun = ContinuousClock.now
             let other = try #require(
                 try await store.compareAndSet(change(to: "b", from: heard.version)).row
             )
-            #expect(other.electedAge < heard.electedAge)
+            // Not older than the call; both times are rounded to milliseconds.
+            #expect(.milliseconds(other.electedAge - 2) <= ContinuousClock.now - begun)
         }
     }
 

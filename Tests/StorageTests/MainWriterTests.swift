@@ -9,7 +9,10 @@ import Testing
 @Suite struct MainWriterTests {
     private func withFile(_ body: (String) async throws -> Void) async throws {
         try await StoreKind.sqlite.withPlace { place in
-            guard case .sqlite(let path) = place else { return }
+            guard case .sqlite(let path) = place else {
+                Issue.record("\(place) is not a file")
+                return
+            }
             try await body(path)
         }
     }

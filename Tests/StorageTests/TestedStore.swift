@@ -28,7 +28,7 @@ enum StoreKind: String, Sendable, CustomTestStringConvertible {
 
     /// The kinds that can run on this machine.
     ///
-    /// Without PostgreSQL, `PostgresStorageTests` says why it is skipped.
+    /// For each of the others, ``StoreKindTests`` has a test that is skipped.
     static let available: [StoreKind] =
         [.sqlite] + (ThrowawayPostgres.unavailableReason == nil ? [.postgres] : [])
         + (ThrowawayPgBouncer.unavailableReason == nil ? [.pgbouncer] : [])

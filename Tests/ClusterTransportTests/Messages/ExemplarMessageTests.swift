@@ -144,7 +144,7 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(1)))
+    @Test(.timeLimit(.minutes(5)))
     func `both calls reach an ingester in another process`() async throws {
         let metadata = try #require(Self.metadata)
         let request = SelectRequest(

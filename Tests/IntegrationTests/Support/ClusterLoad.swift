@@ -58,6 +58,22 @@ struct ClusterLoad {
         try outcome.get()
     }
 
+    /// Pushes for some time, and then until each writer has had a request acknowledged.
+    ///
+    /// - Throws: If a writer has none within a minute.
+    mutating func run(atLeast seconds: Double) throws {
+        let before = writers.map(\.acknowledged.count)
+        try run { breathe(seconds) }
+        try eventually(within: 60, "acknowledged request of each writer") {
+            if zip(writers, before).allSatisfy({ $0.acknowledged.count > $1 }) { return true }
+            let earlier = (refusals: refusals, broken: brokenConnections)
+            try run { breathe(0.3) }
+            refusals = earlier.refusals + refusals
+            brokenConnections += earlier.broken
+            return false
+        }
+    }
+
     /// Checks that no writer had to repeat a request in the last run.
     func expectNoRefusal(_ stage: String) throws {
         let text = refusals.first.map { "\($0.status) \($0.text)" } ?? ""

@@ -55,6 +55,17 @@ struct LoadWriter: Sendable {
         return nil
     }
 
+    /// Sends one request, so that a test has an acknowledged one however slow the machine is.
+    ///
+    /// - Throws: If it is not acknowledged.
+    mutating func sendOne() throws {
+        let count = acknowledged.count
+        let refusal = run(until: StopFlag(), atMost: 1)
+        guard acknowledged.count > count else {
+            throw TestSupportError("\(name) was refused: \(refusal?.text ?? "no answer")")
+        }
+    }
+
     /// Leaves out a request that may or may not have been stored.
     mutating func skip() { nextRequest += 1 }
 

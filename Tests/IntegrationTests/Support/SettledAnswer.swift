@@ -26,7 +26,7 @@ struct SettledAnswer {
             let client = querier.queries(tenant: tenant)
             return Background { [range, samples] () -> (asked: Int, different: Int) in
                 var count = (asked: 0, different: 0)
-                while !stop.isSet {
+                while !stop.isSet || count.asked == 0 {
                     let answer = try client.samples("load", range)
                     count.asked += 1
                     if answer != samples { count.different += 1 }
@@ -39,7 +39,6 @@ struct SettledAnswer {
         stop.set()
         for querier in asking {
             let (asked, different) = try querier.join()
-            #expect(asked > 0, "\(stage)")
             #expect(different == 0, "\(stage): \(different) of \(asked) answers differ")
         }
         try outcome.get()

@@ -39,7 +39,10 @@ import Testing
         let computed = query.replacing("0", with: "(time() * 0)", maxReplacements: 1)
         if query.hasPrefix("0") || query.hasPrefix("-(0)") {
             let other = try Evaluator.evaluate(try Self.plan(computed), data: [])
-            guard case .scalar(_, let unfolded) = other.value else { return }
+            guard case .scalar(_, let unfolded) = other.value else {
+                Issue.record("\(computed) is not a scalar")
+                return
+            }
             #expect(found.bitPattern == unfolded.bitPattern)
         }
     }
