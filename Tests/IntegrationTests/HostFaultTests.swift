@@ -6,7 +6,7 @@ import Testing
 
 extension IntegrationTests {
     /// Ingesters on hosts that come and go as pods do.
-    @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil))
+    @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
     struct HostFaultTests {}
 }
 

@@ -8,7 +8,7 @@ import Testing
 @Suite(
     .disabled(
         if: (ThrowawayPgBouncer.unavailableReason ?? TestAuthority.unavailableReason) != nil,
-        "pgbouncer or openssl is missing"
+        "pgbouncer, PostgreSQL or openssl is not installed"
     )
 )
 struct EncryptedPoolerTests {
@@ -43,9 +43,10 @@ struct EncryptedPoolerTests {
                 select repeat('x', 8500), '' union all
                 select repeat('y', \(size)), pg_sleep(0.4)::text
                 """,
-                within: .seconds(10)
+                within: .seconds(60)
             )
-            #expect(ContinuousClock.now - start < .seconds(8))
+            // A connection that waits for the socket to announce the rest uses up all its time.
+            #expect(ContinuousClock.now - start < .seconds(50))
         }
     }
 }

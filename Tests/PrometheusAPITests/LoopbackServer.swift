@@ -7,6 +7,7 @@ import NIOPosix
 import PromQL
 import Querying
 import ServiceLifecycle
+import Testing
 
 @testable import PrometheusAPI
 
@@ -48,7 +49,7 @@ struct LoopbackServer {
             group.addTask { try await services.run() }
             defer { group.cancelAll() }
             var iterator = ports.makeAsyncIterator()
-            guard let port = await iterator.next() else { return }
+            let port = try #require(await iterator.next(), "the server did not start")
             var loopback = LoopbackServer(
                 port: port,
                 events: events.makeAsyncIterator(),

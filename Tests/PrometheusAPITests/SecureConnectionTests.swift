@@ -11,7 +11,10 @@ import Testing
 @testable import PrometheusAPI
 
 /// Connections with TLS.
-@Suite(.enabled(if: TestAuthority.unavailableReason == nil), .timeLimit(.minutes(1)))
+@Suite(
+    .enabled(if: TestAuthority.unavailableReason == nil, "openssl is not installed"),
+    .timeLimit(.minutes(1))
+)
 struct SecureConnectionTests {
     private static func identity(by authority: TestAuthority) throws -> TransportIdentity {
         let issued = try authority.issue("engram")

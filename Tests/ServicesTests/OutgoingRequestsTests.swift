@@ -73,7 +73,7 @@ import Testing
         #expect(error.map { "\($0)" } == "the proxy of http_proxy or all_proxy is not a URL")
     }
 
-    @Test(.enabled(if: TestAuthority.unavailableReason == nil))
+    @Test(.enabled(if: TestAuthority.unavailableReason == nil, "openssl is not installed"))
     func `SSL_CERT_FILE names a private authority`() async throws {
         let server = try await HTTPSFileServer("keys")
         let trusting = ["SSL_CERT_FILE": server.authority.trustRoots]

@@ -84,7 +84,14 @@ final class RuleFolder: Sendable {
                 )
             }
             let text = try FileText.decode([UInt8](bytes))
-            file.groups = try RuleFile(yaml: text, features: .all).groups
+            let content = try RuleFile(yaml: text, features: .all)
+            file.groups = content.groups
+            for warning in content.warnings {
+                logger.warning(
+                    "a part of a rule file is ignored",
+                    metadata: ["file": "\(name)", "warning": "\(warning)"]
+                )
+            }
             logger.info(
                 "rule file read",
                 metadata: ["file": "\(name)", "groups": "\(file.groups.count)"]

@@ -3,7 +3,7 @@ import Testing
 
 extension IntegrationTests {
     /// `make chaos MINUTES=10` and `make outage MINUTES=30` run these for longer.
-    @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil))
+    @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
     struct ChaosTests {}
 }
 

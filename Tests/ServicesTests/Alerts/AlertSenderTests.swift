@@ -95,8 +95,7 @@ import Testing
                 #expect(body.contains(part), "\(body)")
             }
             #expect(healthy.lastHeaders["authorization"] == "Basic dXNlcjpzZWNyZXQ=")
-            away.answer("", status: 200)
-            let before = away.requests
+            let before = away.answer("", status: 200)
             try await Self.wait { away.requests > before }
             #expect(away.lastBody.contains(#""alertname":"A""#))
             #expect(healthy.requests == 1)
@@ -281,8 +280,7 @@ import Testing
             let now = WallClock.milliseconds()
             sender.send(try await rule.evaluate(at: now), of: .anonymous)
             try await Self.wait { server.requests >= 2 }
-            server.answer("", status: 200)
-            let before = server.requests
+            let before = server.answer("", status: 200)
             try await Self.wait { server.requests > before }
             #expect(server.lastBody.contains(#""status":"firing""#))
             // The same alert again, and then its end.
