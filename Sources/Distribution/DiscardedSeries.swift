@@ -1,4 +1,5 @@
 internal import ClusterInterface
+internal import MetricsModel
 internal import Synchronization
 
 /// A series that had samples, exemplars or metadata refused; tenants can look these up.
@@ -73,7 +74,7 @@ final class DiscardLog: Sendable {
     }
 
     fileprivate struct State {
-        var tenants: [String: Tenant] = [:]
+        var tenants: [ByteString: Tenant] = [:]
         var size = 0
     }
 
@@ -88,6 +89,7 @@ final class DiscardLog: Sendable {
     /// Records what was refused of one request.
     func note(_ examples: [DiscardedSeries], of tenant: String) {
         guard let last = examples.last else { return }
+        let tenant = ByteString(tenant)
         state.withLock { state in
             var entry = state.tenants[tenant] ?? Tenant()
             state.tenants[tenant] = nil
@@ -104,7 +106,7 @@ final class DiscardLog: Sendable {
     ///
     /// - Parameter reason: nil for all reasons.
     func series(of tenant: String, reason: DiscardReason?) -> [DiscardedSeries] {
-        let entries = state.withLock { $0.tenants[tenant]?.entries ?? [] }
+        let entries = state.withLock { $0.tenants[bytesOf: tenant]?.entries ?? [] }
         return entries.reversed().filter { reason == nil || $0.reason == reason }
     }
 }
@@ -113,7 +115,8 @@ extension DiscardLog.Tenant {
     fileprivate mutating func add(_ example: DiscardedSeries) {
         var new = example
         let known = entries.firstIndex {
-            $0.label == new.label && $0.kind == new.kind && $0.series == new.series
+            $0.label == new.label && $0.kind == new.kind
+                && ByteString($0.series) == ByteString(new.series)
         }
         if let known {
             let old = entries.remove(at: known)

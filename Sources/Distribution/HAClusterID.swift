@@ -20,8 +20,19 @@ public struct HAClusterID: Sendable, Hashable, Comparable {
         (1...maximumNameSize).contains(text.utf8.count) && !text.utf8.contains(0)
     }
 
+    public static func == (left: HAClusterID, right: HAClusterID) -> Bool {
+        left.tenant == right.tenant && ByteString(left.cluster) == ByteString(right.cluster)
+    }
+
     public static func < (left: HAClusterID, right: HAClusterID) -> Bool {
-        (left.tenant.name, left.cluster) < (right.tenant.name, right.cluster)
+        (left.tenant.name, ByteString(left.cluster)) < (
+            right.tenant.name, ByteString(right.cluster)
+        )
+    }
+
+    public func hash(into hasher: inout Hasher) {
+        hasher.combine(tenant)
+        hasher.combine(ByteString(cluster))
     }
 }
 

@@ -1,4 +1,5 @@
 internal import ClusterInterface
+internal import MetricsModel
 
 /// The election of an HA cluster as one distributor knows it; decides which replica's samples are stored, without I/O.
 ///
@@ -86,7 +87,9 @@ struct HAElection: Sendable, Equatable {
     /// This happens only after they are stored: if storing fails and this replica goes away, the other replica must
     /// deliver them.
     mutating func noteStored(from replica: String, newestSample: Int64) {
-        guard let current = elected, current.replica == replica else { return }
+        guard let current = elected, ByteString(current.replica) == ByteString(replica) else {
+            return
+        }
         elected?.newestSample = max(current.newestSample, newestSample)
     }
 
@@ -98,7 +101,7 @@ struct HAElection: Sendable, Equatable {
         by settings: HATrackerSettings
     ) -> Decision {
         guard let elected else { return .elect }
-        if elected.replica == replica {
+        if ByteString(elected.replica) == ByteString(replica) {
             return .accept(after: elected.startTime == .min ? nil : elected.startTime)
         }
         guard let newestSample,
@@ -190,7 +193,8 @@ struct HAElection: Sendable, Equatable {
             elected = new
             return true
         }
-        if old.replica == row.replica {
+        let isSame = ByteString(old.replica) == ByteString(row.replica)
+        if isSame {
             new.receivedAt = max(new.receivedAt, old.receivedAt)
             new.newestSample = max(new.newestSample, old.newestSample)
             new.startTime = max(new.startTime, old.startTime)
@@ -199,7 +203,7 @@ struct HAElection: Sendable, Equatable {
             new.startTime = max(new.startTime, old.newestSample)
         }
         elected = new
-        return old.replica != row.replica
+        return !isSame
     }
 
     /// The store has lost the row; it is written again when the elected replica sends.
@@ -234,7 +238,7 @@ struct HAElection: Sendable, Equatable {
     }
 
     private mutating func note(_ replica: String, at now: Int64) {
-        if let index = seen.firstIndex(where: { $0.replica == replica }) {
+        if let index = seen.firstIndex(where: { ByteString($0.replica) == ByteString(replica) }) {
             seen.remove(at: index)
         } else if seen.count == Self.maximumSeen {
             seen.removeFirst()

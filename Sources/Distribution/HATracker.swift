@@ -40,7 +40,7 @@ public final class HATracker: Sendable {
 
     private struct State {
         var clusters: [HAClusterID: Cluster] = [:]
-        var countByTenant: [String: Int] = [:]
+        var countByTenant: [TenantID: Int] = [:]
         var kept: KeptRequests
     }
 
@@ -60,7 +60,7 @@ public final class HATracker: Sendable {
         state.withLock { state in
             if state.clusters[claim.cluster] == nil {
                 let limit = maximumClusters == 0 ? settings.maximumClusters : maximumClusters
-                guard state.countByTenant[claim.cluster.tenant.name, default: 0] < limit else {
+                guard state.countByTenant[claim.cluster.tenant, default: 0] < limit else {
                     return .tooManyClusters(limit: limit)
                 }
                 guard state.clusters.count < settings.maximumClusters else {
@@ -159,7 +159,7 @@ public final class HATracker: Sendable {
                 return nil
             }
             guard !cluster.isBusy else { return .wait }
-            guard elected.replica != replica else { return Duty.none }
+            guard ByteString(elected.replica) != ByteString(replica) else { return Duty.none }
             state.clusters[id]?.isBusy = true
             return .settle(cluster.election.change(electing: replica))
         }
@@ -300,14 +300,14 @@ public final class HATracker: Sendable {
 
     private func add(_ id: HAClusterID, to state: inout State) {
         state.clusters[id] = Cluster(election: HAElection(id), jitter: jitter(of: id))
-        state.countByTenant[id.tenant.name, default: 0] += 1
+        state.countByTenant[id.tenant, default: 0] += 1
     }
 
     private func remove(_ id: HAClusterID, from state: inout State) {
         guard state.clusters.removeValue(forKey: id) != nil else { return }
         state.kept.removeAll(of: id)
-        let count = state.countByTenant[id.tenant.name, default: 0] - 1
-        state.countByTenant[id.tenant.name] = count > 0 ? count : nil
+        let count = state.countByTenant[id.tenant, default: 0] - 1
+        state.countByTenant[id.tenant] = count > 0 ? count : nil
     }
 
     private func adopt(

@@ -1,3 +1,4 @@
+internal import MetricsModel
 internal import RemoteWrite
 
 /// The failover buffer: requests of HA replicas that are not elected, so that a failover leaves no gap.
@@ -65,7 +66,7 @@ struct KeptRequests: Sendable {
 
     /// The oldest request of a replica.
     func first(of cluster: HAClusterID, from replica: String) -> Request? {
-        queues[cluster]?.requests.first { $0.replica == replica }
+        queues[cluster]?.requests.first { ByteString($0.replica) == ByteString(replica) }
     }
 
     /// Removes the request of a number, if it is still there.

@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// Counts what is refused of a request, and describes the first refusal for the client and some others for
 /// ``DiscardLog``.
 struct RefusalTally: Sendable {
@@ -88,7 +90,7 @@ struct RefusalTally: Sendable {
     private mutating func keep(_ example: Example) {
         describedCount += 1
         let known = examples.firstIndex {
-            $0.reason == example.reason && $0.series == example.series
+            $0.reason == example.reason && ByteString($0.series) == ByteString(example.series)
         }
         if let known {
             examples[known].count += example.count

@@ -1,4 +1,5 @@
 public import ClusterInterface
+internal import MetricsModel
 
 /// What the limits of a tenant mean for its writes.
 extension TenantLimits {
@@ -6,7 +7,9 @@ extension TenantLimits {
     public var highAvailability: HALabels? {
         get {
             // With one label for both, each replica would be a cluster of its own and lose its name.
-            guard acceptHASamples, haClusterLabel != haReplicaLabel else { return nil }
+            guard acceptHASamples, ByteString(haClusterLabel) != ByteString(haReplicaLabel) else {
+                return nil
+            }
             return HALabels(
                 cluster: haClusterLabel,
                 replica: haReplicaLabel,

@@ -37,6 +37,20 @@ import Testing
         return election
     }
 
+    @Test func `clusters and replicas whose names only look alike are different ones`() {
+        let (one, other) = ("caf\u{e9}", "cafe\u{301}")
+        #expect(Set([one, other].map { HAClusterID(tenant: .anonymous, cluster: $0) }).count == 2)
+        var election = HAElection(cluster)
+        _ = election.adopt(row(one), at: Self.start)
+        let decision = election.receive(
+            from: other,
+            newestSample: Self.start,
+            at: Self.start,
+            by: settings
+        )
+        #expect(decision == .deduplicate)
+    }
+
     @Test func `the first replica is elected, and then its samples are accepted`() {
         let election = Known(cluster)
         let first = election.receive(
