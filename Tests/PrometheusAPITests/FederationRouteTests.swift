@@ -165,7 +165,7 @@ import Testing
             """
         let format = ExpositionFormat(accept: [accept])
         #expect(format.kind == .messages)
-        var messages = ExpositionMessages(format)
+        var messages = ExpositionMessages()
         for sample in Self.samples([Self.native]) { messages.add(sample) }
         messages.finish()
         var family = MessageWriter()

@@ -7,7 +7,9 @@ protocol ExpositionWriter {
     /// What was written and not taken yet.
     var bytes: ByteBuffer { get set }
 
-    /// Adds a sample; the samples of a metric have to follow each other.
+    /// Adds a sample with the labels of ``ExpositionFormat/labels(of:)``.
+    ///
+    /// Samples have to come by the name of their metric, and those of a metric by their kind, floats first.
     mutating func add(_ sample: NewestSample)
     /// Writes the end.
     mutating func finish()
@@ -45,7 +47,7 @@ final class ExpositionAnswer: Sendable {
             writer: ExpositionText(format),
             spool: AnswerSpool(in: directories)
         )
-        if format.kind == .messages { state.writer = ExpositionMessages(format) }
+        if format.kind == .messages { state.writer = ExpositionMessages() }
         if isCompressed { state.gzip = try GzipStream() }
         self.state = Mutex(state)
         self.checkSize = checkSize

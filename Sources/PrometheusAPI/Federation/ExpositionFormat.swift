@@ -47,31 +47,4 @@ struct ExpositionFormat: Equatable {
                 + "encoding=delimited; \(escaping)"
         }
     }
-
-    /// The name as the format can have it, and whether it needs quotes there.
-    func name(_ name: String) -> (text: String, isQuoted: Bool) {
-        guard !Self.isPlain(name.utf8) else { return (name, false) }
-        guard !allowsAnyName else { return (name, kind != .messages) }
-        let letters = name.unicodeScalars.map { scalar in
-            scalar.isASCII && Self.isPlain(UInt8(truncatingIfNeeded: scalar.value))
-                ? Character(scalar) : "_"
-        }
-        let startsWithDigit = letters.first?.isNumber ?? false
-        return ((startsWithDigit ? "_" : "") + String(letters), false)
-    }
-
-    private static func isPlain(_ name: String.UTF8View) -> Bool {
-        name.allSatisfy(isPlain) && !(name.first.map(digits.contains) ?? true)
-    }
-
-    private static func isPlain(_ byte: UInt8) -> Bool {
-        switch byte {
-        case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"), digits,
-            UInt8(ascii: "_"), UInt8(ascii: ":"):
-            true
-        default: false
-        }
-    }
-
-    private static let digits = UInt8(ascii: "0")...UInt8(ascii: "9")
 }

@@ -14,15 +14,14 @@ struct ExpositionMessages: ExpositionWriter {
     }
 
     var bytes = ByteBuffer()
-    private let format: ExpositionFormat
     /// The family that is being written.
     private var family = MessageWriter()
-    private var last: (name: String, kind: Kind)?
+    private var last: (name: ByteString, kind: Kind, isClassic: Bool)?
 
     /// A metric with more bytes gets a further message, so that no message gets too large for clients.
     private static let maximumSize = 1 << 20
 
-    init(_ format: ExpositionFormat) { self.format = format }
+    init() {}
 
     mutating func add(_ sample: NewestSample) {
         let name = sample.labels.name
@@ -32,13 +31,18 @@ struct ExpositionMessages: ExpositionWriter {
             case .float: .untyped
             case .histogram(let value): value.resetHint == .gauge ? .gaugeHistogram : .histogram
             }
-        if last?.name != name || last?.kind != kind || family.bytes.count > Self.maximumSize {
+        // After a classic histogram, Prometheus takes the rest of a family for classic ones too.
+        var isClassic = false
+        if case .histogram(let value) = sample.value { isClassic = value.usesCustomBounds }
+        let next = (ByteString(name), kind, isClassic)
+        if last.map({ $0 != next }) ?? true || family.bytes.count > Self.maximumSize {
             finish()
-            family.bytes(1, format.name(name).text.utf8)
+            family.bytes(1, name.utf8)
             family.varint(3, kind.rawValue)
-            last = (name, kind)
+            last = next
         }
-        let labels = labels(of: sample)
+        // A series key has the bytes of the field `label`.
+        let labels = sample.labels.setting(Labels.metricName, to: "")
         family.message(4) { metric in
             metric.raw(labels.key)
             // Otherwise the client would add its own `instance`.
@@ -62,15 +66,6 @@ struct ExpositionMessages: ExpositionWriter {
         bytes.writeBytes(family.bytes)
         family.removeAll()
         last = nil
-    }
-
-    /// A series key has the bytes of the field `label`.
-    private func labels(of sample: NewestSample) -> Labels {
-        let labels = sample.labels.setting(Labels.metricName, to: "")
-        guard !format.allowsAnyName else { return labels }
-        let pairs = labels.pairs
-        guard pairs.contains(where: { format.name($0.name).text != $0.name }) else { return labels }
-        return Labels(pairs.map { (format.name($0.name).text, $0.value) })
     }
 
     private static func write(_ histogram: Histogram, to message: inout MessageWriter) {

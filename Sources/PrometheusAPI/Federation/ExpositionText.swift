@@ -9,8 +9,10 @@ internal import Querying
 struct ExpositionText: ExpositionWriter {
     var bytes = ByteBuffer()
     private let format: ExpositionFormat
-    /// The comment before the last samples.
-    private var heading = ""
+    /// The metric of the last samples.
+    private var metric: ByteString?
+    /// The histograms so far whose `_bucket`, `_count` or `_sum` may still come as the name of another metric.
+    private var histograms: [String] = []
 
     init(_ format: ExpositionFormat) { self.format = format }
 
@@ -25,6 +27,7 @@ struct ExpositionText: ExpositionWriter {
             line(name, sample, value)
         case .histogram(let histogram) where histogram.usesCustomBounds:
             begin(name, "histogram")
+            if histograms.last.map({ ByteString($0) }) != metric { histograms.append(name) }
             for (bound, count) in histogram.cumulativeCounts {
                 let text = isOpenMetrics ? FloatText.openMetrics(bound) : FloatText.general(bound)
                 line(name + "_bucket", sample, count, bound: text)
@@ -39,12 +42,20 @@ struct ExpositionText: ExpositionWriter {
         if isOpenMetrics { bytes.writeString("# EOF\n") }
     }
 
+    /// Declares the type of a metric, unless that would be the second declaration for its lines, which parsers refuse.
     private mutating func begin(_ name: String, _ type: String) {
-        let (text, isQuoted) = format.name(name)
-        let next = "# TYPE \(isQuoted ? Self.quoted(text) : text) \(type)\n"
-        guard next != heading else { return }
-        heading = next
-        bytes.writeString(next)
+        guard ByteString(name) != metric else { return }
+        metric = ByteString(name)
+        histograms.removeAll { !name.utf8.starts(with: $0.utf8) }
+        let isDeclared = histograms.contains { histogram in
+            ["_bucket", "_count", "_sum"].contains { ByteString(histogram + $0) == metric }
+        }
+        guard !isDeclared else { return }
+        bytes.writeString("# TYPE \(Self.text(name, as: .metric)) \(type)\n")
+    }
+
+    private static func text(_ name: String, as kind: ExpositionFormat.NameKind) -> String {
+        ExpositionFormat.isPlain(name, as: kind) ? name : quoted(name)
     }
 
     private mutating func line(
@@ -53,11 +64,10 @@ struct ExpositionText: ExpositionWriter {
         _ value: Double,
         bound: String? = nil
     ) {
-        let (text, isQuoted) = format.name(name)
-        bytes.writeString(isQuoted ? "{\(Self.quoted(text))," : "\(text){")
+        let isPlain = ExpositionFormat.isPlain(name, as: .metric)
+        bytes.writeString(isPlain ? "\(name){" : "{\(Self.quoted(name)),")
         for (label, value) in sample.labels.pairs where label != Labels.metricName {
-            let (text, isQuoted) = format.name(label)
-            bytes.writeString("\(isQuoted ? Self.quoted(text) : text)=\(Self.quoted(value)),")
+            bytes.writeString("\(Self.text(label, as: .label))=\(Self.quoted(value)),")
         }
         if let bound { bytes.writeString("le=\"\(bound)\",") }
         // Otherwise the client would add its own `instance`.

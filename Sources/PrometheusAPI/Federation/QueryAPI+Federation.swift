@@ -50,6 +50,7 @@ extension QueryAPI {
                 of: tenants,
                 matching: try parameters.selectors(),
                 at: parameters.now,
+                labels: { format.labels(of: $0) },
                 newFile: { [spoolDirectories] in try ReadSpool(in: spoolDirectories) },
                 answer.add
             )

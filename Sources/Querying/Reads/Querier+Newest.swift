@@ -17,18 +17,21 @@ package struct NewestSample: Sendable {
 }
 
 extension Querier {
-    /// Reads the newest sample of each series that matches any of the selectors, sorted by name and then by labels.
+    /// Reads the newest sample of each series that matches any of the selectors, sorted by name, kind and labels.
     ///
     /// Series without a recent sample are left out, those that have ended, and those without a name. Only
     /// a part of the others is in memory at a time.
     ///
     /// - Parameters:
     ///   - now: Milliseconds since the Unix epoch.
+    ///   - rename: Returns the labels under which a sample is sorted and passed on. Of samples of one kind that get the
+    ///     same labels, only the newest is passed on.
     ///   - newFile: See ``readSeries(of:matching:in:newFile:_:)``, also for `take` and the errors.
     package func newestSamples(
         of tenants: TenantSet,
         matching selectors: [[LabelMatcher]],
         at now: Int64,
+        labels rename: @escaping @Sendable (NewestSample) -> Labels = { $0.labels },
         newFile: @escaping @Sendable () throws -> any ScratchFile,
         _ take: @escaping @Sendable (NewestSample) throws -> Void
     ) async throws {
@@ -39,27 +42,42 @@ extension Querier {
             let sorter = self.sorter(read)
             for matchers in selectors {
                 try await self.run(read, matchers) { labels, samples in
-                    let name = labels.name
-                    guard !name.isEmpty, let sample = samples.newest(in: range, of: labels) else {
+                    guard !labels.name.isEmpty, let sample = samples.newest(in: range, of: labels)
+                    else {
                         return
                     }
-                    try sorter.add(labels.setting(Self.firstLabel, to: name), sample.columns)
+                    let renamed = rename(sample)
+                    let key = renamed.setting(Self.firstLabel, to: renamed.name)
+                        .setting(Self.secondLabel, to: sample.kindRank)
+                    try sorter.add(key, sample.columns)
                 }
             }
             let frame = SeriesPass.Frame(tenant: tenants.tenants[0], range: range)
             let pass = SeriesPass(frame: frame, recent: try sorter.finish())
             try await self.run(pass, .sorted, read) { labels, samples in
-                let labels = labels.setting(Self.firstLabel, to: "")
+                let labels = labels.setting(Self.firstLabel, to: "").setting(
+                    Self.secondLabel,
+                    to: ""
+                )
                 if let sample = samples.newest(in: range, of: labels) { try take(sample) }
             }
         }
     }
 
-    /// A name before those of all other labels; series are sorted by its value first.
+    /// Names before those of all other labels; series are sorted by their values first.
     private static let firstLabel = "\u{1}"
+    private static let secondLabel = "\u{2}"
 }
 
 extension NewestSample {
+    /// Sorts floats before histograms with custom bounds, and these before the others.
+    fileprivate var kindRank: String {
+        switch value {
+        case .float: "1"
+        case .histogram(let histogram): histogram.usesCustomBounds ? "2" : "3"
+        }
+    }
+
     fileprivate var columns: SampleColumns {
         var columns = SampleColumns()
         switch value {
