@@ -17,6 +17,7 @@ import Testing
         var name: String
         var start = now - 60_000
         var end = now
+        var hints: (start: Int64, end: Int64)?
     }
 
     private static func request(_ queries: [Query], _ forms: [UInt64] = []) -> ByteBuffer {
@@ -29,6 +30,12 @@ import Testing
                     matcher.varint(1, 2)
                     matcher.bytes(2, "__name__".utf8)
                     matcher.bytes(3, query.name.utf8)
+                }
+                guard let hints = query.hints else { return }
+                $0.message(4) {
+                    $0.bytes(2, "rate".utf8)
+                    $0.varint(3, UInt64(hints.start))
+                    $0.varint(4, UInt64(hints.end))
                 }
             }
         }
@@ -132,6 +139,26 @@ import Testing
         let query = Query(name: "up", start: Self.now - 2000, end: Self.now - 1000)
         try await answer([query]) { _, _, body throws in
             #expect(try Self.results(body) == [["up a [-1000]", "up b [-2000, -1000]"]])
+        }
+    }
+
+    @Test func `hints narrow the range, also for the limit on its length`() async throws {
+        var limits = TenantLimits()
+        limits.maxQueryLengthMilliseconds = 60_000
+        let queries = [
+            Query(name: "long", start: 0, hints: (Self.now - 2000, Self.now - 1000)),
+            Query(name: "long", start: Self.now - 1000, hints: (0, 0)),
+            Query(name: "long", start: Self.now - 1000, hints: (1, .max)),
+        ]
+        try await answer(queries, node: TestNode(limits: LimitsTable(defaults: limits))) {
+            _,
+            _,
+            body throws in
+            #expect(
+                try Self.results(body) == [
+                    ["long - [-2000, -1000]"], ["long - [-1000, 0]"], ["long - [-1000, 0]"],
+                ]
+            )
         }
     }
 

@@ -48,6 +48,8 @@ final class RemoteReadAnswer: Sendable {
 
     /// Adds the next series of the current query.
     @Sendable func add(_ labels: Labels, _ samples: SampleColumns) throws {
+        var samples = samples
+        samples.histograms.exposeResets()
         try state.withLock { state in
             switch form {
             case .samples:

@@ -63,17 +63,41 @@ package struct ReadRequest: Sendable {
     private static func query(_ reader: inout WireReader, _ type: UInt8) throws -> Query {
         try reader.message(1, type) { reader in
             var query = Query()
+            var hinted = (start: Int64(0), end: Int64(0))
             while !reader.isAtEnd {
                 let (field, type) = try reader.tag()
                 switch field {
                 case 1: query.start = Int64(bitPattern: try reader.varint(field, type))
                 case 2: query.end = Int64(bitPattern: try reader.varint(field, type))
                 case 3: query.matchers.append(try matcher(&reader, type))
-                // Hints say which function will read the samples; the answer is the same.
+                case 4: hinted = try hintedRange(&reader, type)
                 default: try reader.skip(type)
                 }
             }
+            if hinted.start != 0 { query.start = max(query.start, hinted.start) }
+            if hinted.end != 0 { query.end = min(query.end, hinted.end) }
             return query
+        }
+    }
+
+    /// Reads the times that one selector needs, ms; 0 if one is not set.
+    ///
+    /// The query itself has the range of a whole expression. Other hints do not change the answer.
+    private static func hintedRange(
+        _ reader: inout WireReader,
+        _ type: UInt8
+    ) throws -> (start: Int64, end: Int64) {
+        try reader.message(4, type) { reader in
+            var range = (start: Int64(0), end: Int64(0))
+            while !reader.isAtEnd {
+                let (field, type) = try reader.tag()
+                switch field {
+                case 3: range.start = Int64(bitPattern: try reader.varint(field, type))
+                case 4: range.end = Int64(bitPattern: try reader.varint(field, type))
+                default: try reader.skip(type)
+                }
+            }
+            return range
         }
     }
 

@@ -1,0 +1,33 @@
+internal import MetricsModel
+
+extension HistogramColumns {
+    /// Adds an empty bucket where the last populated bucket of the histogram before is gone.
+    ///
+    /// Prometheus finds a reset by comparing buckets. Of those beyond the last one of the new histogram it looks only at
+    /// the first, and misses the reset if that one was empty. Its own storage pads histograms in the same way.
+    mutating func exposeResets() {
+        for index in values.indices.dropFirst() {
+            let (last, next) = (values[index - 1], values[index])
+            // Other changes of the schema or of the bounds are resets in themselves.
+            guard next.resetHint != .gauge, !next.isStaleMarker, next.schema <= last.schema,
+                next.usesCustomBounds == last.usesCustomBounds,
+                next.customBounds == last.customBounds
+            else { continue }
+            let shift = Int(last.schema) - Int(next.schema)
+            values[index].positive = next.positive.reaching(last.positive, shift: shift)
+            values[index].negative = next.negative.reaching(last.negative, shift: shift)
+        }
+    }
+}
+
+extension Histogram.Buckets {
+    /// These buckets, with an empty one if they end before the last populated one of others.
+    ///
+    /// - Parameter shift: By how much the schema of the others is higher.
+    fileprivate func reaching(_ others: Self, shift: Int) -> Self {
+        guard let populated = others.counts.lastIndex(where: { $0 != 0 }) else { return self }
+        let index = Int32(((Int64(others.indexes[populated]) - 1) >> shift) + 1)
+        if let last = indexes.last, last >= index { return self }
+        return Self(indexes: indexes + [index], counts: counts + [0])
+    }
+}
