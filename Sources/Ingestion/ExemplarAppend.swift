@@ -18,6 +18,8 @@ struct ExemplarAppend {
     private(set) var metadataOfNewMetrics = 0
     /// Metadata that the limit on the entries of a metric does not allow.
     private(set) var metadataOfFullMetrics = 0
+    /// The exemplars whose series are known, each with its number in the batch.
+    private var waiting: [(index: Int, row: Int, labels: Labels)] = []
     /// What is new, for the log.
     private var exemplars: [LoggedExemplar] = []
     private var metadata: [SeenMetadata] = []
@@ -46,8 +48,9 @@ struct ExemplarAppend {
             let unknown = Set(answer.unknownRows)
             for row in 0..<batch.rowCount where !unknown.contains(UInt32(row)) {
                 let range = batch.exemplarRange(ofRow: row)
-                if !range.isEmpty { append(range, ofRow: row, to: &state, &answer) }
+                if !range.isEmpty { collect(range, ofRow: row, in: state, &answer) }
             }
+            appendWaiting(to: &state, &answer)
         }
         if !batch.metadata.isEmpty {
             state.metadata.maximumMetrics = min(
@@ -74,10 +77,11 @@ struct ExemplarAppend {
         }
     }
 
-    private mutating func append(
+    /// Finds the series of a row's exemplars.
+    private mutating func collect(
         _ range: Range<Int>,
         ofRow row: Int,
-        to state: inout TenantHead.State,
+        in state: borrowing TenantHead.State,
         _ answer: inout WriteAnswer
     ) {
         if let reason = limitedRows[UInt32(row)] {
@@ -99,7 +103,17 @@ struct ExemplarAppend {
             for index in range { refuse(index, row, .invalidSeriesKey, &answer) }
             return
         }
-        for index in range {
+        for index in range { waiting.append((index, row, labels)) }
+    }
+
+    /// Appends the exemplars by time: a native histogram has several in any order, and a series may have several rows.
+    private mutating func appendWaiting(
+        to state: inout TenantHead.State,
+        _ answer: inout WriteAnswer
+    ) {
+        let sent = batch.exemplars
+        waiting.sort { (sent[$0.index].timestamp, $0.index) < (sent[$1.index].timestamp, $1.index) }
+        for (index, row, labels) in waiting {
             let exemplar = batch.exemplars[index]
             guard exemplar.timestamp >= state.schedule.cutBefore else {
                 refuse(index, row, .exemplarTooOld, &answer)
@@ -107,7 +121,7 @@ struct ExemplarAppend {
             }
             let outcome = state.exemplars.append(
                 exemplar,
-                to: fingerprint,
+                to: batch.fingerprints[row],
                 labels: labels,
                 segment: segment
             )

@@ -3,6 +3,7 @@ internal import Hummingbird
 internal import MetricsModel
 internal import PromQL
 internal import Querying
+internal import RemoteWrite
 
 extension QueryAPI {
     /// Exemplars of all series that a selector of the expression matches.
@@ -41,7 +42,7 @@ extension QueryAPI {
 
     private static func write(_ exemplar: Exemplar, to json: inout JSONBuffer) {
         json.raw("{\"labels\":")
-        json.labels(exemplar.labels)
+        json.labels(exemplar.labels == ExemplarMessage.noLabels ? .empty : exemplar.labels)
         json.raw(",\"value\":")
         json.value(exemplar.value)
         json.raw(",\"timestamp\":")

@@ -7,6 +7,11 @@ public struct ExemplarMessage: Sendable {
     /// Always ``Exemplar/isStorable``.
     public let exemplar: Exemplar
 
+    /// The labels that an exemplar without labels is stored with; responses leave them out.
+    ///
+    /// Blocks, log and RPC messages need at least one label, and processes of earlier versions refuse those with none.
+    package static let noLabels: Labels = ["__unlabeled__": "true"]
+
     private enum Field {
         static let labels: UInt32 = 1
         static let value: UInt32 = 2
@@ -88,7 +93,7 @@ public struct ExemplarMessage: Sendable {
             }
         }
         let labels = Labels(unchecked: key)
-        guard !labels.isEmpty else { throw .labelsMissing }
+        guard !labels.isEmpty else { return noLabels }
         let length = Exemplar.length(of: labels)
         guard length <= Exemplar.maximumLabelLength else { throw .labelsTooLong(length: length) }
         var isText = true
@@ -106,6 +111,7 @@ public struct ExemplarMessage: Sendable {
 public enum ExemplarFault: Error, Equatable, Sendable, CustomStringConvertible {
     /// It is not a valid message; offsets count from its start.
     case malformed(WireError)
+    /// No longer thrown: labels are optional.
     case labelsMissing
     /// `length` is nil if the labels were too long to count their characters.
     case labelsTooLong(length: Int?)

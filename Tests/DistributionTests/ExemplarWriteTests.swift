@@ -91,7 +91,6 @@ import Testing
                     value: 1
                 )
             )
-            series.exemplar(Exemplar(labels: .empty, timestamp: Self.now, value: 1))
             series.exemplar(Self.trace(0))
             series.exemplar(Self.trace(.max))
             series.message(3, [0x09])
@@ -108,7 +107,7 @@ import Testing
         #expect(outcome.exemplarsWritten == 1)
         #expect(
             outcome.exemplarsRefused == [
-                .exemplarLabelsTooLong: 1, .exemplarLabelsMissing: 1,
+                .exemplarLabelsTooLong: 1,
                 .exemplarTimestampInvalid: 1, .exemplarTooFarInFuture: 1, .exemplarMalformed: 1,
                 .missingMetricName: 1,
             ]
@@ -117,7 +116,7 @@ import Testing
         #expect(
             note.hasPrefix(
                 "labels of the exemplar have 208 characters, limit 128 (exemplar_labels_too_long), "
-                    + "series {__name__=\"up\", job=\"a\"}; refused 6 of 7, the rest is stored"
+                    + "series {__name__=\"up\", job=\"a\"}; refused 5 of 6, the rest is stored"
             )
         )
         #expect(cluster.ingesters[0].exemplars[Self.fingerprint] == [Self.trace(Self.now)])

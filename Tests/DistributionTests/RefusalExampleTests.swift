@@ -81,7 +81,7 @@ import Testing
         writer.message(1) { series in
             series.label("__name__", "up")
             series.sample(TestCluster.now, 1)
-            series.exemplar([], TestCluster.now, 1)
+            series.exemplar([], 0, 1)
         }
         var limits = TenantLimits()
         limits.maxExemplars = 10
@@ -89,7 +89,7 @@ import Testing
         let kinds = found(cluster).map { [$0.kind.rawValue, $0.reason.rawValue, $0.series] }
         #expect(
             kinds == [
-                ["exemplar", "exemplar_labels_missing", #"{__name__="up"}"#],
+                ["exemplar", "exemplar_timestamp_invalid", #"{__name__="up"}"#],
                 ["metadata", "missing_metric_name", ""],
             ]
         )

@@ -94,7 +94,8 @@ import Testing
 
     @Test func `a successful answer of 1.0 names refused exemplars`() async throws {
         try await TestNode(maximumExemplars: 10).serve { client async throws in
-            var writer = Self.request
+            #expect(try await client.push(Self.request).status == 204)
+            var writer = WireWriter()
             writer.message(1) { series in
                 series.label("__name__", "latency_bucket")
                 series.label("pod", "a")
@@ -109,6 +110,29 @@ import Testing
                 )
             )
             #expect(answer.body.contains("exemplar_out_of_order 1"))
+        }
+    }
+
+    @Test func `exemplars need no labels, and no order within a request`() async throws {
+        try await TestNode(maximumExemplars: 10).serve { client async throws in
+            var writer = WireWriter()
+            for ages in [[1, 9], [5]] as [[Int64]] {
+                writer.message(1) { series in
+                    series.label("__name__", "c")
+                    series.sample(TestNode.now, 1)
+                    for age in ages { series.exemplar([], TestNode.now - age * 1000, 2) }
+                }
+            }
+            for _ in 0..<2 { #expect(try await client.push(writer).status == 204) }
+            let list = [1, 5, 9].map { #"{"labels":{},"value":"2","timestamp":169999999\#($0)}"# }
+            for _ in 0..<2 {
+                let found = try await client.get("/api/v1/query_exemplars?query=c").body
+                #expect(
+                    found.contains(#""exemplars":[\#(list.joined(separator: ","))]"#),
+                    "\(found)"
+                )
+                #expect(try await client.post("/ingester/flush").status == 204)
+            }
         }
     }
 

@@ -42,7 +42,6 @@ import Testing
         #expect(throws: ExemplarFault.timestampMissing) {
             try Self.read { $0.label("a", "b") }
         }
-        #expect(throws: ExemplarFault.labelsMissing) { try Self.read { $0.number(3, 1) } }
         #expect(throws: ExemplarFault.labelsTooLong(length: 129)) {
             try Self.read {
                 $0.label("a", String(repeating: "é", count: 128))

@@ -140,12 +140,16 @@ import Testing
         )
     }
 
+    @Test func `an exemplar without labels gets some that can be stored`() throws {
+        let found = try Self.exemplar { _ in [] }.get()
+        #expect(found.labels == ExemplarMessage.noLabels && found.isStorable)
+    }
+
     @Test func `invalid exemplars are refused, and the rest is read`() throws {
         func fault(_ write: (inout SymbolWriter) -> [UInt64]) throws -> ExemplarFault? {
             guard case .failure(let fault) = try Self.exemplar(write) else { return nil }
             return fault
         }
-        #expect(try fault { _ in [] } == .labelsMissing)
         #expect(
             try fault { _ in [0] } == .malformed(WireError(.oddReferenceCount(1), at: 0))
         )
