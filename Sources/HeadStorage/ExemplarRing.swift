@@ -153,6 +153,38 @@ public struct ExemplarRing: Sendable {
         entries = resized
     }
 
+    // MARK: Deleting
+
+    /// The series that have exemplars here, in any order.
+    package var allSeries: [(fingerprint: Fingerprint, labels: Labels)] {
+        series.values.map { ($0.fingerprint, $0.labels) }
+    }
+
+    /// Removes the exemplars of series in time ranges.
+    ///
+    /// Results of ``pending(before:)`` are no longer valid afterwards.
+    package mutating func remove(_ ranges: [Fingerprint: [TimeRange]]) {
+        guard !ranges.isEmpty else { return }
+        var kept = ExemplarRing(limit: limit)
+        kept.lostCount = lostCount
+        for entry in live {
+            guard let owner = series[entry.series],
+                ranges[owner.fingerprint]?.contains(where: { $0.contains(entry.exemplar.timestamp) }
+                ) != true
+            else { continue }
+            let outcome = kept.append(
+                entry.exemplar,
+                to: owner.fingerprint,
+                labels: owner.labels,
+                segment: entry.segment
+            )
+            guard outcome == .stored else { continue }
+            let slot = kept.slot(kept.end - 1)
+            kept.entries[slot]?.isPending = entry.isPending
+        }
+        self = kept
+    }
+
     // MARK: Reading
 
     /// Exemplars in a time range of all series that match, sorted by the labels of the series and then by time.

@@ -6,13 +6,14 @@ internal import MetricsModel
 ///
 /// ``restore(_:)`` and ``restoreSeries(_:define:)`` read them.
 extension Head {
-    /// A value that changes whenever a cut begins or ends, and when series leave memory.
+    /// A value that changes whenever a cut begins or ends, and when series leave memory or get new numbers.
     ///
     /// Copies of series belong together only if it stays the same.
     public struct CutState: Sendable, Equatable {
         let latestMark: UInt32
         let pendingCount: Int
         let removedCount: UInt64
+        let compactions: UInt64
         let labelGeneration: UInt64
     }
 
@@ -21,6 +22,7 @@ extension Head {
             latestMark: latestMark,
             pendingCount: cuts.count,
             removedCount: counts.removed,
+            compactions: counts.compactions,
             labelGeneration: labelGeneration
         )
     }

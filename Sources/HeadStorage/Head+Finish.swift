@@ -88,14 +88,8 @@ extension Head {
 
     private mutating func removeIdle(_ state: FinishingCut, limit: Int) -> Int {
         let end = state.lookedAtCount + min(limit, records.count - state.lookedAtCount)
-        for number in UInt32(state.lookedAtCount)..<UInt32(end) {
-            let record = records[number]
-            let flags = record.pointee.flags
-            guard flags.contains(.live), record.pointee.sampleCount == 0,
-                record.pointee.newest < state.idleBefore,
-                record.pointee.chunks == CellArena.none, !flags.contains(.outOfOrder),
-                !flags.contains(.others) || others[number]?.isEmpty != false
-            else { continue }
+        for number in UInt32(state.lookedAtCount)..<UInt32(end)
+        where records[number].pointee.newest < state.idleBefore && isEmpty(number) {
             remove(number)
         }
         return end

@@ -34,7 +34,9 @@ extension Head {
         // The series are scattered in memory: without this, each would wait for it.
         let distance = 8
         for index in found.indices {
-            if index + 2 * distance < found.endIndex {
+            if index + 2 * distance < found.endIndex,
+                found[index + 2 * distance].number < records.count
+            {
                 records.prefetch(found[index + 2 * distance].number)
             }
             if index + distance < found.endIndex {
@@ -57,7 +59,7 @@ extension Head {
     }
 
     private func isLive(_ series: FoundSeries) -> Bool {
-        records[series.number].pointee.flags.contains(.live)
+        series.number < records.count && records[series.number].pointee.flags.contains(.live)
             && isSeries(series.number, series.fingerprint)
     }
 

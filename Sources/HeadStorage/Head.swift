@@ -39,9 +39,9 @@ public struct Head: ~Copyable, Sendable {
     public internal(set) var newestDropped = Int64.min
     var counts = Counts()
     var seriesCounts = SeriesCounts()
-    private var fingerprints = FingerprintIndex()
+    var fingerprints = FingerprintIndex()
     /// Numbers of series that left memory; new series use them again.
-    private var freeNumbers: [UInt32] = []
+    var freeNumbers: [UInt32] = []
     /// Without a field that has an address, the compiler copies all 900 bytes of a head to the stack for each
     /// call of a method that only reads it.
     ///
@@ -272,6 +272,11 @@ public struct Head: ~Copyable, Sendable {
         )
     }
 
+    /// The part of the head's bytes that a flush adds while it is under way: a cell for each series of the cut.
+    package var flushOverhead: Int {
+        max(cuts.last?.series.count ?? 0, finishing?.cut.series.count ?? 0) * CellArena.cellSize
+    }
+
     private var approximateBytes: Int {
         MemoryLayout<Head>.size + records.size + fingerprints.size + labelIndex.size
             + rebuild.size + freeNumbers.capacity * 4 + chunks.arena.size + counts.otherBytes
@@ -325,6 +330,8 @@ public struct Head: ~Copyable, Sendable {
         var otherBytes = 0
         var created: UInt64 = 0
         var removed: UInt64 = 0
+        /// How often series got new numbers.
+        var compactions: UInt64 = 0
     }
 }
 

@@ -133,6 +133,10 @@ struct LabelIndex: ~Copyable {
         deadCount += 1
     }
 
+    mutating func setNumber(_ number: UInt32, of serial: UInt32) {
+        numbers[serial].pointee = number
+    }
+
     /// The number of the series with a serial; nil if the series was removed.
     func number(of serial: UInt32) -> UInt32? {
         let number = numbers[serial].pointee

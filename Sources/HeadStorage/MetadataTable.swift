@@ -11,7 +11,7 @@ public struct MetadataTable: Sendable {
         var segment: UInt64
     }
 
-    private var metrics: [String: [Entry]] = [:]
+    private var metrics: [ByteString: [Entry]] = [:]
     /// The most metrics with entries.
     ///
     /// Lowering it removes none.
@@ -40,13 +40,13 @@ public struct MetadataTable: Sendable {
     ///   - seen: The entry and the time at which it was received.
     ///   - segment: The log segment that will contain the entry if it is new.
     public mutating func observe(_ seen: SeenMetadata, segment: UInt64) -> MetadataOutcome {
-        let name = seen.metadata.name
+        let name = ByteString(seen.metadata.name)
         guard var entries = metrics[name] else {
             guard metrics.count < maximumMetrics else { return .tooManyMetrics }
             metrics[name] = [Entry(seen: seen, segment: segment)]
             return .stored
         }
-        if let index = entries.firstIndex(where: { $0.seen.metadata == seen.metadata }) {
+        if let index = entries.firstIndex(where: { $0.seen.metadata.hasBytes(of: seen.metadata) }) {
             let newest = max(entries[index].seen.lastSeen, seen.lastSeen)
             metrics[name]?[index].seen.lastSeen = newest
             return .known
@@ -73,9 +73,12 @@ public struct MetadataTable: Sendable {
         }
     }
 
+    /// Removes all entries of a metric.
+    package mutating func remove(_ metric: String) { metrics[bytesOf: metric] = nil }
+
     /// The entries of one metric, or of all metrics, sorted by name and then newest first.
     public func select(_ metric: String? = nil) -> [SeenMetadata] {
-        let names = metric.map { [$0] } ?? metrics.keys.sorted()
+        let names = metric.map { [ByteString($0)] } ?? metrics.keys.sorted()
         return names.flatMap { name in
             (metrics[name] ?? []).map(\.seen).sorted { $0.lastSeen > $1.lastSeen }
         }
@@ -85,10 +88,16 @@ public struct MetadataTable: Sendable {
     public var newest: [MetricMetadata] {
         metrics.values.compactMap { entries in
             entries.max {
-                ($0.seen.lastSeen, $0.seen.metadata.help, $0.seen.metadata.unit)
-                    < ($1.seen.lastSeen, $1.seen.metadata.help, $1.seen.metadata.unit)
+                (
+                    $0.seen.lastSeen, ByteString($0.seen.metadata.help),
+                    ByteString($0.seen.metadata.unit)
+                )
+                    < (
+                        $1.seen.lastSeen, ByteString($1.seen.metadata.help),
+                        ByteString($1.seen.metadata.unit)
+                    )
             }?.seen.metadata
-        }.sorted { $0.name < $1.name }
+        }.sorted { ByteString($0.name) < ByteString($1.name) }
     }
 
     // MARK: Log
@@ -110,6 +119,14 @@ public struct MetadataTable: Sendable {
                 metrics[name]?[index].segment = later
             }
         }
+    }
+}
+
+extension MetricMetadata {
+    /// Whether another entry of the same metric says the same, byte for byte.
+    fileprivate func hasBytes(of other: MetricMetadata) -> Bool {
+        kind == other.kind && ByteString(help) == ByteString(other.help)
+            && ByteString(unit) == ByteString(other.unit)
     }
 }
 

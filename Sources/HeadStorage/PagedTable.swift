@@ -70,6 +70,16 @@ struct PagedTable<Element>: ~Copyable, @unchecked Sendable {
         return UInt32(first)
     }
 
+    /// Removes the elements from a number on, and frees their pages except the first one.
+    ///
+    /// - Precondition: There are at least so many elements.
+    mutating func truncate(to count: Int) {
+        precondition((0...self.count).contains(count), "\(count) of \(self.count) elements")
+        self.count = count
+        let needed = max(1, (count + pageCapacity - 1) / pageCapacity)
+        while pages.count > needed { pages.removeLast().deallocate() }
+    }
+
     /// Bytes allocated.
     var size: Int { capacity * MemoryLayout<Element>.stride + pages.capacity * 8 }
 

@@ -30,6 +30,10 @@ extension LogRecord {
             self = .exemplars(tenant: tenant, try scanner.exemplars())
         case .metadata:
             self = .metadata(tenant: tenant, try scanner.metadata())
+        case .removal:
+            var samples = LoggedSamples(tenant: tenant)
+            samples.removal = try scanner.removal()
+            self = .samples(samples)
         }
         try scanner.finish()
     }
@@ -45,14 +49,8 @@ extension LogRecord {
 }
 
 extension LoggedSamples {
-    /// Reads definitions and samples.
-    ///
-    /// Counts are checked against the number of bytes before memory is allocated.
-    fileprivate init(
-        tenant: TenantID,
-        version: UInt8,
-        _ scanner: inout RecordScanner
-    ) throws(LogRecordError) {
+    /// No definitions and no samples.
+    fileprivate init(tenant: TenantID) {
         self.init(
             tenant: tenant,
             definitions: [],
@@ -61,6 +59,17 @@ extension LoggedSamples {
             timestamps: [],
             values: []
         )
+    }
+
+    /// Reads definitions and samples.
+    ///
+    /// Counts are checked against the number of bytes before memory is allocated.
+    fileprivate init(
+        tenant: TenantID,
+        version: UInt8,
+        _ scanner: inout RecordScanner
+    ) throws(LogRecordError) {
+        self.init(tenant: tenant)
         try readDefinitions(&scanner, version: version)
         if version == 1 { try readRows(&scanner) } else { try readColumns(&scanner) }
     }

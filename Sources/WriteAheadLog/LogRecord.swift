@@ -26,6 +26,7 @@ public enum LogRecord: Sendable, Equatable {
         switch self {
         case .samples(let samples):
             1 + samples.references.count + 16 * samples.others.count + samples.keys.count / 20
+                + (samples.removal?.count ?? 0)
         case .cutBegun, .cutFinished: 1
         case .exemplars(_, let exemplars): 1 + 16 * exemplars.count
         case .metadata(_, let entries): 1 + 16 * entries.count
@@ -71,6 +72,10 @@ public struct LoggedSamples: Sendable, Equatable {
     /// Samples that are not plain floats, in the order in which they were stored; they come after the plain
     /// ones.
     public var others: [LoggedSample]
+    /// What has left memory; a record that has it has no definitions and no samples.
+    ///
+    /// It is not a case of ``LogRecord``, because a new case would break the switches of the library's users.
+    package var removal: LoggedRemoval?
 
     public init(
         tenant: TenantID,
@@ -96,7 +101,7 @@ public struct LoggedSamples: Sendable, Equatable {
             && left.timestamps == right.timestamps
             && left.values.count == right.values.count
             && zip(left.values, right.values).allSatisfy { $0.bitPattern == $1.bitPattern }
-            && left.others == right.others
+            && left.others == right.others && left.removal == right.removal
     }
 }
 

@@ -16,12 +16,13 @@ enum RecordLayout {
         case mixedSamples = 4
         case exemplars = 5
         case metadata = 6
+        case removal = 7
 
         /// The version of new records.
         var version: UInt8 {
             switch self {
             case .samples, .mixedSamples: samplesVersion
-            case .cutBegun, .cutFinished, .exemplars, .metadata: RecordLayout.version
+            case .cutBegun, .cutFinished, .exemplars, .metadata, .removal: RecordLayout.version
             }
         }
     }

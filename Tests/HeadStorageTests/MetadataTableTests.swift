@@ -17,6 +17,14 @@ import Testing
         return table
     }
 
+    @Test func `names and texts that only look alike are different ones`() {
+        let (one, other) = ("caf\u{e9}", "cafe\u{301}")
+        let table = Self.table([
+            Self.seen(one, one, 1), Self.seen(one, other, 1), Self.seen(other, "", 1),
+        ])
+        #expect(table.select(one).count == 2 && table.select(other).count == 1)
+    }
+
     @Test func `an entry is new only once`() {
         var table = Self.table()
         #expect(table.observe(Self.seen("a", "x", 1), segment: 1) == .stored)
