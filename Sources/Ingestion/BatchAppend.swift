@@ -15,6 +15,12 @@ struct BatchAppend {
     private let limits: SeriesLimits
     /// Rows whose series may not be created, with the reason; their exemplars are refused, too.
     private(set) var limitedRows: [UInt32: RefusalReason] = [:]
+    /// Why memory allows no new series; nil if it does.
+    var memoryRefusal: IngesterError?
+    /// Set if rows were left out for lack of memory; the client has to send the batch again.
+    private(set) var failure: IngesterError?
+    /// Bytes of the keys of new series, and what such a series needs besides.
+    private var createdSize = 0
     var answer = WriteAnswer()
     private(set) var duplicates = 0
     var ticket: LogTicket?
@@ -35,6 +41,11 @@ struct BatchAppend {
         self.lateWindow = lateWindow
         self.limits = limits
         stored = NewSamples(of: batch)
+    }
+
+    /// Roughly the bytes that the head has grown by; it only decides when memory is measured.
+    var estimatedGrowth: Int {
+        createdSize + 4 * stored.count + 256 * batch.histograms.timestamps.count
     }
 
     mutating func run(on head: inout Head) {
@@ -174,18 +185,24 @@ struct BatchAppend {
             return nil
         }
         var limited: RefusalReason?
+        var lacksMemory = false
         let created = batch.keys.withUnsafeBufferPointer { keys -> SeriesReference? in
             let key = UnsafeBufferPointer(rebasing: keys[range])
             guard Fingerprint(seed: seed, key: UnsafeRawBufferPointer(key)) == fingerprint else {
                 return nil
             }
             limited = limits.refusal(ofNew: key, in: &head)
-            return limited == nil ? try? head.createSeries(fingerprint, key: key) : nil
+            guard limited == nil else { return nil }
+            lacksMemory = memoryRefusal != nil
+            return lacksMemory ? nil : try? head.createSeries(fingerprint, key: key)
         }
         if let limited {
             refuseNew(row: row, limited)
+        } else if lacksMemory {
+            failure = memoryRefusal
         } else if let created {
             stored.noteCreated(created, row: row)
+            createdSize += range.count + 256
         } else {
             refuseSamples(ofRow: row, .invalidSeriesKey)
         }

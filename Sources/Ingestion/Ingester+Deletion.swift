@@ -1,20 +1,110 @@
-internal import ClusterInterface
+package import ClusterInterface
+internal import HeadStorage
 public import MetricsModel
+internal import Synchronization
+internal import WriteAheadLog
 
+/// Deleted samples are flushed and then removed from blocks; what else is left of them is removed here.
 extension Ingester {
+    /// Sets where deletions are read; without it, deleted series, exemplars and metadata stay in memory until they are old.
+    ///
+    /// - Parameter parse: Returns the matchers of a PromQL selector.
+    package func readDeletions(
+        from store: any DeletionStore,
+        parse: @escaping @Sendable (String) throws -> [LabelMatcher]
+    ) {
+        deletionSource.withLock { $0 = DeletionSource(store: store, parse: parse) }
+    }
+
     public func storeSamples(of tenant: TenantID) async throws {
         // Samples that are still to be read from the log are in no head, so that the answer could be wrong.
         let life = life
         guard life.takesReads else { throw IngesterError.notAcceptingReads(state: life.name) }
         if let head = heads.existing(tenant) {
+            let rules = try await deletionSource.withLock { $0 }?.pending(of: tenant)
             let report = await flush([head], isUrgent: true) { _, _ in .max }
             if let failure = report.failures.first {
                 throw IngesterError.storageFailed(failure.cause)
             }
+            if let rules { await removeDeleted(from: head, rules) }
         }
         if let cause = log.failureReason { throw IngesterError.storageFailed(cause) }
         // If the log does not say that a cut is finished, its blocks would be stored again after a crash; this includes
         // cuts of earlier flushes.
         try await wait(for: log.rotate())
+    }
+
+    /// Removes what was deleted while the ingester was away; call it after ``flushAll()``.
+    ///
+    /// Does nothing unless ``setDeletionsSeen(_:)`` has set a number.
+    package func removeMissedDeletions() async throws {
+        guard life.takesReads, let seen = deletionsSeen.withLock({ $0 }),
+            let source = deletionSource.withLock({ $0 })
+        else { return }
+        for head in heads.all {
+            await removeDeleted(from: head, try await source.missed(of: head.tenant, after: seen))
+        }
+        if log.failureReason == nil { try await wait(for: log.rotate()) }
+    }
+
+    /// Entries of a log record with removed exemplars or metadata.
+    private static let removalsPerRecord = 16_384
+
+    /// Removes series whose newest sample is deleted, deleted exemplars, and the metadata of metrics that are gone.
+    private func removeDeleted(from tenant: TenantHead, _ rules: DeletionRules) async {
+        guard rules.concern(.memory) else { return }
+        var metrics: Set<ByteString> = []
+        await removeEmptySeries(of: tenant) { series, head in
+            let labels = head.key(of: series)
+            guard rules.deletes(labels, at: head.newestTime(of: series)) else { return false }
+            metrics.insert(ByteString(labels.name))
+            return true
+        }
+        let exemplars = tenant.state.withReadLock { $0.exemplars.allSeries }.flatMap { series in
+            rules.hidden(of: series.labels, in: .memory).map {
+                LoggedRemoval.Exemplars(series: series.fingerprint, range: $0)
+            }
+        }
+        let metadata = deletedMetadata(of: tenant, rules, removed: metrics)
+        await flushing.exclusively {
+            let size = Self.removalsPerRecord
+            for start in stride(from: 0, to: max(exemplars.count, metadata.count), by: size) {
+                let removal = LoggedRemoval(
+                    exemplars: Array(exemplars.dropFirst(start).prefix(size)),
+                    metadata: Array(metadata.dropFirst(start).prefix(size))
+                )
+                tenant.state.withLock { remove(removal, of: tenant.tenant, from: &$0) }
+            }
+        }
+    }
+
+    /// The metric families that a deletion concerns, and of which no series is left.
+    ///
+    /// Metadata is often on other ingesters than its series, so a selector that matches the bare name counts too.
+    ///
+    /// - Parameter removed: The metrics of the series that were removed.
+    private func deletedMetadata(
+        of tenant: TenantHead,
+        _ rules: DeletionRules,
+        removed: Set<ByteString>
+    ) -> [String] {
+        tenant.state.withReadLock { $0.metadata.select() }.filter { entry in
+            let names = MetricMetadata.seriesSuffixes.map { entry.metadata.name + $0 }
+            let isConcerned = names.contains {
+                removed.contains(ByteString($0))
+                    || rules.deletes([Labels.metricName: $0], at: entry.lastSeen)
+            }
+            return isConcerned
+                && !tenant.state.withReadLock { state in
+                    names.contains { state.head.hasSeries(ofMetric: $0) }
+                }
+        }.map(\.metadata.name)
+    }
+}
+
+extension DeletionRules {
+    /// Whether a pending deletion includes a series at a time.
+    fileprivate func deletes(_ labels: Labels, at time: Int64) -> Bool {
+        hidden(of: labels, in: .memory).contains { $0.contains(time) }
     }
 }

@@ -8,26 +8,29 @@ extension Ingester {
     /// Bytes of memory of all heads, about.
     public var memorySize: Int {
         (heads.unordered + (replayGate.aside?.unordered ?? [])).reduce(0) { sum, head in
-            sum + head.state.withLock { $0.approximateSize }
+            sum + head.state.withReadLock { $0.approximateSize }
         }
     }
 
     /// Compares the memory of all heads with `IngestionSettings.maximumMemory`; call it about once a second.
     ///
     /// From four fifths of the limit on, the oldest samples of the largest tenants are stored before their window ends.
-    /// At the limit, writes are refused until memory is free.
+    /// If that is not enough, their series without samples leave memory too. From nine tenths on, tenants with more than
+    /// their share cannot add series, and at the limit they cannot write.
     ///
     /// - Returns: What was flushed; nil if there was no need.
     public func watchMemory() async -> FlushReport? {
-        let size = memorySize
-        metrics.memory.record(size)
         metrics.memoryLimit.record(budget.limit)
-        let level = budget.level(of: size)
-        isFull.store(level == .full, ordering: .relaxed)
-        guard level != .normal, relief.withLock({ $0.isDue(at: now()) }) else { return nil }
+        let level = budget.level(of: measureMemory())
+        // A replay refers to series by their numbers, and calls `relieveReplay` when they may leave memory.
+        guard level != .normal, life.takesReads, relief.withLock({ $0.isDue(at: now()) }) else {
+            return nil
+        }
         let report = await relieveMemory()
-        let left = memorySize
-        isFull.store(budget.level(of: left) == .full, ordering: .relaxed)
+        if measureMemory() > budget.highMark {
+            for tenant in largestTenants { await removeEmptySeries(of: tenant) }
+        }
+        let left = measureMemory()
         relief.withLock { relief in
             // If a flush does not free memory, repeating it at once would only make small blocks.
             if left > budget.highMark {
@@ -39,6 +42,41 @@ extension Ingester {
         return report
     }
 
+    /// Measures memory again if writes have added much since the last time.
+    ///
+    /// ``watchMemory()`` alone would be too late: a second is long for a flood of series, and a flush takes longer.
+    func noteGrowth(by append: BatchAppend) {
+        if memory.grow(by: append.estimatedGrowth, step: budget.step) { _ = measureMemory() }
+    }
+
+    /// Decides anew whose writes are refused.
+    ///
+    /// - Returns: Bytes of all heads.
+    private func measureMemory() -> Int {
+        var uses: [TenantID: MemoryShares.Use] = [:]
+        var total = 0
+        for head in heads.unordered + (replayGate.aside?.unordered ?? []) {
+            let (size, overhead) = head.state.withReadLock {
+                ($0.approximateSize, $0.head.flushOverhead)
+            }
+            let weight = max(1, limits.limits(for: head.tenant).tenantWeight)
+            // Series with one sample grow by a third when they are cut. The remedy must not cause more refusals.
+            uses[head.tenant, default: MemoryShares.Use(size: 0, weight: weight)].size +=
+                size - overhead
+            total += size
+        }
+        memory.set(MemoryShares(uses, budget: budget))
+        metrics.memory.record(total)
+        return total
+    }
+
+    /// The tenants that have to give memory back.
+    private var largestTenants: [TenantHead] {
+        let all = heads.all
+        let sizes = all.map { head in head.state.withReadLock { $0.approximateSize } }
+        return budget.largest(of: sizes).map { all[$0] }
+    }
+
     /// Fractions of a window that stay in memory, largest first; 0 also stores samples with timestamps in the future.
     private static let keptShares: [Int64] = [2, 8, 0]
 
@@ -48,12 +86,10 @@ extension Ingester {
         var report = FlushReport()
         metrics.earlyFlushes.increment()
         for share in Self.keptShares {
-            let all = heads.all
-            let sizes = all.map { head in head.state.withLock { $0.approximateSize } }
-            let chosen = budget.largest(of: sizes)
+            let chosen = largestTenants
             guard !chosen.isEmpty else { break }
             let kept = share == 0 ? 0 : settings.blockDuration / share
-            let part = await flush(chosen.map { all[$0] }, isUrgent: true) { state, now in
+            let part = await flush(chosen, isUrgent: true) { state, now in
                 // Cuts that wait for the store have to go first.
                 guard state.pendingCuts.isEmpty else { return nil }
                 return share == 0 ? Int64.max : now - kept

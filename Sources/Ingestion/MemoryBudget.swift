@@ -1,13 +1,13 @@
 /// The memory limit of all heads, and what happens when it is near.
 struct MemoryBudget: Equatable {
-    /// Above this size, writes are refused.
+    /// From this size on, writes of tenants with more than their share are refused.
     let limit: Int
 
     enum Level: Equatable {
         case normal
         /// Windows are flushed before they end.
         case high
-        /// Windows are flushed before they end, and writes are refused.
+        /// Windows are flushed before they end, and writes are refused; see ``MemoryShares``.
         case full
     }
 
@@ -15,6 +15,15 @@ struct MemoryBudget: Equatable {
     ///
     /// Four fifths of the limit, so that a flush can finish in time.
     var highMark: Int { limit / 5 * 4 }
+
+    /// From this size on, new series of tenants with more than their share are refused.
+    var seriesMark: Int { limit / 10 * 9 }
+
+    /// How far tenants with less than their share may go beyond the limit, while the others cannot be flushed.
+    var reserve: Int { limit / 4 }
+
+    /// Memory is measured again when writes have added about so much.
+    var step: Int { limit / 100 }
 
     /// A flush ends at this size, so that the next samples do not start another one.
     var target: Int { limit / 5 * 3 }

@@ -53,6 +53,19 @@ struct ReplayedReferences {
         return number == 0 ? nil : SeriesReference(number: number - 1)
     }
 
+    /// Follows series that have got new numbers.
+    mutating func follow(_ moved: [SeriesReference: SeriesReference]) {
+        guard !moved.isEmpty else { return }
+        pages = pages.map { page in
+            page.map { entry in
+                guard entry > 0, let new = moved[SeriesReference(number: entry - 1)] else {
+                    return entry
+                }
+                return new.number + 1
+            }
+        }
+    }
+
     /// Frees the memory after the log is read.
     mutating func forget() { pages = [] }
 }

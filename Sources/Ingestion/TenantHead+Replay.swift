@@ -69,6 +69,7 @@ extension TenantHead.State {
     }
 
     fileprivate mutating func replay(_ samples: LoggedSamples, at position: LogPosition) {
+        if let removal = samples.removal { return replay(removal) }
         let segment = position.segment
         define(samples, segment: segment)
         recent.noteNewest(samples.timestamps.max() ?? .min)

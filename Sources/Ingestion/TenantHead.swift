@@ -30,6 +30,8 @@ final class TenantHead: Sendable {
         var sharedCuts: [UInt64: Int64] = [:]
         /// Whether the head was removed from the table and accepts nothing any more.
         var isForgotten = false
+        /// Whether series are being removed in slices, each of which would interrupt a checkpoint.
+        var isRemovingSeries = false
         var backoff = FlushBackoff()
         var recent = RecentSamples()
         /// Changes during a replay are not in it, because nobody reads meanwhile.

@@ -51,6 +51,7 @@ extension Ingester {
             while tenant.state.withLock({ state in
                 state.head.continueCut(limit: Self.seriesPerSlice)
                     || state.head.continueFinishing(limit: Self.seriesPerSlice)
+                    || state.isRemovingSeries
             }) {
                 await Task.yield()
             }

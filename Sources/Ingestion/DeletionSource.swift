@@ -1,0 +1,22 @@
+internal import ClusterInterface
+internal import MetricsModel
+
+/// Where an ingester learns what was deleted.
+struct DeletionSource: Sendable {
+    let store: any DeletionStore
+    /// Returns the matchers of a PromQL selector.
+    let parse: @Sendable (String) throws -> [LabelMatcher]
+
+    /// The deletions of a tenant that wait for ingesters.
+    func pending(of tenant: TenantID) async throws -> DeletionRules {
+        try DeletionRules(await store.deletionsInForce(of: tenant, overlapping: .all), parse: parse)
+    }
+
+    /// The deletions of a tenant after a number, as if they were still pending.
+    func missed(of tenant: TenantID, after seen: Int64) async throws -> DeletionRules {
+        var missed = try await store.deletions(of: tenant, overlapping: .all)
+            .filter { $0.number > seen }
+        for index in missed.indices { missed[index].phase = .ordered }
+        return try DeletionRules(missed, parse: parse)
+    }
+}

@@ -1,0 +1,87 @@
+internal import ClusterInterface
+internal import HeadStorage
+internal import MetricsModel
+internal import WriteAheadLog
+
+/// Removes series, exemplars and metadata from memory, and logs it, so that a replay removes the same.
+extension Ingester {
+    /// Removes series that have no samples in memory, and frees their memory.
+    ///
+    /// A series that gets another sample is created again; the distributor is asked for its labels.
+    ///
+    /// - Parameter isMeant: Whether to remove a series; called with the head's lock held.
+    func removeEmptySeries(
+        of tenant: TenantHead,
+        where isMeant: (SeriesReference, borrowing Head) -> Bool = { _, _ in true }
+    ) async {
+        await flushing.exclusively {
+            var numbers = tenant.state.withLock { state in
+                state.isRemovingSeries = true
+                return state.head.seriesNumbers
+            }
+            var isFirst = true
+            while !numbers.isEmpty {
+                let slice = numbers.prefix(Self.seriesPerSlice)
+                numbers = numbers.dropFirst(slice.count)
+                tenant.state.withLock { state in
+                    let series = state.head.emptySeries(in: slice)
+                        .filter { isMeant($0, state.head) }.map { state.head.fingerprint(of: $0) }
+                    guard !series.isEmpty else { return }
+                    // A new segment does not refer to these series, since no flush can take samples away meanwhile. And
+                    // a segment that is mostly definitions would not end by its size.
+                    if isFirst { log.rotate() }
+                    isFirst = false
+                    remove(LoggedRemoval(series: series), of: tenant.tenant, from: &state)
+                }
+                await Task.yield()
+            }
+            await freeMemory(of: tenant)
+        }
+    }
+
+    private func freeMemory(of tenant: TenantHead) async {
+        // No series is idle since then, so this only rebuilds the label index, if most of it is unused.
+        tenant.state.withLock { $0.head.startRemovingSeries(idleSince: .min) }
+        while tenant.state.withLock({ $0.head.continueFinishing(limit: Self.seriesPerSlice) }) {
+            await Task.yield()
+        }
+        tenant.state.withLock { state in
+            state.head.compactSeries()
+            state.isRemovingSeries = false
+            metrics.setSeries(state.head.seriesCount, of: tenant.tenant)
+        }
+    }
+
+    /// Applies a removal and appends it to the log; no flush may run meanwhile.
+    func remove(
+        _ removal: LoggedRemoval,
+        of tenant: TenantID,
+        from state: inout TenantHead.State
+    ) {
+        state.apply(removal)
+        // A log that has failed accepts nothing, and is deleted before the next write.
+        guard log.failureReason == nil, !state.isForgotten else { return }
+        _ = append(LogRecordEncoder.removal(removal, tenant: tenant))
+    }
+}
+
+extension TenantHead.State {
+    fileprivate mutating func apply(_ removal: LoggedRemoval) {
+        for series in removal.series { head.removeIfEmpty(series) }
+        exemplars.remove(
+            Dictionary(grouping: removal.exemplars, by: \.series).mapValues { $0.map(\.range) }
+        )
+        for metric in removal.metadata { metadata.remove(metric) }
+    }
+
+    /// Repeats a removal, and frees the memory at once, so that a replay needs no more than the run before it.
+    mutating func replay(_ removal: LoggedRemoval) {
+        apply(removal)
+        guard !removal.series.isEmpty else { return }
+        head.startRemovingSeries(idleSince: .min)
+        while head.continueFinishing(limit: .max) {}
+        var moved: [SeriesReference: SeriesReference] = [:]
+        head.compactSeries { moved[$0] = $1 }
+        replayed.follow(moved)
+    }
+}
