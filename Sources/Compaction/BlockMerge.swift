@@ -150,13 +150,14 @@ public struct BlockMerge: ~Copyable, Sendable {
             passedCount += 1
         }
         columns = merge.columns
-        filter.apply(to: &columns, of: labels, series.fingerprint)
+        var kept = exemplars.isEmpty ? [] : Exemplar.merge(exemplars)
+        filter.apply(to: &columns, and: &kept, of: labels, series.fingerprint)
         if !columns.isEmpty {
             try builder.add(
                 labels: labels,
                 fingerprint: series.fingerprint,
                 samples: columns,
-                exemplars: exemplars.isEmpty ? [] : Exemplar.merge(exemplars)
+                exemplars: kept
             )
         }
         open.removeAll { sources[$0].scan.isAtEnd }

@@ -19,11 +19,17 @@ public struct SampleFilter: Sendable {
         self.onDrop = onDrop
     }
 
-    /// Removes the samples that the filter leaves out.
-    func apply(to columns: inout SampleColumns, of labels: Labels, _ fingerprint: Fingerprint) {
+    /// Removes the samples that the filter leaves out, and the exemplars of the same times.
+    func apply(
+        to columns: inout SampleColumns,
+        and exemplars: inout [Exemplar],
+        of labels: Labels,
+        _ fingerprint: Fingerprint
+    ) {
         let ranges = dropped(labels, fingerprint)
         guard !ranges.isEmpty else { return }
         onDrop(labels, columns)
         columns.removeAll { time in ranges.contains { $0.contains(time) } }
+        exemplars.removeAll { exemplar in ranges.contains { $0.contains(exemplar.timestamp) } }
     }
 }
