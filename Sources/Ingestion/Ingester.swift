@@ -34,8 +34,8 @@ public final class Ingester: IngesterClient {
     private let latestChange: Atomic<UInt64>
     private let storedBefore: Mutex<StoredPast>
     let budget: MemoryBudget
-    /// Whether the heads have reached the memory limit.
-    let isFull = Atomic(false)
+    let memory = MemoryWatch()
+    let deletionSource = Mutex<DeletionSource?>(nil)
     /// When flushing for lack of memory is tried again.
     let relief = Mutex(FlushBackoff())
 
@@ -90,9 +90,7 @@ public final class Ingester: IngesterClient {
     public func write(_ batch: WriteBatch) async throws -> WriteAnswer {
         let life = life
         guard life.takesWrites else { throw IngesterError.notAcceptingWrites(state: life.name) }
-        guard !isFull.load(ordering: .relaxed) else {
-            throw IngesterError.overloaded(what: "bytes of samples in memory", limit: budget.limit)
-        }
+        try memory.checkWrite(of: batch.tenant)
         guard log.hasRoom else {
             throw IngesterError.storageFailed("the disk of the log does not keep up")
         }
@@ -101,9 +99,11 @@ public final class Ingester: IngesterClient {
         }
         guard batch.rowCount > 0 || !batch.metadata.isEmpty else { return WriteAnswer() }
         let append = try await append(batch)
+        noteGrowth(by: append)
         if let ticket = append.ticket { try await wait(for: ticket) }
         metrics.samplesAppended.increment(by: append.stored.count)
         metrics.samplesDuplicate.increment(by: append.duplicates)
+        if let failure = append.failure { throw failure }
         return append.answer
     }
 
@@ -146,6 +146,7 @@ public final class Ingester: IngesterClient {
                 lateWindow: limits.lateWindowMilliseconds,
                 limits: seriesLimits
             )
+            if !tenant.isAside { append.memoryRefusal = memory.refusal(ofNewSeries: batch.tenant) }
             append.run(on: &state.head)
             append.stored.note(
                 in: &state.changes,

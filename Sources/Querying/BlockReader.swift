@@ -136,17 +136,13 @@ struct BlockReader: Sendable {
             var found: [Labels] = []
             var builder = BlockSeriesLabels()
             for (block, selection) in selections {
-                let place = DeletionRules.Place.block(seen: block.record.deletionsSeen)
-                let isConcerned = rules.concern(place)
                 let range = TimeRange(
                     start: max(request.range.start, block.record.range.start),
                     end: min(request.range.end, block.record.range.end)
                 )
-                for series in selection.series where !known.contains(series.fingerprint) {
-                    let labels = builder.labels(of: series)
-                    if isConcerned, rules.hide(labels, in: place, within: range) { continue }
-                    known.insert(series.fingerprint)
-                    found.append(labels)
+                for series in try await undeleted(selection.series, of: block, in: range, rules)
+                where known.insert(series.fingerprint).inserted {
+                    found.append(builder.labels(of: series))
                 }
             }
             return found

@@ -102,11 +102,7 @@ struct Gatherer: Sendable {
             try await $0.series(request)
         }
         let rules = try Self.rules(known.filter { $0.phase != .done })
-        if rules.concern(.memory) {
-            recent = recent.map {
-                $0.filter { !rules.hide($0, in: .memory, within: request.range) }
-            }
-        }
+        if rules.concern(.memory) { recent = try await undeleted(recent, request, rules) }
         let stored = try await blocks.series(request) { try await self.rules(request, known, $0) }
         return SortedUnion.labels(recent + [stored])
     }

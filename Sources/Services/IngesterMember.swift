@@ -70,7 +70,7 @@ struct IngesterMember: RingParticipant {
     func flushAll() async -> Bool {
         async let _ = reportWaiting()
         let report = await node.ingester.flushAll()
-        guard !report.failures.isEmpty else { return true }
+        guard !report.failures.isEmpty else { return await removeMissedDeletions() }
         logger.warning(
             "not everything is flushed, trying again",
             metadata: [
@@ -84,6 +84,19 @@ struct IngesterMember: RingParticipant {
     private func reportWaiting() async {
         while (try? await Task.sleep(for: Self.reportInterval)) != nil {
             logger.info("waiting for the store to take the blocks", metadata: unstored)
+        }
+    }
+
+    private func removeMissedDeletions() async -> Bool {
+        do {
+            try await node.ingester.removeMissedDeletions()
+            return true
+        } catch {
+            logger.warning(
+                "deleted series are not removed from memory yet, trying again",
+                metadata: ["error": "\(error)"]
+            )
+            return false
         }
     }
 

@@ -382,7 +382,7 @@ struct ServiceProcess {
         _ workers: WorkerThreads,
         flushShare: @escaping @Sendable () -> FlushShare?
     ) throws -> IngesterNode {
-        try IngesterNode(
+        let node = try IngesterNode(
             settings,
             limits: limits.table,
             store: store.kind,
@@ -390,6 +390,8 @@ struct ServiceProcess {
             flushShare: flushShare,
             logger: logger
         )
+        node.readDeletions(from: store.kind)
+        return node
     }
 
     private func overridesWatch() -> some Service {

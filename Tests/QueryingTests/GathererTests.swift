@@ -409,7 +409,8 @@ import Testing
         #expect(
             try await gatherer.samples(all).all.map(\.samples.timestamps) == [[1, 20, 30], []]
         )
-        #expect(try await gatherer.series(all).map { $0.value(of: "pod") } == ["1", "2"])
+        // The only sample of the second series is deleted.
+        #expect(try await gatherer.series(all).map { $0.value(of: "pod") } == ["1"])
         let early = SelectRequest(
             tenant: tenant,
             matchers: all.matchers,

@@ -70,7 +70,7 @@ public struct IngesterSettings: Sendable {
             """
             Bytes of memory that recent samples and their series may use; 0 is half of the memory of the machine \
             or control group. From four fifths of it on, the oldest samples of the largest tenants are flushed \
-            early; at the limit writes are answered with status 503.
+            early; near the limit, writes of tenants with more than their share are answered with status 503.
             """
         ),
     ]
