@@ -12,6 +12,7 @@ extension StoreError {
         switch code & 0xFF {
         case SQLITE_CORRUPT, SQLITE_NOTADB, SQLITE_CONSTRAINT, SQLITE_MISMATCH, SQLITE_TOOBIG:
             self = .corrupt(cause)
+        case SQLITE_FULL, SQLITE_READONLY, SQLITE_PERM: self = .refused(cause)
         default: self = .unavailable(cause)
         }
     }

@@ -6,6 +6,7 @@ import Glibc
 ///
 /// Sending and waiting have deadlines on this side too, because a host that has vanished sends no error.
 public final class PostgresConnection {
+    let address: ServerAddress
     private let connection: OpaquePointer
     private let settings: PostgresSettings
     private let database: SharedDatabaseState
@@ -13,6 +14,10 @@ public final class PostgresConnection {
     private(set) var outageCount = 0
     /// Whether statements are given up when an outage begins.
     var endsWithOutage = false
+    /// Whether its answers end an outage; those of a server that is still being examined do not.
+    var endsOutage = true
+    /// The term of the server when the last transaction began; see ``StoreHistory``.
+    var term = ""
     /// An answer did not arrive in time.
     ///
     /// It may still come, and would be taken for the answer to another statement.
@@ -25,27 +30,32 @@ public final class PostgresConnection {
 
     /// - Throws: ``StoreError/unavailable(_:)``.
     init(
-        url: String,
+        _ address: ServerAddress,
         settings: PostgresSettings,
         database: SharedDatabaseState
     ) throws(StoreError) {
         let connectSeconds = max(2, Int(settings.connectTimeout.components.seconds))
         // The URL may override the options before it, but not those after it.
-        let options = [
+        let defaults = [
             ("fallback_application_name", Self.applicationName(of: settings)),
             // A standby, or a server that is still recovering, has an outdated ring.
             ("target_session_attrs", "read-write"),
-            ("dbname", url), ("client_encoding", "UTF8"), ("connect_timeout", "\(connectSeconds)"),
+        ]
+        let fixed = [
+            ("client_encoding", "UTF8"), ("connect_timeout", "\(connectSeconds)"),
             ("keepalives", "1"), ("keepalives_idle", "2"), ("keepalives_interval", "1"),
             ("keepalives_count", "3"), ("tcp_user_timeout", "5000"),
         ]
-        guard let connection = Self.connect(options) else {
+        guard let connection = Self.connect(defaults + address.options + fixed) else {
             throw .unavailable("no memory for a connection")
         }
+        self.address = address
         self.connection = connection
         self.settings = settings
         self.database = database
-        guard PQstatus(connection) == CONNECTION_OK else { throw .unavailable(lastMessage) }
+        guard PQstatus(connection) == CONNECTION_OK else {
+            throw StoreError(connecting: lastMessage)
+        }
         // Otherwise sending would wait without a deadline.
         PQsetnonblocking(connection, 1)
         // Notices are meant for people at a terminal.
@@ -53,13 +63,6 @@ public final class PostgresConnection {
     }
 
     deinit { PQfinish(connection) }
-
-    /// Whether libpq understands the URL; the server may still not exist.
-    static func isValid(url: String) -> Bool {
-        guard let options = PQconninfoParse(url, nil) else { return false }
-        PQconninfoFree(options)
-        return true
-    }
 
     var isAlive: Bool { !isAbandoned && PQstatus(connection) == CONNECTION_OK }
 
@@ -80,6 +83,15 @@ public final class PostgresConnection {
 
     func run(_ script: String, within limit: Duration) throws(StoreError) {
         _ = try finish(PQsendQuery(connection, script), within: limit)
+    }
+
+    /// Runs statements without parameters, and returns the first row of the last one as text; null is empty.
+    func firstRow(of script: String, within limit: Duration) throws(StoreError) -> [String] {
+        let result = try finish(PQsendQuery(connection, script), within: limit)
+        guard result.rowCount > 0 else { return [] }
+        return (0..<result.columnCount).map { column in
+            result.bytes(row: 0, column: column).map { String(decoding: $0, as: UTF8.self) } ?? ""
+        }
     }
 
     /// Runs one statement, with parameters and result in binary format.
@@ -138,7 +150,7 @@ public final class PostgresConnection {
             default: failure = failure ?? StoreError(result, isAlive: isAlive)
             }
         }
-        if isAlive {
+        if isAlive, endsOutage {
             outageCount = database.withLock { database in
                 database.answered(at: .now)
                 return database.outageCount
@@ -224,7 +236,7 @@ public final class PostgresConnection {
         }
         let names = copies.map { UnsafePointer($0.0) } + [nil]
         let values = copies.map { UnsafePointer($0.1) } + [nil]
-        return PQconnectdbParams(names, values, 1)
+        return PQconnectdbParams(names, values, 0)
     }
 }
 

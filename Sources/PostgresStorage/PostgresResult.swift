@@ -24,12 +24,14 @@ final class PostgresResult {
 
     var rowCount: Int { Int(PQntuples(result)) }
 
+    var columnCount: Int { Int(PQnfields(result)) }
+
     /// Rows that an insert, update or delete changed.
     var changedRowCount: Int { Int(String(cString: PQcmdTuples(result))) ?? 0 }
 
     /// The bytes of a value, which live as long as the result; nil for null.
     func bytes(row: Int, column: Int) -> UnsafeRawBufferPointer? {
-        precondition(row < rowCount && column < Int(PQnfields(result)))
+        precondition(row < rowCount && column < columnCount)
         let (row, column) = (Int32(row), Int32(column))
         guard PQgetisnull(result, row, column) == 0 else { return nil }
         return UnsafeRawBufferPointer(

@@ -20,6 +20,8 @@ public struct PostgresSettings: Sendable {
     ///
     /// Sessions that an earlier process of this name has left are closed.
     public var clientName = ""
+    /// The newest position that an earlier run of this process knew; older servers are not used.
+    public var knownPosition: ServerPosition?
 
     public init() {}
 }

@@ -13,7 +13,8 @@ public final class PostgresStore: SQLStore {
 
     public let memory = StoreMemory()
     let settings: PostgresSettings
-    private let database: SharedDatabaseState
+    let database: SharedDatabaseState
+    let search: ServerSearch
     private let pool: BlockingPool<PostgresWorker>
 
     /// Opens no connection yet.
@@ -23,14 +24,14 @@ public final class PostgresStore: SQLStore {
         url: String,
         settings: PostgresSettings = PostgresSettings()
     ) throws(PostgresURLError) {
-        guard PostgresConnection.isValid(url: url) else { throw PostgresURLError() }
+        guard let addresses = ServerAddress.all(in: url) else { throw PostgresURLError() }
         self.settings = settings
         let database = SharedDatabaseState(settings)
         self.database = database
+        let search = ServerSearch(addresses: addresses, settings: settings, database: database)
+        self.search = search
         pool = BlockingPool(
-            (0..<max(1, settings.connectionCount)).map { _ in
-                PostgresWorker(url: url, settings: settings, database: database)
-            }
+            (0..<max(1, settings.connectionCount)).map { _ in PostgresWorker(search) }
         ) { worker, queue in
             if let outage = database.outage { queue.giveUpAll(outage) }
             worker.endAbandonedTransaction()

@@ -6,7 +6,7 @@ import StorageSchema
 ///
 /// One thread uses it.
 final class PostgresWorker {
-    private let url: String
+    private let search: ServerSearch
     private let settings: PostgresSettings
     private let database: SharedDatabaseState
     private var connection: PostgresConnection? {
@@ -21,10 +21,13 @@ final class PostgresWorker {
     /// If it has stopped, its locks end then. A repeated flush waits for them.
     private static let longestPause: Duration = .seconds(15)
 
-    init(url: String, settings: PostgresSettings, database: SharedDatabaseState) {
-        self.url = url
-        self.settings = settings
-        self.database = database
+    /// How often a new connection may find that the term has just changed.
+    private static let maximumAttempts = 3
+
+    init(_ search: ServerSearch) {
+        self.search = search
+        settings = search.settings
+        database = search.database
     }
 
     /// Runs `body` in a transaction; see ``begin(_:readOnly:)`` and ``finish(_:)``.
@@ -47,10 +50,14 @@ final class PostgresWorker {
         do throws(StoreError) {
             // The connection may have died while it was idle. Nothing was done yet, so another one can take over.
             guard !beginOnOpenConnection(scope, readOnly: readOnly) else { return }
-            if let outage = database.outage { throw outage }
-            let connection = try connect()
-            try begin(scope, readOnly: readOnly, on: connection)
-            self.connection = connection
+            for _ in 0..<Self.maximumAttempts {
+                if let outage = database.outage { throw outage }
+                let connection = try connect()
+                guard try begin(scope, readOnly: readOnly, on: connection) else { continue }
+                self.connection = connection
+                return
+            }
+            throw .refused("each transaction reaches another server")
         } catch {
             noteFailure(error)
             throw error
@@ -106,7 +113,7 @@ final class PostgresWorker {
 
     private func beginOnOpenConnection(_ scope: RowScope, readOnly: Bool) -> Bool {
         if let connection, connection.outageCount == database.withLock({ $0.outageCount }),
-            (try? begin(scope, readOnly: readOnly, on: connection)) != nil
+            (try? begin(scope, readOnly: readOnly, on: connection)) == true
         {
             return true
         }
@@ -116,7 +123,7 @@ final class PostgresWorker {
     }
 
     private func connect() throws(StoreError) -> PostgresConnection {
-        let connection = try PostgresConnection(url: url, settings: settings, database: database)
+        let connection = try search.connect()
         try connection.prepareSession(within: settings.answerTimeout)
         if database.withLock({ $0.startCleaning() }) {
             try connection.closeFormerSessions(of: settings)
@@ -124,12 +131,15 @@ final class PostgresWorker {
         return connection
     }
 
+    /// - Returns: false if the connection does not lead to the server in use, in its known term.
     private func begin(
         _ scope: RowScope,
         readOnly: Bool,
         on connection: PostgresConnection
-    ) throws(StoreError) {
-        var sql = "begin isolation level read committed, read \(readOnly ? "only" : "write")"
+    ) throws(StoreError) -> Bool {
+        // Without `read write`, which would override the setting that closes a server for writes.
+        var sql = "begin isolation level read committed"
+        sql += readOnly ? ", read only" : "; " + Self.durableCommit
         sql += "; set local statement_timeout = \(Self.milliseconds(settings.statementTimeout))"
         let pause = min(settings.statementTimeout, Self.longestPause)
         sql += "; set local idle_in_transaction_session_timeout = \(Self.milliseconds(pause))"
@@ -141,8 +151,15 @@ final class PostgresWorker {
         }
         // A read can be repeated, or answered without the database. A write has to know its outcome.
         connection.endsWithOutage = readOnly
-        try connection.run(sql, within: settings.answerTimeout)
+        let term = try connection.readTerm(after: sql + "; ", within: settings.answerTimeout)
+        return term == database.currentTerm
     }
+
+    /// Makes the commit wait for the disk, because an ingester then drops its samples; stronger settings stay.
+    private static let durableCommit = """
+        select set_config('synchronous_commit', 'on', true)
+        where current_setting('synchronous_commit') = 'off'
+        """
 
     private static func milliseconds(_ duration: Duration) -> Int {
         max(1, Int(duration / .milliseconds(1)))

@@ -4,14 +4,28 @@ import Synchronization
 /// The state of the database that all threads of a store share.
 final class SharedDatabaseState: Sendable {
     private let state: Mutex<DatabaseState>
+    private let choice: Mutex<ServerChoice>
 
     init(_ settings: PostgresSettings) {
         state = Mutex(DatabaseState(answerTimeout: settings.answerTimeout))
+        choice = Mutex(ServerChoice(position: settings.knownPosition))
     }
 
     func withLock<Value: Sendable>(_ body: (inout DatabaseState) -> Value) -> Value {
         state.withLock { body(&$0) }
     }
+
+    func withChoice<Value: Sendable>(_ body: (ServerChoice) -> Value) -> Value {
+        choice.withLock { body($0) }
+    }
+
+    /// See ``ServerChoice/use(_:)``.
+    func use(_ server: ServerChoice.Server) throws(StoreError) {
+        try choice.withLock { choice throws(StoreError) in try choice.use(server) }
+    }
+
+    /// The term of the server in use; nil before the first connection.
+    var currentTerm: String? { withChoice { $0.current?.term } }
 
     /// The error of all calls during an outage; nil if there is none.
     var outage: StoreError? { withLock { $0.outage }.map { .unavailable($0) } }

@@ -9,7 +9,26 @@ extension StoreError {
     init(_ result: PostgresResult, isAlive: Bool) {
         let code = result.errorCode ?? ""
         let cause = code.isEmpty ? result.errorMessage : "\(result.errorMessage) (SQLSTATE \(code))"
-        self =
-            isAlive && ["22", "23"].contains(code.prefix(2)) ? .corrupt(cause) : .unavailable(cause)
+        switch isAlive ? code.prefix(2) : "" {
+        case "22", "23": self = .corrupt(cause)
+        // The connection has failed, the statement took too long, or the server stops.
+        case "", "08", "57": self = .unavailable(cause)
+        default: self = .refused(cause)
+        }
+    }
+
+    /// The store error for a connection that could not be opened.
+    ///
+    /// - Parameter message: Of libpq, which has no code for such errors.
+    init(connecting message: String) {
+        let hasAnswered = ["FATAL:", "session is read-only"].contains { message.contains($0) }
+        let isStartingOrStopping = message.contains("the database system is")
+        self = hasAnswered && !isStartingOrStopping ? .refused(message) : .unavailable(message)
+    }
+
+    /// The description without the words that say that the store does not answer.
+    var cause: String {
+        guard case .unavailable(let cause) = self else { return description }
+        return cause
     }
 }

@@ -22,12 +22,8 @@ struct EncryptedPoolerTests {
         let bouncer = try withExtendedLifetime(authority) {
             try ThrowawayPgBouncer(databaseURL: databaseURL, identity: identity)
         }
-        let settings = PostgresSettings()
-        let connection = try PostgresConnection(
-            url: bouncer.url(insteadOf: databaseURL) + "?sslmode=require",
-            settings: settings,
-            database: SharedDatabaseState(settings)
-        )
+        let url = bouncer.url(insteadOf: databaseURL) + "?sslmode=require"
+        let connection = try ServerSearch(url).connect()
         for size in [9_000, 12_000, 15_000] {
             // The server sends most of the first row, and the rest half a second later.
             let pauses = Thread {

@@ -16,8 +16,7 @@ struct SessionTests {
         _ url: String,
         _ settings: PostgresSettings = PostgresSettings()
     ) throws(StoreError) -> PostgresConnection {
-        let database = SharedDatabaseState(settings)
-        return try PostgresConnection(url: url, settings: settings, database: database)
+        try ServerSearch(url, settings).connect()
     }
 
     private func shown(_ connection: PostgresConnection) throws -> [String] {
@@ -39,11 +38,7 @@ struct SessionTests {
         try await TestDatabase.withStore { database, _ in
             var settings = PostgresSettings()
             settings.statementTimeout = .seconds(7)
-            let worker = PostgresWorker(
-                url: database.url,
-                settings: settings,
-                database: SharedDatabaseState(settings)
-            )
+            let worker = PostgresWorker(ServerSearch(database.url, settings))
             let before = try connect(database.url, settings)
             let untouched = try shown(before)
             let inside = try worker.transaction(.tenant(.anonymous), readOnly: true, shown)
@@ -70,11 +65,7 @@ struct SessionTests {
     @Test func `the server soon notices that a process has vanished`() async throws {
         try await TestDatabase.withStore { database, _ in
             let settings = PostgresSettings()
-            let worker = PostgresWorker(
-                url: database.url,
-                settings: settings,
-                database: SharedDatabaseState(settings)
-            )
+            let worker = PostgresWorker(ServerSearch(database.url, settings))
             let seconds = try worker.transaction(.cluster, readOnly: true) { connection in
                 try connection.query("select current_setting('tcp_keepalives_idle')") {
                     try $0.text(0)
@@ -185,5 +176,15 @@ struct SessionTests {
             )
             #expect(counts == "2|2")
         }
+    }
+}
+
+extension ServerSearch {
+    init(_ url: String, _ settings: PostgresSettings = PostgresSettings()) {
+        self.init(
+            addresses: ServerAddress.all(in: url) ?? [],
+            settings: settings,
+            database: SharedDatabaseState(settings)
+        )
     }
 }

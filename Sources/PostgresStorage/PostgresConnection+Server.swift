@@ -1,0 +1,65 @@
+import ClusterInterface
+
+/// What a connection finds out about its server.
+extension PostgresConnection {
+    /// Selects the term, and whether the server is closed for writes.
+    ///
+    /// A restart, a promoted standby and a base backup have another start time; a restored dump or a copy
+    /// has the table in another file. Neither is read from disk, so every transaction can ask, which it must behind a pooler.
+    private static let termQuery = """
+        select concat((extract(epoch from pg_postmaster_start_time()) * 1000000)::bigint, '/',
+                pg_relation_filepath(to_regclass('store_terms'))),
+            pg_is_in_recovery() or current_setting('default_transaction_read_only') = 'on'
+        """
+
+    /// Runs statements, and reads the term of the server in the same round trip.
+    ///
+    /// - Parameter script: Empty, or statements that each end with a semicolon.
+    /// - Throws: Also if the server is closed for writes. It may have been replaced then, so it is not read either.
+    func readTerm(after script: String, within limit: Duration) throws(StoreError) -> String {
+        let row = try firstRow(of: script + Self.termQuery, within: limit)
+        guard row.count == 2 else { throw .corrupt("the server has not told its term") }
+        guard row[1] != "t" || address.allowsStandby else {
+            throw .refused("\(address.name) is closed for writes")
+        }
+        term = row[0]
+        return term
+    }
+
+    /// - Returns: nil if the server does not tell it, as some that only resemble PostgreSQL.
+    func readPosition(within limit: Duration) throws(StoreError) -> ServerPosition? {
+        // The control file has the new timeline only after the first checkpoint.
+        let row = try firstRowIfAllowed(
+            of: """
+                select concat(system_identifier, '/',
+                        (select oid from pg_database where datname = current_database())),
+                    left(pg_walfile_name(pg_current_wal_lsn()), 8),
+                    has_table_privilege(to_regclass('store_terms'), 'select')
+                from pg_control_system()
+                """,
+            within: limit
+        )
+        guard row.count == 3, let timeline = Int64(row[1], radix: 16) else { return nil }
+        let restores =
+            row[2] == "t"
+            ? try firstRow(of: "select max(restored_at) from store_terms", within: limit) : []
+        return ServerPosition(
+            origin: row[0],
+            restoredAt: restores.first.flatMap { Int64($0) } ?? 0,
+            timeline: timeline
+        )
+    }
+
+    /// - Returns: No columns if the server refuses the statement.
+    private func firstRowIfAllowed(
+        of script: String,
+        within limit: Duration
+    ) throws(StoreError) -> [String] {
+        do {
+            return try firstRow(of: script, within: limit)
+        } catch {
+            guard error.refusal != nil else { throw error }
+            return []
+        }
+    }
+}

@@ -1,0 +1,233 @@
+public import ClusterInterface
+public import MetricsModel
+import StorageSchema
+
+/// The tables `store_terms` and `unchecked_ingesters`.
+extension PostgresStore: StoreHistory {
+    /// An ingester whose last heartbeat is this much older than the progress had stopped before; in milliseconds.
+    private static let longestSilence = 120_000
+    /// The lock for changes of both tables, except for progress and finished checks.
+    private static let historyLock = "store terms"
+    private static let now = SQLStatement.milliseconds(of: "clock_timestamp()")
+
+    public var currentTerm: String? { database.currentTerm }
+
+    public func status(advancing: StoreStatus.Advance) async throws -> StoreStatus {
+        if advancing == .never,
+            let status = try await read(.allTenants, { try Self.status(isMarkNew: false, $0) })
+        {
+            return status
+        }
+        return try await write(.allTenants) { connection in
+            let isNew = try Self.recordTerm(connection) || Self.advance(advancing, connection)
+            guard let status = try Self.status(isMarkNew: isNew, connection) else {
+                throw StoreError.missing("term \(connection.term)")
+            }
+            return status
+        }
+    }
+
+    public func progress(ofTerms terms: [String]) async throws -> [String: Int64] {
+        try await read(.cluster) { connection in
+            let rows = try connection.query(
+                "select term, progress from store_terms where term = any(\(.texts(terms)))"
+            ) { (try $0.text(0), try $0.integer(1)) }
+            return Dictionary(rows, uniquingKeysWith: max)
+        }
+    }
+
+    public func noteWentBack() async throws {
+        try await write(.cluster) { connection in
+            try connection.lock(Self.historyLock)
+            try Self.recordTerm(connection)
+            let isFirst = try connection.execute(
+                """
+                update store_terms set went_back_at = \(Self.now)
+                where term = \(connection.term) and went_back_at is null
+                """
+            )
+            if isFirst == 1 { try connection.execute("select skip_known_numbers()") }
+            try connection.execute(
+                "update unchecked_ingesters set went_back = true, since = \(Self.now)"
+            )
+        }
+    }
+
+    public func noteChecked(_ instance: String, in term: String, isComplete: Bool) async throws {
+        try await write(.cluster) { connection in
+            guard connection.term == term else { return }
+            let change: SQLStatement =
+                isComplete
+                ? "delete from unchecked_ingesters"
+                : "update unchecked_ingesters set cannot_tell = true"
+            try connection.execute("\(change) where instance = \(instance)")
+        }
+    }
+
+    public func absentBlocks(_ ids: [BlockID], of tenant: TenantID) async throws -> [BlockID] {
+        guard !ids.isEmpty else { return [] }
+        let found = try await read(.tenant(tenant)) { connection in
+            try connection.query(
+                """
+                select block_id from blocks
+                where tenant_id = \(tenant) and block_id in (\(.list(ids.map { "\($0)" })))
+                """
+            ) { try $0.id(0) }
+        }
+        let present = Set(found)
+        return ids.filter { !present.contains($0) }
+    }
+
+    public func deletions(requestedSince time: Int64, limit: Int) async throws -> [SeriesDeletion] {
+        try await read(.allTenants) { connection in
+            try connection.query(
+                """
+                select tenant_id, number, selectors, start_time, end_time,
+                    \(.milliseconds(of: "requested_at"))
+                from deletions where requested_at >= \(Self.stored(time))
+                order by requested_at desc limit \(limit)
+                """
+            ) { row in
+                SeriesDeletion(
+                    tenant: try row.tenant(0),
+                    number: try row.integer(1),
+                    selectors: try row.texts(2),
+                    range: try row.range(3, 4),
+                    requestedAt: try row.integer(5)
+                )
+            }
+        }
+    }
+
+    public func orderAgain(_ deletion: SeriesDeletion) async throws -> Bool {
+        let (tenant, range, time) = (deletion.tenant, deletion.range, deletion.requestedAt)
+        return try await write(.tenant(tenant)) { connection in
+            try connection.lock(Self.historyLock)
+            // As for a new request.
+            try connection.lock("deletions/\(tenant.name)")
+            return try connection.execute(
+                """
+                insert into deletions
+                    (tenant_id, number, selectors, start_time, end_time, requested_at, is_repeated)
+                select \(tenant), \(try connection.next(.deletionNumbers)),
+                    \(.texts(deletion.selectors)), \(range.start), \(range.end), \(Self.stored(time)), true
+                where not exists (select 1 from store_terms where restored_at >= \(time))
+                    and not exists (select 1 from deletions
+                        where tenant_id = \(tenant) and selectors = \(.texts(deletion.selectors))
+                            and start_time = \(range.start) and end_time = \(range.end)
+                            and \(.milliseconds(of: "requested_at")) = \(time))
+                """
+            ) == 1
+        }
+    }
+
+    /// Declares the state of this database to be the one that counts, after a restore.
+    ///
+    /// Processes then use it even if they know of a later timeline. Deletions that it lacks stay undone.
+    ///
+    /// - Returns: The number of pending deletion requests that ingesters had repeated, which are now withdrawn.
+    public func acceptAsRestored() async throws -> Int {
+        try await write(.allTenants) { connection in
+            try connection.lock(Self.historyLock)
+            try Self.recordTerm(connection)
+            try connection.execute(
+                "update store_terms set restored_at = \(Self.now) where term = \(connection.term)"
+            )
+            return try connection.execute(
+                "delete from deletions where is_repeated and phase = 'ordered'"
+            )
+        }
+    }
+
+    /// Adds the row of the current term, and lists the ingesters that ran at the end of the one before.
+    ///
+    /// - Returns: false if the row exists.
+    @discardableResult
+    private static func recordTerm(_ connection: PostgresConnection) throws -> Bool {
+        func exists() throws -> Bool {
+            try connection.execute("select 1 from store_terms where term = \(connection.term)") > 0
+        }
+        guard try !exists() else { return false }
+        try connection.lock(historyLock)
+        guard try !exists() else { return false }
+        try connection.execute("delete from unchecked_ingesters where not went_back")
+        try connection.execute("update unchecked_ingesters set since = \(now), end_time = \(now)")
+        try connection.execute(
+            """
+            insert into unchecked_ingesters (instance, start_time, end_time, reached, since)
+            select instance, \(.milliseconds(of: "coalesce(stored_through, registered_at)")), \(now),
+                reached, \(now)
+            from ring_members, (select max(progress) from store_terms) as earlier (reached)
+            where \(.milliseconds(of: "heartbeat_at")) > reached - \(longestSilence)
+            on conflict (instance) do nothing
+            """
+        )
+        try connection.execute(
+            "insert into store_terms (term, progress) values (\(connection.term), \(now))"
+        )
+        return true
+    }
+
+    /// - Returns: Whether the progress has moved on; it does not if another process is just moving it.
+    private static func advance(
+        _ advancing: StoreStatus.Advance,
+        _ connection: PostgresConnection
+    ) throws -> Bool {
+        guard advancing != .never else { return false }
+        let condition: SQLStatement =
+            advancing == .ifOld ? "and abs(\(now) - progress) >= 1000" : ""
+        return try connection.execute(
+            """
+            update store_terms set progress = greatest(progress + 1, \(now))
+            where term = (select term from store_terms
+                where term = \(connection.term) \(condition) for update skip locked)
+            """
+        ) == 1
+    }
+
+    /// - Returns: nil if the term is not recorded.
+    private static func status(
+        isMarkNew: Bool,
+        _ connection: PostgresConnection
+    ) throws -> StoreStatus? {
+        // With `+ 0`, the index of pending requests is used, and not that of all numbers.
+        var status = try connection.query(
+            """
+            select progress, \(now), went_back_at,
+                coalesce((select min(number + 0) - 1 from deletions where phase = 'ordered'),
+                    (select max(number) from deletions), 0)
+            from store_terms where term = \(connection.term)
+            """
+        ) { row in
+            StoreStatus(
+                mark: StoreMark(term: connection.term, progress: try row.integer(0)),
+                isMarkNew: isMarkNew,
+                now: try row.integer(1),
+                wentBackAt: try row.optionalInteger(2),
+                deletionsSeen: try row.integer(3)
+            )
+        }.first
+        status?.unchecked = try connection.query(
+            """
+            select instance, start_time, end_time, reached, since, went_back::integer,
+                cannot_tell::integer
+            from unchecked_ingesters order by instance
+            """
+        ) { row in
+            StoreStatus.Unchecked(
+                instance: try row.text(0),
+                range: try row.range(1, 2),
+                reached: try row.integer(3),
+                since: try row.integer(4),
+                wentBack: try row.integer(5) == 1,
+                cannotTell: try row.integer(6) == 1
+            )
+        }
+        return status
+    }
+
+    /// A time in milliseconds since the Unix epoch, as it is stored.
+    private static func stored(_ time: Int64) -> SQLStatement {
+        "(timestamptz 'epoch' + \(time) * interval '1 millisecond')"
+    }
+}

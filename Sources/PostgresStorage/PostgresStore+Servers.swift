@@ -1,0 +1,41 @@
+import Dispatch
+public import StorageSchema
+
+/// The servers of the URL.
+extension PostgresStore: ReplicatedStore {
+    /// The newest position that this process knows; see ``PostgresSettings/knownPosition``.
+    public var position: ServerPosition? { database.withChoice { $0.position } }
+
+    /// Also turns to a server that has replaced the one in use.
+    public func writableServers() async -> [String] {
+        guard search.addresses.count > 1 else { return [] }
+        let servers = await withCheckedContinuation { continuation in
+            DispatchQueue(label: "engram.postgres.survey").async { [search] in
+                continuation.resume(returning: search.survey())
+            }
+        }
+        // Several addresses may lead to one server.
+        var terms: Set<String> = []
+        return servers.filter { terms.insert($0.term).inserted }.map(\.name)
+    }
+
+    public func durability() async throws -> Durability {
+        try await transaction(.cluster, readOnly: true) { connection in
+            // Ordinary roles see a row for each standby, but not whether it is synchronous.
+            try connection.query(
+                """
+                select current_setting('fsync')::boolean::integer,
+                    (select count(*) from pg_stat_replication),
+                    (current_setting('synchronous_standby_names') <> ''
+                        and current_setting('synchronous_commit') <> 'local')::integer
+                """
+            ) { row in
+                Durability(
+                    syncsToDisk: try row.integer(0) == 1,
+                    standbyCount: try row.count(1),
+                    waitsForStandby: try row.integer(2) == 1
+                )
+            }[0]
+        }
+    }
+}

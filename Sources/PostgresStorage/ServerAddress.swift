@@ -1,0 +1,63 @@
+import CLibpq
+
+/// One of the servers that a URL names, with all other options of the URL.
+struct ServerAddress: Sendable {
+    /// Options of libpq; a later one overrides an earlier one of the same name.
+    let options: [(name: String, value: String)]
+
+    /// The options that have an entry for each server.
+    private static let lists = ["host", "hostaddr", "port"]
+
+    /// The servers of a URL in its order; nil if libpq does not understand it.
+    ///
+    /// If the environment or a service file names the servers, they count as one, and libpq chooses among them.
+    static func all(in url: String) -> [ServerAddress]? {
+        guard let options = parse(url) else { return nil }
+        let lists = options.filter { Self.lists.contains($0.name) }.map { name, value in
+            (name: name, values: value.split(separator: ",", omittingEmptySubsequences: false))
+        }
+        let count = lists.filter { $0.name != "port" }.map(\.values.count).max() ?? 1
+        // libpq has the message for lists that do not match.
+        guard count > 1,
+            lists.allSatisfy({
+                $0.values.count == count || $0.name == "port" && $0.values.count == 1
+            })
+        else { return [ServerAddress(options: options)] }
+        let common = options.filter { !Self.lists.contains($0.name) }
+        return (0..<count).map { index in
+            ServerAddress(
+                options: common
+                    + lists.map { ($0.name, String($0.values[min(index, $0.values.count - 1)])) }
+            )
+        }
+    }
+
+    /// Host and port, for messages.
+    var name: String {
+        let host = value("host") ?? value("hostaddr") ?? "the server"
+        return value("port").map { "\(host):\($0)" } ?? host
+    }
+
+    /// Whether the URL asks for a server that need not accept writes.
+    var allowsStandby: Bool {
+        !["read-write", "primary"].contains(value("target_session_attrs") ?? "read-write")
+    }
+
+    private func value(_ name: String) -> String? {
+        options.last { $0.name == name && !$0.value.isEmpty }?.value
+    }
+
+    private static func parse(_ url: String) -> [(name: String, value: String)]? {
+        guard let first = PQconninfoParse(url, nil) else { return nil }
+        defer { PQconninfoFree(first) }
+        var options: [(name: String, value: String)] = []
+        var option = first
+        while let name = option.pointee.keyword {
+            if let value = option.pointee.val {
+                options.append((String(cString: name), String(cString: value)))
+            }
+            option += 1
+        }
+        return options
+    }
+}

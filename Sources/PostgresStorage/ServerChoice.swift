@@ -1,0 +1,57 @@
+import ClusterInterface
+
+/// Decides which server of the URL all connections of a store use.
+struct ServerChoice {
+    /// A server that accepts writes.
+    struct Server: Sendable, Equatable {
+        /// Its place in the URL.
+        var index: Int
+        var name: String
+        /// See ``StoreHistory``.
+        var term: String
+        /// nil if the server does not tell it.
+        var position: ServerPosition?
+    }
+
+    /// nil before the first connection.
+    private(set) var current: Server?
+    /// The position of the latest server that told it, also in earlier runs.
+    private(set) var position: ServerPosition?
+
+    init(position: ServerPosition?) { self.position = position }
+
+    /// The places in the URL, in the order in which to try them.
+    func order(of count: Int) -> [Int] {
+        let first = current?.index ?? 0
+        return [first] + (0..<count).filter { $0 != first }
+    }
+
+    /// Uses a server from now on.
+    ///
+    /// - Throws: If it is older than one that was used before.
+    mutating func use(_ server: Server) throws(StoreError) {
+        if let position, let found = server.position, found.isOlder(than: position) {
+            let reason =
+                found.restoredAt < position.restoredAt
+                ? "\(server.name) has a state from before the last restore"
+                : "\(server.name) is on timeline \(found.timeline), but this process knows of timeline \(position.timeline)"
+            throw .refused(
+                "\(reason); a former primary must stay down, and a restored backup needs 'engram ring clear --force'"
+            )
+        }
+        current = server
+        position = server.position ?? position
+    }
+
+    /// The newest of the servers that have replaced this one; nil if none has.
+    static func successor(of server: Server, among others: [Server]) -> Server? {
+        var newest: Server?
+        for other in others {
+            guard let position = other.position,
+                (newest ?? server).position?.isOlder(than: position) == true
+            else { continue }
+            newest = other
+        }
+        return newest
+    }
+}

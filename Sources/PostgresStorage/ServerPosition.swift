@@ -1,0 +1,30 @@
+/// Where a server stands among the copies of its database; a process never goes from a newer one to an older one.
+public struct ServerPosition: Sendable, Equatable, LosslessStringConvertible {
+    /// Equal for a database, its standbys and its base backups; has no spaces.
+    var origin: String
+    /// When an operator last declared a restored state to be the one that counts, in milliseconds; 0 if none has.
+    var restoredAt: Int64
+    /// PostgreSQL's timeline, which grows with every promotion.
+    var timeline: Int64
+
+    init(origin: String, restoredAt: Int64, timeline: Int64) {
+        self.origin = origin
+        self.restoredAt = restoredAt
+        self.timeline = timeline
+    }
+
+    /// Reads what ``description`` has written.
+    public init?(_ description: String) {
+        let words = description.split(whereSeparator: \.isWhitespace)
+        guard words.count == 3, let restoredAt = Int64(words[1]), let timeline = Int64(words[2])
+        else { return nil }
+        self.init(origin: String(words[0]), restoredAt: restoredAt, timeline: timeline)
+    }
+
+    public var description: String { "\(origin) \(restoredAt) \(timeline)" }
+
+    /// Whether the other server has replaced this one; false for servers of different origin.
+    func isOlder(than other: ServerPosition) -> Bool {
+        origin == other.origin && (restoredAt, timeline) < (other.restoredAt, other.timeline)
+    }
+}

@@ -1,0 +1,85 @@
+import ClusterInterface
+import Dispatch
+import Synchronization
+
+/// Opens connections to the newest server of a URL that accepts writes.
+struct ServerSearch: Sendable {
+    let addresses: [ServerAddress]
+    let settings: PostgresSettings
+    let database: SharedDatabaseState
+
+    /// Connects to the server in use, or else to the first that is not older.
+    ///
+    /// Before a server counts that was not in use so far, the others are asked whether they have replaced it.
+    func connect() throws(StoreError) -> PostgresConnection {
+        var failures: [StoreError] = []
+        var rest = database.withChoice { $0.order(of: addresses.count) }
+        while !rest.isEmpty {
+            do throws(StoreError) {
+                var (connection, server) = try open(rest.removeFirst())
+                if server.term != database.currentTerm,
+                    let newer = ServerChoice.successor(of: server, among: writableServers(rest))
+                {
+                    try database.use(newer)
+                    (connection, server) = try open(newer.index)
+                }
+                try database.use(server)
+                connection.endsOutage = true
+                return connection
+            } catch {
+                failures.append(error)
+            }
+        }
+        let causes = failures.map { $0.refusal ?? $0.cause }.joined(separator: "; ")
+        throw failures.contains { $0.refusal != nil } ? .refused(causes) : .unavailable(causes)
+    }
+
+    /// Asks all servers, and turns to one that has replaced the server in use.
+    ///
+    /// - Returns: The servers that accept writes.
+    func survey() -> [ServerChoice.Server] {
+        let servers = writableServers(Array(addresses.indices))
+        if let current = database.withChoice({ $0.current }),
+            let newer = ServerChoice.successor(of: current, among: servers)
+        {
+            // It fails only if a connection has found an even newer one meanwhile.
+            try? database.use(newer)
+        }
+        return servers
+    }
+
+    /// Asks servers at the same time, so that those that have vanished take one timeout together.
+    private func writableServers(_ indices: [Int]) -> [ServerChoice.Server] {
+        let found = Found()
+        let group = DispatchGroup()
+        for index in indices {
+            // A queue of its own has a thread of its own, even if there is only one core.
+            DispatchQueue(label: "engram.postgres.search").async(group: group) {
+                guard let server = try? open(index).server else { return }
+                found.servers.withLock { $0.append(server) }
+            }
+        }
+        group.wait()
+        return found.servers.withLock { $0 }.sorted { $0.index < $1.index }
+    }
+
+    private func open(
+        _ index: Int
+    ) throws(StoreError) -> (connection: PostgresConnection, server: ServerChoice.Server) {
+        let address = addresses[index]
+        let connection = try PostgresConnection(address, settings: settings, database: database)
+        connection.endsOutage = false
+        let limit = settings.answerTimeout
+        let server = ServerChoice.Server(
+            index: index,
+            name: address.name,
+            term: try connection.readTerm(after: "", within: limit),
+            position: try connection.readPosition(within: limit)
+        )
+        return (connection, server)
+    }
+
+    private final class Found: Sendable {
+        let servers = Mutex<[ServerChoice.Server]>([])
+    }
+}
