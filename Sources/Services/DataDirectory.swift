@@ -10,12 +10,15 @@ enum DataDirectory {
         var description: String { "data.directory: \(cause)" }
     }
 
-    /// Creates the directory and its parents, if the process keeps files at all.
-    static func create(_ settings: ServiceSettings, for executable: Executable) throws {
-        let hasFiles =
-            executable == .engram || executable == .ingester
+    /// Whether a process keeps files at all.
+    static func isUsed(_ settings: ServiceSettings, by executable: Executable) -> Bool {
+        executable == .engram || executable == .ingester
             || executable == .querier && settings.querier.diskCacheSize > 0
-        guard hasFiles else { return }
+    }
+
+    /// Creates the directory and its parents, if the process keeps files.
+    static func create(_ settings: ServiceSettings, for executable: Executable) throws {
+        guard isUsed(settings, by: executable) else { return }
         do {
             try LocalDirectory.create(settings.data.directory)
         } catch {

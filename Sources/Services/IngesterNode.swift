@@ -3,12 +3,15 @@ internal import Ingestion
 internal import LocalFiles
 internal import Logging
 internal import PrometheusAPI
+internal import ServiceLifecycle
 internal import ServiceSupport
 
 /// An ingester and its write-ahead log, set up by the configuration.
 struct IngesterNode: Sendable {
     let ingester: Ingester
     let identity: LogIdentityFile
+    /// Keeps flushed blocks for a failover; nil if the store cannot go back while the ingester runs.
+    let keeper: FlushKeeper?
     private let log: FileLog
     /// The first segment that this process writes; those before it are replayed.
     private let firstSegment: UInt64
@@ -33,11 +36,22 @@ struct IngesterNode: Sendable {
         )
         firstSegment = log.currentSegment
         past = StoredPastFile(directory: settings.data.directory)
+        keeper = try (store as? any StoreHistory & DataLossStore).map { database in
+            try FlushKeeper(
+                settings: settings.ingester.keeping,
+                instance: settings.ring.instanceID,
+                store: store,
+                history: database,
+                losses: database,
+                archive: FlushDirectory(path: settings.data.directory + "/flushed"),
+                workers: workers
+            )
+        }
         ingester = Ingester(
             settings: Self.ingestion(settings),
             limits: limits,
             log: log,
-            store: store,
+            store: keeper ?? store,
             workers: workers,
             now: WallClock.milliseconds,
             flushShare: flushShare
@@ -154,6 +168,11 @@ struct IngesterNode: Sendable {
     }
 
     var checkpoints: CheckpointService { CheckpointService(ingester: ingester, logger: logger) }
+
+    /// The service of ``keeper``, if there is one; it has to stop after the last flush.
+    var keeping: [any Service] {
+        keeper.map { [FlushKeeperService(keeper: $0, logger: logger)] } ?? []
+    }
 
     private func finish(_ report: ReplayReport, lasting duration: Duration) {
         var outcome = ReplayOutcome()

@@ -9,12 +9,20 @@ internal import StorageSchema
 /// The store in the configuration: SQLite or PostgreSQL.
 struct Store: Sendable {
     let kind: any SQLStore
+    /// nil for SQLite and for commands.
+    private(set) var failover: FailoverWatch?
 
     /// - Parameters:
     ///   - clientName: See ``PostgresSettings/clientName``.
     ///   - isAlone: Whether only this process stores samples in an SQLite file.
+    ///   - position: See ``PostgresSettings/knownPosition``.
     /// - Throws: `StoreInUse` if another process does as well.
-    init(_ settings: StoreSettings, clientName: String = "", isAlone: Bool = false) throws {
+    init(
+        _ settings: StoreSettings,
+        clientName: String = "",
+        isAlone: Bool = false,
+        position: ServerPosition? = nil
+    ) throws {
         switch settings.url {
         case .sqlite(let path):
             var embedded = EmbeddedSettings()
@@ -27,9 +35,29 @@ struct Store: Sendable {
             var pool = PostgresSettings()
             pool.connectionCount = settings.poolSize
             pool.clientName = clientName
+            pool.knownPosition = position
             kind = try PostgresStore(url: uri, settings: pool)
         }
     }
+
+    /// The store of a server.
+    init(of executable: Executable, _ settings: ServiceSettings, logger: Logger) throws {
+        let file =
+            DataDirectory.isUsed(settings, by: executable)
+            ? PositionFile(directory: settings.data.directory) : nil
+        try self.init(
+            settings.store,
+            clientName: "\(settings.ring.instanceID):\(settings.http.listen.port)",
+            isAlone: executable == .engram,
+            position: file?.read()
+        )
+        failover = (kind as? PostgresStore).map {
+            FailoverWatch($0, timeout: settings.ring.heartbeatTimeout, file: file, logger: logger)
+        }
+    }
+
+    /// The blocks for queries, which wait for ingesters after a failover.
+    var queriedBlocks: any BlockStore { failover?.blocks ?? kind }
 
     func check() async throws { try await kind.check() }
 

@@ -2,6 +2,7 @@ package import ClusterInterface
 package import Compaction
 internal import EmbeddedStorage
 internal import Glibc
+internal import PostgresStorage
 package import PrometheusAPI
 package import ServiceSupport
 package import StorageSchema
@@ -114,8 +115,13 @@ package struct StoreAccess: Sendable {
         if try await opened.schemaVersion() == 0 { _ = try await migrate() }
     }
 
-    /// See `SQLStore`.
-    package func skipKnownNumbers() async throws { try await opened.kind.skipKnownNumbers() }
+    /// Prepares a restored database for processes that have seen a later state of it.
+    ///
+    /// - Returns: The number of deletion requests that ingesters had repeated since the restore, and that are withdrawn.
+    package func acceptAsRestored() async throws -> Int {
+        try await opened.kind.skipKnownNumbers()
+        return try await (opened.kind as? PostgresStore)?.acceptAsRestored() ?? 0
+    }
 
     /// A compactor that knows the retention of each tenant.
     package func compactor(

@@ -15,9 +15,12 @@ final class StoredOverrides: Service {
         /// Successful polls.
         var polls = 0
         var isAway = false
+        /// The store's term before the last successful poll.
+        var term: String?
     }
 
     private let store: any OverridesStore
+    private let term: StoreTerm
     private let limits: LimitsInForce
     private let interval: Duration
     private let logger: Logger
@@ -31,6 +34,8 @@ final class StoredOverrides: Service {
     private static let pageSize = 1000
     /// The wait after a failed poll, if it is shorter than the interval.
     private static let retryInterval = Duration.seconds(2)
+    /// How often a wait looks whether the store's term has changed.
+    private static let termInterval = Duration.milliseconds(500)
 
     /// - Parameter interval: The longest time between two polls.
     init(
@@ -40,6 +45,7 @@ final class StoredOverrides: Service {
         logger: Logger
     ) {
         self.store = store
+        term = StoreTerm(of: store)
         self.limits = limits
         self.interval = interval
         self.logger = logger
@@ -48,8 +54,17 @@ final class StoredOverrides: Service {
     func run() async throws {
         await cancelWhenGracefulShutdown { [self] in
             // The first poll came when the store became ready.
-            while (try? await Task.sleep(for: pause)) != nil { await poll() }
+            while (try? await waitForNextPoll()) != nil { await poll() }
         }
+    }
+
+    /// Ends early in a new term, in which the store may have other limits than before.
+    private func waitForNextPoll() async throws {
+        let end = ContinuousClock.now + pause
+        repeat {
+            try await Task.sleep(until: min(end, .now + Self.termInterval), clock: .continuous)
+        } while .now < end
+            && state.withLock({ $0.isAway || $0.polls == 0 || $0.term == term.current })
     }
 
     /// Reads changes once, and logs errors.
@@ -81,13 +96,18 @@ final class StoredOverrides: Service {
     ///
     /// - Throws: An error of the store; the limits are then unchanged.
     func load() async throws {
-        let (known, isWhole) = state.withLock { ($0.version, $0.polls % Self.pollsForAll == 0) }
+        let term = term.current
+        let (known, polls, isNewTerm) = state.withLock { ($0.version, $0.polls, $0.term != term) }
+        let isWhole = isNewTerm || polls % Self.pollsForAll == 0
         let rows = try await read(after: isWhole ? 0 : known)
-        let refused = limits.apply(stored: rows, replacingThrough: isWhole ? known : nil)
+        // A new term may also lack rows that this process has written since the last poll.
+        let replaced = isNewTerm ? .max : known
+        let refused = limits.apply(stored: rows, replacingThrough: isWhole ? replaced : nil)
         let newest = rows.last?.version ?? (isWhole ? 0 : known)
         state.withLock { state in
             state.version = newest
             state.polls += 1
+            state.term = term
         }
         metrics.noteRead(of: newest, refusedTenants: limits.refusedTenants)
         note(refused)

@@ -1,5 +1,6 @@
 import AccessControl
 import ClusterInterface
+import Foundation
 import Logging
 import MetricsModel
 import Synchronization
@@ -63,6 +64,46 @@ import Testing
         #expect(refusal(of: revoked) == .invalid)
     }
 
+    @Test func `a store that went back gets the revocation again, and lost tokens may return`()
+        async
+    {
+        let revoked = create()
+        await watch.poll()
+        let backup = store.copy
+        let lost = create()
+        store.change { $0.tokens.removeFirst() }
+        await watch.poll()
+        let latest = store.copy
+        store.restore(backup)
+        await watch.poll()
+        #expect(refusal(of: revoked) == .invalid && refusal(of: lost) == .invalid)
+        #expect(store.copy.tokens.isEmpty)
+        await watch.poll()
+        store.restore(latest)
+        await watch.poll()
+        #expect(refusal(of: revoked) == .invalid && refusal(of: lost) == nil)
+    }
+
+    @Test func `the next run of a process knows which tokens were revoked`() async throws {
+        let directory = NSTemporaryDirectory() + "engram-tokens-\(UUID().uuidString)"
+        try FileManager.default.createDirectory(
+            atPath: directory,
+            withIntermediateDirectories: true
+        )
+        defer { try? FileManager.default.removeItem(atPath: directory) }
+        watch.remember(in: directory)
+        let (kept, revoked) = (create(), create())
+        await watch.poll()
+        let backup = store.copy
+        store.change { $0.tokens.removeLast() }
+        await watch.poll()
+        store.restore(backup)
+        let next = register.watch(store)
+        next.remember(in: directory)
+        await next.poll()
+        #expect(refusal(of: kept) == nil && refusal(of: revoked) == .invalid)
+    }
+
     @Test func `a token that this version does not understand is refused`() async throws {
         let scope = create(scopes: ["read", "fly"])
         let selector = create(selector: "{team=")
@@ -101,6 +142,10 @@ private final class TokenStore: AccessTokenStore {
 
     /// The number of tokens whose last use was written.
     var uses: Int { state.withLock { $0.uses } }
+
+    var copy: State { state.withLock { $0 } }
+
+    func restore(_ copy: State) { state.withLock { $0 = copy } }
 
     func change(_ body: (inout State) -> Void) {
         state.withLock { state in

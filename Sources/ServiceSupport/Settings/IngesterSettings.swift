@@ -1,4 +1,4 @@
-internal import Ingestion
+public import Ingestion
 
 /// Settings of an ingester that do not belong to its role, whose settings are in `Ingestion`.
 public struct IngesterSettings: Sendable {
@@ -17,6 +17,8 @@ public struct IngesterSettings: Sendable {
     public var walSyncInterval = Duration.seconds(1)
     /// Bytes of memory for heads; 0 for a part of the available memory, see ``memoryShare``.
     public var maxMemory = 0
+    /// How much of what is flushed stays on the local disk.
+    public var keeping = FlushKeeper.Settings()
 
     /// By default, heads may use the available memory divided by this; the rest is for queries, flushes and the system.
     public static let memoryShare = 2
@@ -61,6 +63,23 @@ public struct IngesterSettings: Sendable {
             How long after its end a window is flushed, so that delayed samples are still included. The flushes \
             of tenants are spread over a 24th of `ingester.blockDuration`, at most 5 min.
             """
+        ),
+        ConfigurationKey(
+            "ingester.keepFlushed",
+            \.ingester.keeping.duration,
+            .milliseconds(.zero...Duration.seconds(86_400)),
+            for: ingesters,
+            """
+            How long flushed blocks stay on the local disk, so that they can be stored again if PostgreSQL \
+            loses them in a failover. It should be longer than standbys lag; 0 keeps none.
+            """
+        ),
+        ConfigurationKey(
+            "ingester.keepFlushedSize",
+            \.ingester.keeping.maximumSize,
+            .integer(0...17_592_186_044_416),
+            for: ingesters,
+            "Most bytes of blocks that stay for `ingester.keepFlushed`; the oldest go first."
         ),
         ConfigurationKey(
             "ingester.maxMemory",

@@ -1,0 +1,53 @@
+internal import StorageSchema
+
+/// What a crash or a failover of the database would cost.
+enum FailoverChecks {
+    private static let page = "docs/postgresql.md#failover"
+
+    /// Asks the servers of a store; an SQLite file has no such problems.
+    static func problems(of store: any SQLStore) async throws -> [Problem] {
+        guard let store = store as? any ReplicatedStore else { return [] }
+        return problems(writable: await store.writableServers())
+            + problems(try await store.durability())
+    }
+
+    static func problems(writable servers: [String]) -> [Problem] {
+        guard servers.count > 1 else { return [] }
+        return [
+            Problem(
+                .critical,
+                "\(servers.count) servers of the URL accept writes: \(Words.list(servers)).",
+                remedy:
+                    "Stop the former primary, or make it a standby. Processes use the server with the newest timeline.",
+                page: page
+            )
+        ]
+    }
+
+    static func problems(_ durability: Durability) -> [Problem] {
+        var problems: [Problem] = []
+        if !durability.syncsToDisk {
+            problems.append(
+                Problem(
+                    .warning,
+                    "The database runs with fsync = off, so a crash of its machine can destroy it.",
+                    remedy: "Set fsync = on.",
+                    page: "docs/postgresql.md#settings-of-the-server"
+                )
+            )
+        }
+        if durability.standbyCount > 0, !durability.waitsForStandby {
+            problems.append(
+                Problem(
+                    .notice,
+                    "The database has \(Words.count(durability.standbyCount, "standby")), but commits wait for none, "
+                        + "so a failover loses the latest changes.",
+                    remedy:
+                        "Set synchronous_standby_names. Otherwise keep the lag below ingester.keepFlushed.",
+                    page: page
+                )
+            )
+        }
+        return problems
+    }
+}

@@ -1,0 +1,208 @@
+import Foundation
+import MetricsModel
+import RemoteWrite
+import TestSupport
+import Testing
+
+extension IntegrationTests {
+    /// Processes whose database is replaced by a standby that lags.
+    @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil))
+    struct FailoverTests {
+        private let primary: ThrowawayPostgres
+        private let standby: ThrowawayPostgres
+        private let database: String
+        /// The flag with both servers.
+        private let store: [String]
+        private let start = Moment.now - 60_000
+
+        init() throws {
+            primary = try ThrowawayPostgres.start(settings: ["fsync=off"])
+            database = try primary.freshDatabase()
+            standby = try primary.startStandby(settings: ["fsync=off"])
+            store = ["--store-url", ThrowawayPostgres.url(database, on: [primary, standby])]
+        }
+    }
+}
+
+extension IntegrationTests.FailoverTests {
+    private static let seriesCount = 30
+
+    private func beginLag() throws {
+        try standby.catchUp(with: primary)
+        try standby.cutOff()
+    }
+
+    private func failOver() throws {
+        primary.stopImmediately()
+        try standby.promote()
+    }
+
+    /// Writes one sample of each series.
+    private func write(_ second: Int64, to process: EngramProcess, token: String? = nil) throws {
+        var body = WriteRequestEncoder()
+        for number in 0..<Self.seriesCount {
+            body.add(
+                ["__name__": "m", "n": "\(number)"],
+                timestamp: start + second * 1000,
+                value: 1
+            )
+        }
+        try eventually(within: 60, "accepted write", every: 0.2) {
+            try process.send(Self.signed(token, .push(body))).status == 204
+        }
+    }
+
+    private static func signed(_ token: String?, _ request: HTTPRequest) -> HTTPRequest {
+        request.tenant("a").with("Authorization", token.map { "Bearer \($0)" })
+    }
+
+    /// The number of samples in the first answer with status 200.
+    private func sampleCount(in process: EngramProcess, token: String? = nil) throws -> Int {
+        let parameters = [("query", "m[1m]"), ("time", QueryClient.seconds(start + 30_000))]
+        var body: [UInt8] = []
+        try eventually(within: 90, "answer in \(process.log)", every: 0.05) {
+            let answer = try process.send(
+                Self.signed(token, .get("/prometheus/api/v1/query", parameters))
+            )
+            body = Array(answer.body)
+            return answer.status == 200
+        }
+        let series = try JSONDecoder().decode(QueryAnswer.self, from: Data(body)).sorted
+        return series.reduce(0) { $0 + ($1.values?.count ?? 0) }
+    }
+
+    private func awaitLog(_ text: String, in process: EngramProcess) throws {
+        try eventually(within: 60, "\"\(text)\" in \(process.log)", every: 0.1) {
+            let log = try? String(contentsOfFile: process.folder.file("log"), encoding: .utf8)
+            return log?.contains(text) == true
+        }
+    }
+
+    @Test(.timeLimit(.minutes(6)))
+    func `a cluster loses nothing in a failover, and does not return to the former primary`() throws
+    {
+        let common = store + ["--ring-poll-interval", "300ms", "--ring-heartbeat-timeout", "120s"]
+        let ingesters = try ["a", "b", "c"].map { name in
+            let rpc = "127.0.0.1:\(ServerPort.unused())"
+            let own = [
+                "--rpc-listen", rpc, "--ring-advertise", rpc, "--ring-zone", name,
+                "--ring-instance-id", name, "--ring-heartbeat-interval", "500ms",
+            ]
+            return try EngramProcess(.ingester, common + own)
+        }
+        let serving = common + ["--auth-mode", "header", "--http-drain-delay", "0"]
+        let (distributor, querier) = (
+            try EngramProcess(.distributor, serving), try EngramProcess(.querier, serving)
+        )
+        let all = ingesters + [distributor, querier]
+        for process in all { try process.launch() }
+        for process in all { try process.waitUntilReady() }
+        try write(1, to: distributor)
+        #expect(
+            try CommandRun(["doctor"] + store).text.contains("1 standby, but commits wait for none")
+        )
+
+        try beginLag()
+        try write(2, to: distributor)
+        for ingester in ingesters { try ingester.flush() }
+        #expect(try sampleCount(in: querier) == 2 * Self.seriesCount)
+        // The first to flush has stored the samples for all.
+        ingesters[0].killNow()
+        try eventually(within: 60, "progress beyond the flush", every: 0.2) { [time = Moment.now] in
+            let progress = try primary.query("select max(progress) from store_terms", url: database)
+            return Int64(progress) ?? 0 > time + 3000
+        }
+        try failOver()
+        try awaitLog("the database went back", in: querier)
+        try ingesters[0].launch()
+        #expect(try sampleCount(in: querier) == 2 * Self.seriesCount)
+        #expect(try ingesters[0].metric("engram_ingester_blocks_stored_again_total") > 0)
+        #expect(try querier.metric("engram_store_went_back_timestamp_seconds") > 0)
+
+        try write(3, to: distributor)
+        try ingesters[0].waitUntilReady()
+        for ingester in ingesters { try ingester.flush() }
+        try primary.startAgain()
+        querier.killNow()
+        try querier.start()
+        #expect(try sampleCount(in: querier) == 3 * Self.seriesCount)
+        let doctor = try CommandRun(["doctor"] + store).text
+        #expect(
+            doctor.contains("2 servers of the URL accept writes") && doctor.contains("fsync = off")
+        )
+        let current = ThrowawayPostgres.url(database, on: [standby])
+        #expect(try standby.query("select count(*) from data_losses", url: current) == "0")
+
+        standby.stopImmediately()
+        ingesters[1].killNow()
+        try FileManager.default.removeItem(atPath: ingesters[1].folder.file("log"))
+        try ingesters[1].launch()
+        try awaitLog("but this process knows of timeline 2", in: ingesters[1])
+    }
+
+    @Test(.timeLimit(.minutes(6)))
+    func
+        `after a failover revoked tokens stay refused, and rules and limits are those of the database`()
+        throws
+    {
+        func command(_ words: [String]) throws -> String {
+            try Command.run([try Executable.engram.path] + words + store)
+                .trimmingCharacters(in: .whitespacesAndNewlines)
+        }
+        let engram = try EngramProcess.single(
+            store + ["--auth-mode", "token"]
+        )
+        let create =
+            ["tokens", "create", "--tenant", "a"]
+            + ["read", "write", "rules"].flatMap { ["--scope", $0] }
+        let (token, revoked) = (try command(create), try command(create))
+        let id = String(revoked.split(separator: "_")[1])
+        func rules(_ token: String) throws -> HTTPAnswer {
+            try engram.send(Self.signed(token, .get("/prometheus/api/v1/rules")))
+        }
+        func hasLimit() throws -> Bool {
+            try engram.send(Self.signed(token, .get("/api/v1/user_limits"))).text.contains("12345")
+        }
+        try write(1, to: engram, token: revoked)
+
+        try beginLag()
+        _ = try command(["tokens", "revoke", id])
+        _ = try command(["tenants", "overrides", "set", "a", #"{"ingestion_rate": 12345}"#])
+        let group = Array("{name: late, rules: [{record: r, expr: time()}]}".utf8)
+        let request = Self.signed(token, .post("/prometheus/config/v1/rules/ns", group))
+        #expect(try engram.send(request).status == 202)
+        try eventually(within: 60, "changes in force", every: 0.1) {
+            try rules(revoked).status == 401 && rules(token).text.contains("late")
+                && hasLimit()
+        }
+        try write(2, to: engram, token: token)
+        let flush = try command(["tokens", "create", "--all-tenants", "--scope", "admin"])
+        try eventually(within: 60, "flush", every: 0.2) {
+            try engram.send(Self.signed(flush, .post("/ingester/flush"))).isSuccess
+        }
+        try failOver()
+
+        #expect(try sampleCount(in: engram, token: token) == 2 * Self.seriesCount)
+        try eventually(within: 60, "the state of the database in \(engram.log)", every: 0.05) {
+            #expect(try rules(revoked).status == 401)
+            return try !rules(token).text.contains("late")
+                && !hasLimit()
+        }
+        try awaitLog("access token revoked again", in: engram)
+        #expect(try !command(["tokens", "list"]).contains(id))
+    }
+
+    @Test(.timeLimit(.minutes(6)))
+    func `a command that ends while it connects with a password does not crash`() throws {
+        try primary.queryAsSuperuser("alter role engram password 'secret'")
+        let rules = try primary.queryAsSuperuser("show hba_file")
+        try "host all postgres 127.0.0.1/32 trust\nhost all all 127.0.0.1/32 scram-sha-256\n"
+            .write(toFile: rules, atomically: false, encoding: .utf8)
+        try primary.set("default_transaction_read_only", to: "on")
+        let url = database.replacing("engram@", with: "engram:secret@")
+        for _ in 0..<40 {
+            let run = try CommandRun(["doctor", "--store-url", url])
+            try #require(run.status == 1 && run.text.contains("The database refuses"), "\(run)")
+        }
+    }
+}
