@@ -12,5 +12,13 @@ public enum ExitCode: Int32, Sendable {
     case configuration = 78
 
     /// Ends the process.
-    public func exit() -> Never { Glibc.exit(rawValue) }
+    public func exit() -> Never { Self.exit(status: rawValue) }
+
+    /// Writes what is buffered, and ends the process without the clean-up of libraries.
+    ///
+    /// That of OpenSSL frees what other threads may still use, such as one that connects to PostgreSQL.
+    public static func exit(status: Int32) -> Never {
+        fflush(nil)
+        _exit(status)
+    }
 }
