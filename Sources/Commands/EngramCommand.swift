@@ -1,4 +1,5 @@
 public import ArgumentParser
+internal import ServiceSupport
 
 /// The command line of `engram`: the server, and the commands that operators run beside it.
 public struct EngramCommand: AsyncParsableCommand {
@@ -30,7 +31,7 @@ public struct EngramCommand: AsyncParsableCommand {
             } else {
                 try command.run()
             }
-            exit()
+            ServiceSupport.ExitCode.success.exit()
         } catch {
             // Errors quote files and responses, and the parser would print them as they are.
             let (code, text) = (exitCode(for: error), fullMessage(for: error))
@@ -39,7 +40,8 @@ public struct EngramCommand: AsyncParsableCommand {
             } else if !text.isEmpty {
                 printError(text + "\n")
             }
-            exit(withError: code)
+            // Not the parser's own way to exit, which would run the clean-up of libraries.
+            ServiceSupport.ExitCode.exit(status: code.rawValue)
         }
     }
 

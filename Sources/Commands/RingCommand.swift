@@ -158,7 +158,10 @@ struct RingCommand: AsyncParsableCommand {
                     + "otherwise use engram ring forget"
             )
         }
-        try await access.skipKnownNumbers()
+        let withdrawn = try await access.acceptAsRestored()
+        if withdrawn > 0 {
+            print("deletion requests from after the backup that stay undone: \(withdrawn)")
+        }
         let rule = DeadMembers(
             heartbeatTimeout: heartbeatTimeout,
             quorum: Quorum(replicationFactor: copies)

@@ -44,12 +44,13 @@ public struct Examination: Sendable {
             let lost =
                 LossChecks.problems(try await store.unacknowledgedLosses())
                 + LossChecks.problems(gapsOf: members)
+            let failover = try await FailoverChecks.problems(of: store)
             let processes =
                 members.isEmpty
                 ? await examineSingle(isFile: server == nil) : try await examine(members)
             return Diagnosis(
                 (server.map(StoreChecks.problems) ?? []) + lost + processes.problems
-                    + StoreChecks.problems(backlog),
+                    + StoreChecks.problems(backlog) + failover,
                 of: processes.scope
             )
         } catch let error as StoreError {

@@ -33,14 +33,15 @@ enum StoreChecks {
         case .unavailable(let cause) where cause.contains("42501"):
             return Problem(
                 .critical,
-                "The database refuses what processes need: \(cause).",
+                "The database refuses what processes need: \(error.refusal ?? cause).",
                 remedy: "Give the role the privileges that the page lists.",
                 page: rolesPage
             )
         case .unavailable(let cause):
             return Problem(
                 .critical,
-                "The database does not answer: \(cause).",
+                error.refusal.map { "The database refuses: \($0)." }
+                    ?? "The database does not answer: \(cause).",
                 remedy:
                     "Bring it back. Writes continue meanwhile, and so do queries of recent data.",
                 page: databasePage

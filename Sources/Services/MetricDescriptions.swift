@@ -68,6 +68,16 @@ enum MetricDescriptions {
         "engram_ingester_metadata_refused_total":
             "Metadata entries over the limit of a tenant or a metric, by reason.",
         "engram_ingester_blocks_flushed_total": "Blocks written to the store.",
+        "engram_ingester_blocks_stored_again_total":
+            "Flushed blocks that the database had lost, and that were stored again.",
+        "engram_ingester_blocks_not_kept_total":
+            "Flushed blocks that did not stay on the local disk for ingester.keepFlushed, for lack of room.",
+        "engram_ingester_kept_blocks_bytes":
+            "Bytes of flushed blocks that are kept on the local disk for a failover of the database.",
+        "engram_store_went_back_timestamp_seconds":
+            "When the database was last found to have lost commits; 0 if it was not.",
+        "engram_store_surplus_primaries":
+            "Servers of store.url that accept writes, beyond the one that should.",
         "engram_ingester_series_found_stored_total":
             "Series that a flush left out because the store already had them, for example from a replica.",
         "engram_ingester_flush_failures_total":

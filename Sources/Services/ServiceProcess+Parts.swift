@@ -216,7 +216,7 @@ extension ServiceProcess {
             querier: Querier(
                 settings: querying,
                 directory: directory,
-                store: store.kind,
+                store: store.queriedBlocks,
                 nearby: try diskCache(),
                 deletions: store.kind,
                 deletionCopy: deletionCopy,

@@ -60,11 +60,7 @@ struct ServiceProcess {
         if configuration.executable != .distributor {
             telemetry.registry.addCollector(ProcessMetrics.disk(of: settings.data.directory))
         }
-        let store = try Store(
-            settings.store,
-            clientName: "\(settings.ring.instanceID):\(settings.http.listen.port)",
-            isAlone: configuration.executable == .engram
-        )
+        let store = try Store(of: configuration.executable, settings, logger: logger)
         var services: [any Service] = []
         if !settings.overrides.file.isEmpty { services.append(overridesWatch()) }
         let stored = StoredOverrides(
@@ -78,6 +74,9 @@ struct ServiceProcess {
             services.append(IdentityWatch(identity: httpIdentity, logger: logger))
         }
         let tokens = settings.auth.mode == .token ? accessTokens.watch(store.kind) : nil
+        if DataDirectory.isUsed(settings, by: configuration.executable) {
+            tokens?.remember(in: settings.data.directory)
+        }
         if let tokens { services.append(tokens) }
         if let keySet {
             await keySet.prepare()
@@ -102,6 +101,7 @@ struct ServiceProcess {
         if let presence = ProcessPresence(configuration, store: store.kind, logger: logger) {
             services.append(presence)
         }
+        if let failover = store.failover { services.append(failover) }
         let code: ExitCode
         switch configuration.executable {
         case .engram: code = try await runSingle(store, stored, services)
@@ -155,7 +155,8 @@ struct ServiceProcess {
         let compaction = compaction(store, local)
         parts.compactor = CompactorAPI { compaction.compactor.status }
         RingMetrics().record(members)
-        var services = first + [losses, compaction, tracking, addMetrics(of: distributor)]
+        store.failover?.wait(for: node.keeper)
+        var services = first + node.keeping + [losses, compaction, tracking, addMetrics(of: distributor)]
         services.append(
             FlushService(
                 ingester: node.ingester,
@@ -306,7 +307,7 @@ struct ServiceProcess {
             )
         )
         parts.ring = ringAPI(watch, store)
-        var services = first + [RingWatchService(watch: watch)]
+        var services = first + node.keeping + [RingWatchService(watch: watch)]
         services += server(parts)
         services += [
             RPCService(server: rpc, address: settings.rpc.listen.description),

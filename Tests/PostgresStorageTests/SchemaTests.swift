@@ -32,7 +32,8 @@ struct SchemaTests {
                 join pg_attribute a on a.attrelid = c.oid and a.attnum = i.indkey[0]
                 where i.indisunique and c.relnamespace = 'public'::regnamespace
                     and c.relname not in ('access_tokens', 'distributors', 'ring_members',
-                        'ring_epochs', 'schema_migrations')
+                        'ring_epochs', 'schema_migrations', 'cluster', 'data_losses', 'store_terms',
+                        'unchecked_ingesters')
                 order by 1
                 """
             ).split(separator: "\n")
@@ -50,7 +51,7 @@ struct SchemaTests {
             #expect(
                 clusterTables
                     == "access_token_changes access_tokens cluster data_losses distributors "
-                    + "ring_epochs ring_members schema_migrations"
+                    + "ring_epochs ring_members schema_migrations store_terms unchecked_ingesters"
             )
         }
     }

@@ -20,6 +20,21 @@ groups:
           summary: "{{ $value }} processes do not reach the database"
           runbook_url: docs/alerts.md#engramstoredown
 
+      - alert: EngramDatabaseWentBack
+        expr: time() - max(engram_store_went_back_timestamp_seconds > 0) < 3600
+        labels: {severity: critical}
+        annotations:
+          summary: The database has lost commits in a failover or a restore
+          runbook_url: docs/alerts.md#engramdatabasewentback
+
+      - alert: EngramTwoPrimaries
+        expr: max(engram_store_surplus_primaries) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Several servers of the database accept writes
+          runbook_url: docs/alerts.md#engramtwoprimaries
+
       - alert: EngramLogFailed
         expr: engram_ingester_wal_failed == 1
         for: 1m

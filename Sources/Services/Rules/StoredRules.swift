@@ -17,6 +17,8 @@ final class StoredRules: Sendable {
         var isRead = false
         var isChanged = false
         var isAway = false
+        /// The store's term before all rows were last read.
+        var term: String?
     }
 
     /// Largest number of rows of one statement.
@@ -52,6 +54,7 @@ final class StoredRules: Sendable {
     /// Reads changes; while the store does not answer, the groups stay as they are.
     func poll() async {
         do {
+            try await readAllInNewTerm()
             while true {
                 let version = state.withLock { $0.version }
                 let rows = try await store.ruleGroups(changedAfter: version, limit: Self.pageSize)
@@ -76,7 +79,22 @@ final class StoredRules: Sendable {
         }
     }
 
-    private func take(_ rows: [RuleGroupRow]) {
+    /// Replaces all groups if the store may have gone back, and lost some of them.
+    private func readAllInNewTerm() async throws {
+        let term = StoreTerm(of: store).current
+        guard state.withLock({ $0.term != term }) else { return }
+        var rows: [RuleGroupRow] = []
+        while true {
+            let version = rows.last?.version ?? 0
+            let page = try await store.ruleGroups(changedAfter: version, limit: Self.pageSize)
+            rows += page
+            if page.count < Self.pageSize { break }
+        }
+        take(rows, replacingAll: true)
+        state.withLock { $0.term = term }
+    }
+
+    private func take(_ rows: [RuleGroupRow], replacingAll: Bool = false) {
         let groups = rows.map { row -> (RuleGroupRow, RuleGroup?) in
             guard !row.document.isEmpty else { return (row, nil) }
             do throws(RuleFileError) {
@@ -93,6 +111,7 @@ final class StoredRules: Sendable {
             }
         }
         state.withLock { state in
+            if replacingAll { (state.groups, state.version, state.isChanged) = ([:], 0, true) }
             for (row, group) in groups where row.version > state.version {
                 state.groups[row.key] = group
                 state.storedAt[row.key] = group == nil ? nil : row.changedAt

@@ -7,6 +7,8 @@ tests:
     interval: 1m
     input_series:
       - {series: 'up{job="engram-ingester", instance="a"}', values: 1x600}
+      - {series: 'engram_store_went_back_timestamp_seconds{instance="a"}', values: 0x600}
+      - {series: 'engram_store_surplus_primaries{instance="a"}', values: 0x600}
       - {series: 'engram_http_requests_total{job="d", path="/api/v1/push", status="204"}', values: 0+6000x600}
       - {series: 'engram_http_requests_total{job="d", path="/api/v1/push", status="503"}', values: 0+6x600}
       - {series: 'engram_store_up{instance="a"}', values: 1x600}
@@ -85,6 +87,8 @@ tests:
       - {series: 'engram_distributor_in_flight_limit_bytes{instance="d"}', values: 20x600}
       - {series: 'engram_overrides_hash{instance="a"}', values: 7x600}
       - {series: 'engram_overrides_hash{instance="q"}', values: 8x600}
+      - {series: 'engram_store_went_back_timestamp_seconds{instance="a"}', values: 0x590 35400x9}
+      - {series: 'engram_store_surplus_primaries{instance="a"}', values: 1x600}
       - {series: 'engram_ingester_wal_damaged_records{instance="a"}', values: 0x600}
       - {series: 'engram_ingester_wal_missing_segments{instance="a"}', values: 2x600}
       - {series: 'engram_ingester_log_gap{instance="a"}', values: 1x600}
@@ -102,6 +106,8 @@ tests:
         exp_samples:
           - {labels: '{alertname="EngramRequestsFail"}', value: 1}
           - {labels: '{alertname="EngramStoreDown"}', value: 1}
+          - {labels: '{alertname="EngramDatabaseWentBack"}', value: 1}
+          - {labels: '{alertname="EngramTwoPrimaries"}', value: 1}
           - {labels: '{alertname="EngramLogFailed"}', value: 1}
           - {labels: '{alertname="EngramDataLost"}', value: 1}
           - {labels: '{alertname="EngramLogReplaced"}', value: 1}
