@@ -9,6 +9,18 @@ public struct BlockLabelQuery: Sendable {
         case labelNames
         /// The values of the label with this name.
         case labelValues(String)
+
+        /// Compares bytes: names that only look the same are different.
+        public static func == (left: Question, right: Question) -> Bool {
+            left.label == right.label
+        }
+
+        public func hash(into hasher: inout Hasher) { hasher.combine(label) }
+
+        private var label: ByteString? {
+            guard case .labelValues(let name) = self else { return nil }
+            return ByteString(name)
+        }
     }
 
     private let question: Question

@@ -28,7 +28,7 @@ struct LabelSymbols: Sendable {
         var seen = Set(names)
         seen.remove(Self.metricName)
         self.names = seen.sorted { $0.lexicographicallyPrecedes($1) }
-        indexes = Dictionary(uniqueKeysWithValues: self.names.enumerated().map { ($1, $0) })
+        indexes = Dictionary(zip(self.names, 0...)) { first, _ in first }
         values = Array(repeating: Values(), count: self.names.count)
     }
 

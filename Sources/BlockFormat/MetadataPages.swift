@@ -83,9 +83,9 @@ extension MetricMetadata {
     ///
     /// - Parameter blocks: In ascending order of time.
     public static func merge(_ blocks: some Sequence<[MetricMetadata]>) -> [MetricMetadata] {
-        var newest: [String: MetricMetadata] = [:]
+        var newest: [ByteString: MetricMetadata] = [:]
         for block in blocks {
-            for entry in block { newest[entry.name] = entry }
+            for entry in block { newest[bytesOf: entry.name] = entry }
         }
         return newest.values.sorted { $0.name.utf8.lexicographicallyPrecedes($1.name.utf8) }
     }

@@ -114,8 +114,8 @@ public struct QueryRule: Sendable, Equatable {
         !isEmpty && (kind == nil || kind == query.kind)
             && (text?.isFound(in: query.text) ?? true)
             && (userAgent?.isFound(in: query.userAgent) ?? true)
-            && (dashboard.isEmpty || dashboard == query.dashboard)
-            && (panel.isEmpty || panel == query.panel)
+            && (dashboard.isEmpty || dashboard.hasSameBytes(as: query.dashboard))
+            && (panel.isEmpty || panel.hasSameBytes(as: query.panel))
             && matches(query.range, now: query.now)
     }
 
@@ -145,5 +145,7 @@ public struct SearchPattern: Sendable, Equatable {
 
     public func isFound(in text: String) -> Bool { expression.matches(text) }
 
-    public static func == (left: Self, right: Self) -> Bool { left.pattern == right.pattern }
+    public static func == (left: Self, right: Self) -> Bool {
+        left.pattern.hasSameBytes(as: right.pattern)
+    }
 }

@@ -79,6 +79,18 @@ public struct RuleGroupKey: Sendable, Hashable {
         self.namespace = namespace
         self.name = name
     }
+
+    /// Compares bytes: strings that only look the same are different.
+    public static func == (left: RuleGroupKey, right: RuleGroupKey) -> Bool {
+        left.tenant == right.tenant && left.namespace.hasSameBytes(as: right.namespace)
+            && left.name.hasSameBytes(as: right.name)
+    }
+
+    public func hash(into hasher: inout Hasher) {
+        hasher.combine(tenant)
+        hasher.combine(ByteString(namespace))
+        hasher.combine(ByteString(name))
+    }
 }
 
 /// One version of a rule group.

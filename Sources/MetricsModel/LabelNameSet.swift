@@ -5,7 +5,7 @@ public struct LabelNameSet: Sendable, Hashable {
     private let names: [[UInt8]]
 
     public init(_ names: some Sequence<String>) {
-        self.names = Set(names).map { Array($0.utf8) }.sorted { $0.lexicographicallyPrecedes($1) }
+        self.names = names.distinctByBytes().map { Array($0.utf8) }
     }
 
     public static let metricName = LabelNameSet([Labels.metricName])

@@ -39,6 +39,19 @@ public struct MetricMetadata: Sendable, Hashable {
         self.unit = unit
     }
 
+    /// Compares bytes: strings that only look the same are different.
+    public static func == (left: MetricMetadata, right: MetricMetadata) -> Bool {
+        left.kind == right.kind && left.name.hasSameBytes(as: right.name)
+            && left.help.hasSameBytes(as: right.help) && left.unit.hasSameBytes(as: right.unit)
+    }
+
+    public func hash(into hasher: inout Hasher) {
+        hasher.combine(ByteString(name))
+        hasher.combine(kind)
+        hasher.combine(ByteString(help))
+        hasher.combine(ByteString(unit))
+    }
+
     /// Whether there is a name and no text is too long.
     public var isStorable: Bool {
         !name.isEmpty

@@ -9,7 +9,7 @@ public struct TenantID: Sendable, Hashable, Comparable, CustomStringConvertible 
     /// Names that Cortex reserves in object stores.
     ///
     /// They are refused so that data can be migrated between both.
-    private static let reserved: Set<String> = [".", "..", "__markers__", "user-index.json.gz"]
+    private static let reserved = [".", "..", "__markers__", "user-index.json.gz"]
 
     public static let maximumLength = 150
 

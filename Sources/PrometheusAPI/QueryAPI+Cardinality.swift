@@ -136,7 +136,7 @@ extension QueryAPI {
         json.raw(",\"metrics\":")
         json.list(uses.times.sorted { $0.key < $1.key }) { json, use in
             json.raw("{\"name\":")
-            json.string(use.key)
+            json.string(use.key.string)
             json.raw(",\"time\":")
             json.timestamp(use.value)
             json.raw("}")

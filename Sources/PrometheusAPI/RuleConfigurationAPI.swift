@@ -84,7 +84,7 @@ public struct RuleConfigurationAPI: Sendable {
             ) { call in
                 let namespace = try call.name("namespace")
                 return try await delete(call, "group namespace does not exist") {
-                    $0.namespace == namespace
+                    $0.namespace.hasSameBytes(as: namespace)
                 }
             },
             route(
@@ -167,8 +167,8 @@ public struct RuleConfigurationAPI: Sendable {
     private func list(of tenant: TenantID, in namespace: String?) async throws -> Response {
         var documents: [(namespace: String, groups: [String])] = []
         for row in try await rows(of: tenant)
-        where namespace == nil || row.key.namespace == namespace {
-            if documents.last?.namespace == row.key.namespace {
+        where namespace?.hasSameBytes(as: row.key.namespace) ?? true {
+            if documents.last?.namespace.hasSameBytes(as: row.key.namespace) == true {
                 documents[documents.count - 1].groups.append(row.document)
             } else {
                 documents.append((row.key.namespace, [row.document]))
@@ -256,7 +256,7 @@ public struct RuleConfigurationAPI: Sendable {
         let keys = try await rows(of: call.tenant).map(\.key).filter(isDeleted)
         guard !keys.isEmpty else { throw APIError(.notFound, missing) }
         try await store.writeRuleGroups(
-            Dictionary(uniqueKeysWithValues: keys.map { ($0, "") }),
+            keys.reduce(into: [:]) { $0[$1] = "" },
             of: call.tenant,
             author: call.context.caller?.name ?? "",
             maximumCount: 0

@@ -27,16 +27,16 @@ struct RuleFilter {
     ]
 
     private let kind: Rule.Kind?
-    private let ruleNames: Set<String>
-    private let groupNames: Set<String>
-    private let files: Set<String>
+    private let ruleNames: Set<ByteString>
+    private let groupNames: Set<ByteString>
+    private let files: Set<ByteString>
     private let selectors: [[LabelMatcher]]
     private let state: String?
     private let health: String?
     let excludesAlerts: Bool
     private let groupLimit: Int?
     /// The last group of the page before.
-    private let previous: (String, String)?
+    private let previous: (ByteString, ByteString)?
 
     init(_ form: FormParameters) throws {
         switch form.first("type") {
@@ -46,9 +46,9 @@ struct RuleFilter {
         case let value?:
             throw APIError.badParameter("type", "not supported value \"\(value)\"")
         }
-        ruleNames = Set(form.all("rule_name[]") + form.all("rule_name"))
-        groupNames = Set(form.all("rule_group[]") + form.all("rule_group"))
-        files = Set(form.all("file[]") + form.all("file"))
+        ruleNames = Self.names("rule_name", form)
+        groupNames = Self.names("rule_group", form)
+        files = Self.names("file", form)
         selectors = try form.all("match[]").map { text in
             do {
                 return try Parser.parseSelector(text).matchers
@@ -60,7 +60,9 @@ struct RuleFilter {
         health = try Self.choice("health", ["ok", "err", "unknown"], form)
         excludesAlerts = try Self.flag("exclude_alerts", form)
         groupLimit = try Self.limit(form)
-        previous = try form.first("group_next_token").map(Self.group)
+        previous = try form.first("group_next_token").map(Self.group).map {
+            (ByteString($0), ByteString($1))
+        }
         guard previous == nil || groupLimit != nil else {
             throw APIError.badParameter("group_next_token", "it needs group_limit")
         }
@@ -69,9 +71,10 @@ struct RuleFilter {
     /// The groups with the rules that match, without those that have none.
     func page(of groups: [EvaluatedGroup]) -> Page {
         let matching = groups.filter { group in
-            previous.map { $0 < (group.namespace, group.group.name) } ?? true
-                && (files.isEmpty || files.contains(group.namespace))
-                && (groupNames.isEmpty || groupNames.contains(group.group.name))
+            let (namespace, name) = (ByteString(group.namespace), ByteString(group.group.name))
+            return previous.map { $0 < (namespace, name) } ?? true
+                && (files.isEmpty || files.contains(namespace))
+                && (groupNames.isEmpty || groupNames.contains(name))
         }.compactMap(filtered)
         guard let groupLimit, matching.count > groupLimit else { return Page(groups: matching) }
         let page = Array(matching.prefix(groupLimit))
@@ -92,7 +95,8 @@ struct RuleFilter {
     }
 
     private func matches(_ rule: Rule, _ state: RuleState) -> Bool {
-        guard kind == nil || kind == rule.kind, ruleNames.isEmpty || ruleNames.contains(rule.name),
+        guard kind == nil || kind == rule.kind,
+            ruleNames.isEmpty || ruleNames.contains(ByteString(rule.name)),
             health == nil || health == state.health.rawValue
         else { return false }
         if let wanted = self.state, rule.kind != .alerting || state.alertState != wanted {
@@ -104,6 +108,11 @@ struct RuleFilter {
     }
 
     // MARK: Parameters
+
+    /// The values of a parameter, whose name may end with brackets.
+    private static func names(_ name: String, _ form: FormParameters) -> Set<ByteString> {
+        Set((form.all(name + "[]") + form.all(name)).map { ByteString($0) })
+    }
 
     private static func choice(
         _ name: String,

@@ -68,7 +68,7 @@ extension BlockReader {
                 in: try await open(pages, of: block, directory, .unbounded())
             )
             guard let metric = request.metric else { return found }
-            return found.filter { $0.name == metric }
+            return found.filter { $0.name.hasSameBytes(as: metric) }
         }
         return MetricMetadata.merge(entries)
     }

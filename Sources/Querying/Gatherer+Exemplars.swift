@@ -29,14 +29,14 @@ extension Gatherer {
     func metadata(
         _ request: MetadataRequest,
         in range: TimeRange
-    ) async throws -> [String: [MetricMetadata]] {
+    ) async throws -> [ByteString: [MetricMetadata]] {
         let recent = try await askIngesters(of: request.tenant) { try await $0.metadata(request) }
-        var metrics: [String: [MetricMetadata]] = [:]
+        var metrics: [ByteString: [MetricMetadata]] = [:]
         let newestFirst = recent.joined().sorted { $0.lastSeen > $1.lastSeen }
-        for seen in newestFirst { metrics[seen.metadata.name].add(seen.metadata) }
+        for seen in newestFirst { metrics[bytesOf: seen.metadata.name].add(seen.metadata) }
         for entry in try await blocks.metadata(request, in: range)
-        where metrics[entry.name] == nil {
-            metrics[entry.name] = [entry]
+        where metrics[bytesOf: entry.name] == nil {
+            metrics[bytesOf: entry.name] = [entry]
         }
         return metrics
     }

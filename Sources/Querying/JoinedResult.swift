@@ -6,10 +6,10 @@ struct JoinedResult {
     private var series: [QueryResult.ResultSeries] = []
     /// The places of all series; nil until one is not where it was in the part before.
     private var places: [Labels: Int]?
-    private var warnings: [String] = []
-    private var infos: [String] = []
+    private var warnings: [ByteString] = []
+    private var infos: [ByteString] = []
     /// The latest of each subject: the numbers are about some of the steps.
-    private var infosWithNumbers: [String: String] = [:]
+    private var infosWithNumbers: [ByteString: String] = [:]
     /// Whether parts have different infos.
     private var infosDiffer = false
     /// Whether a part has infos that surely belong to its steps.
@@ -21,7 +21,9 @@ struct JoinedResult {
     /// Adds the result of a later part.
     mutating func add(_ result: QueryResult) {
         statistics.add(result.statistics)
-        for text in result.warnings where !warnings.contains(text) { warnings.append(text) }
+        for text in result.warnings.map({ ByteString($0) }) where !warnings.contains(text) {
+            warnings.append(text)
+        }
         add(infos: result.infos, areOwn: true)
         if case .matrix(let part) = result.value { add(part) }
     }
@@ -35,12 +37,12 @@ struct JoinedResult {
     }
 
     private mutating func add(infos all: [String], areOwn: Bool) {
-        var infos: [String] = []
+        var infos: [ByteString] = []
         for text in all {
             if let subject = QueryResult.subject(ofInfoWithNumbers: text) {
-                infosWithNumbers[subject] = text
+                infosWithNumbers[bytesOf: subject] = text
             } else {
-                infos.append(text)
+                infos.append(ByteString(text))
             }
         }
         guard !infos.isEmpty else { return }
@@ -84,9 +86,7 @@ struct JoinedResult {
     private mutating func place(of labels: Labels) -> Int {
         var places =
             places.take()
-            ?? Dictionary(
-                uniqueKeysWithValues: series.indices.map { (series[$0].labels, $0) }
-            )
+            ?? Dictionary(series.indices.map { (series[$0].labels, $0) }) { first, _ in first }
         let place = places[labels] ?? series.count
         places[labels] = place
         self.places = places
@@ -96,8 +96,8 @@ struct JoinedResult {
     func finish() -> QueryResult {
         QueryResult(
             value: .matrix(series.sorted { $0.labels < $1.labels }),
-            warnings: warnings,
-            infos: infos + infosWithNumbers.sorted { $0.key < $1.key }.map(\.value),
+            warnings: warnings.map(\.string),
+            infos: infos.map(\.string) + infosWithNumbers.sorted { $0.key < $1.key }.map(\.value),
             statistics: statistics
         )
     }

@@ -16,17 +16,17 @@ final class LabelAnswerCache: Sendable {
 
     /// The parts of a matcher, without its compiled expression.
     struct Matcher: Hashable, Sendable {
-        private let name: String
+        private let name: ByteString
         private let operation: LabelMatcher.Operation
-        private let value: String
+        private let value: ByteString
 
         init(_ matcher: LabelMatcher) {
-            name = matcher.name
+            name = ByteString(matcher.name)
             operation = matcher.operation
-            value = matcher.value
+            value = ByteString(matcher.value)
         }
 
-        fileprivate var size: Int { name.utf8.count + value.utf8.count }
+        fileprivate var size: Int { name.string.utf8.count + value.string.utf8.count }
     }
 
     private struct State {

@@ -1,4 +1,5 @@
-internal import MetricsModel
+package import MetricsModel
+internal import PromQL
 internal import Synchronization
 
 /// When metrics were last used.
@@ -6,7 +7,7 @@ package struct MetricUses: Sendable, Equatable {
     /// A metric without a time was not used since then, in milliseconds since the Unix epoch.
     package let since: Int64
     /// By name of the metric.
-    package let times: [String: Int64]
+    package let times: [ByteString: Int64]
 }
 
 /// Remembers when queries last asked for metrics.
@@ -17,7 +18,12 @@ final class MetricUse: Sendable {
     private struct Key: Hashable {
         let tenant: TenantID
         /// A metric, or the matchers on its name.
-        let text: String
+        let text: ByteString
+
+        init(tenant: TenantID, text: String) {
+            self.tenant = tenant
+            self.text = ByteString(text)
+        }
     }
 
     private struct Pattern {
@@ -56,8 +62,7 @@ final class MetricUse: Sendable {
                     if let names {
                         for name in names { state.names[Key(tenant: tenant, text: name)] = now }
                     } else {
-                        let text = onName.map { "\($0.operation) \($0.value)" }
-                            .joined(separator: ",")
+                        let text = onName.selectorText
                         state.patterns[Key(tenant: tenant, text: text)] =
                             Pattern(matchers: onName, time: now)
                     }
@@ -74,16 +79,16 @@ final class MetricUse: Sendable {
     func uses(of tenants: [TenantID], _ names: [String]) -> MetricUses {
         let state = state.withLock { $0 }
         let tenants = Set(tenants)
-        var times: [String: Int64] = [:]
+        var times: [ByteString: Int64] = [:]
         for (key, time) in state.names where tenants.contains(key.tenant) {
             times[key.text] = max(times[key.text] ?? time, time)
         }
         for (key, pattern) in state.patterns where tenants.contains(key.tenant) {
             for name in names
-            where times[name] ?? .min < pattern.time
+            where times[bytesOf: name] ?? .min < pattern.time
                 && pattern.matchers.allSatisfy({ $0.matches(name) })
             {
-                times[name] = pattern.time
+                times[bytesOf: name] = pattern.time
             }
         }
         return MetricUses(since: state.since, times: times)

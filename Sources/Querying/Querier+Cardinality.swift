@@ -76,7 +76,7 @@ extension Querier {
         limit: Int
     ) async throws -> LabelValueCounts {
         try await count(tenants, matchers, range) { count in
-            var labels = Set(names).map { name in
+            var labels = names.distinctByBytes().map { name in
                 let label = count.tally.label(named: name)
                 return LabelValueCounts.Label(
                     name: name,

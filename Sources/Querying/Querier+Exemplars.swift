@@ -49,15 +49,15 @@ extension Querier {
     ) async throws -> [(name: String, entries: [MetricMetadata])] {
         let subject = QuerySubject(.metadata, tenants, metric ?? "", in: range)
         return try await timed(subject) { _ in
-            var metrics: [String: [MetricMetadata]] = [:]
+            var metrics: [ByteString: [MetricMetadata]] = [:]
             for tenant in tenants.tenants {
                 let request = MetadataRequest(tenant: tenant, metric: metric)
                 for (name, entries) in try await self.gatherer.metadata(request, in: range) {
                     for entry in entries { metrics[name].add(entry) }
                 }
             }
-            return metrics.sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
-                .map { (name: $0.key, entries: $0.value) }
+            return metrics.sorted { $0.key < $1.key }
+                .map { (name: $0.key.string, entries: $0.value) }
         }
     }
 }

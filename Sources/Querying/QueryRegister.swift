@@ -55,9 +55,9 @@ final class QueryRegister: Sendable {
     }
 
     private struct Text: Hashable {
-        let kind: String
+        let kind: ByteString
         let tenants: [TenantID]
-        let text: String
+        let text: ByteString
     }
 
     /// Finished requests that are remembered.
@@ -149,9 +149,9 @@ final class QueryRegister: Sendable {
         for query in state.withLock({ $0.finished }) where isShown(query.subject.tenants) {
             let subject = query.subject
             let text = Text(
-                kind: subject.kind,
+                kind: ByteString(subject.kind),
                 tenants: subject.tenants.tenants,
-                text: subject.text
+                text: ByteString(subject.text)
             )
             var cost = costs[text] ?? QueryCost(subject: subject)
             cost.count += 1

@@ -44,7 +44,7 @@ final class QueryingMetrics: Sendable {
     let running = Meter(label: "engram_querier_running_queries")
 
     init() {
-        kinds = Dictionary(uniqueKeysWithValues: Kind.allCases.map { ($0, PerKind($0)) })
+        kinds = Kind.allCases.reduce(into: [:]) { $0[$1] = PerKind($1) }
     }
 
     /// Counts ingesters that a query did not wait for, because they were slow and not needed.

@@ -11,16 +11,14 @@ final class HandshakeRefusals: Sendable {
     /// - Parameter port: Part of the metric's name.
     init(_ port: TransportIdentity.Purpose, logger: Logger) {
         self.logger = logger
-        counters = Dictionary(
-            uniqueKeysWithValues: RefusedHandshake.Side.allCases.map { side in
-                let counter = Counter(
-                    label: "engram_\(port.rawValue)_tls_handshake_failures_total",
-                    dimensions: [("side", side.rawValue)]
-                )
-                counter.increment(by: 0)
-                return (side, counter)
-            }
-        )
+        counters = RefusedHandshake.Side.allCases.reduce(into: [:]) { counters, side in
+            let counter = Counter(
+                label: "engram_\(port.rawValue)_tls_handshake_failures_total",
+                dimensions: [("side", side.rawValue)]
+            )
+            counter.increment(by: 0)
+            counters[side] = counter
+        }
     }
 
     @Sendable func note(_ refused: RefusedHandshake) {

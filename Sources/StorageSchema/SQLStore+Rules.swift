@@ -172,7 +172,7 @@ extension RuleGroupKey {
         self.init(tenant: try row.tenant(0), namespace: try row.text(1), name: try row.text(2))
     }
 
-    fileprivate var order: (String, String) { (namespace, name) }
+    fileprivate var order: (ByteString, ByteString) { (ByteString(namespace), ByteString(name)) }
 }
 
 extension RuleGroupRow {

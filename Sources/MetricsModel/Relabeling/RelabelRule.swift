@@ -41,6 +41,21 @@ public struct RelabelRule: Sendable, Hashable {
 
     public init() {}
 
+    /// Compares bytes: strings that only look the same are different.
+    public static func == (left: RelabelRule, right: RelabelRule) -> Bool {
+        left.action == right.action && left.modulus == right.modulus && left.texts == right.texts
+    }
+
+    public func hash(into hasher: inout Hasher) {
+        hasher.combine(action)
+        hasher.combine(modulus)
+        hasher.combine(texts)
+    }
+
+    private var texts: [ByteString] {
+        ([separator, regex, targetLabel, replacement] + sourceLabels).map { ByteString($0) }
+    }
+
     /// Why the rule is invalid, as a text; nil if it is valid.
     ///
     /// The conditions are those of Prometheus: rules without an effect are refused.

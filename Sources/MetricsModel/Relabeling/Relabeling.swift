@@ -58,7 +58,8 @@ public final class Relabeling: Sendable, Equatable {
     }
 
     public static func == (one: Relabeling, other: Relabeling) -> Bool {
-        one === other || one.rules == other.rules && one.droppedLabels == other.droppedLabels
+        one === other
+            || one.rules == other.rules && one.droppedLabels.hasSameBytes(as: other.droppedLabels)
     }
 
     /// The labels with which a series is stored; nil if it is dropped or has no labels left.

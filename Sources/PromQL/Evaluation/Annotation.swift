@@ -6,14 +6,14 @@ struct Annotation: Hashable, Sendable {
     ///
     /// The texts are those of Prometheus.
     enum Kind: Hashable, Sendable {
-        case invalidQuantile(String)
-        case invalidRatio(String, capped: String)
-        case badBucketLabel(String)
+        case invalidQuantile(ByteString)
+        case invalidRatio(ByteString, capped: ByteString)
+        case badBucketLabel(ByteString)
         case sortInRangeQuery
-        case possibleNonCounter(String)
-        case possibleNonCounterType(String, metric: String)
-        case incompatibleTypes(operation: String, left: String, right: String)
-        case incompatibleBuckets(operation: String)
+        case possibleNonCounter(ByteString)
+        case possibleNonCounterType(ByteString, metric: ByteString)
+        case incompatibleTypes(operation: ByteString, left: ByteString, right: ByteString)
+        case incompatibleBuckets(operation: ByteString)
         /// A window of one series contains both floats and histograms.
         case mixedKinds
         case mixedKindsInAggregation
@@ -21,11 +21,11 @@ struct Annotation: Hashable, Sendable {
         case mixedSchemas
         case notACounter
         case notAGauge
-        case conflictingResets(in: String)
-        case reconciledBounds(in: String)
+        case conflictingResets(in: ByteString)
+        case reconciledBounds(in: ByteString)
         case overlappingStartTime
         case ignoredHistogramsInRange
-        case ignoredHistograms(aggregation: String)
+        case ignoredHistograms(aggregation: ByteString)
         case quantileIsNaN
         case quantileIsSkewed
         case fractionExcludesNaN
@@ -35,19 +35,24 @@ struct Annotation: Hashable, Sendable {
 
     let kind: Kind
     /// The name of the affected metric, if the text mentions it; otherwise empty.
-    let metricName: String
+    let metricName: ByteString
 
     init(_ kind: Kind, metricName: String = "") {
         self.kind = kind
-        self.metricName = metricName
+        self.metricName = ByteString(metricName)
     }
 
     static func invalidQuantile(_ value: Double) -> Annotation {
-        Annotation(.invalidQuantile(FloatText.general(value)))
+        Annotation(.invalidQuantile(ByteString(FloatText.general(value))))
     }
 
     static func invalidRatio(_ value: Double, capped: Double) -> Annotation {
-        Annotation(.invalidRatio(FloatText.general(value), capped: FloatText.general(capped)))
+        Annotation(
+            .invalidRatio(
+                ByteString(FloatText.general(value)),
+                capped: ByteString(FloatText.general(capped))
+            )
+        )
     }
 
     var isWarning: Bool {
@@ -69,20 +74,20 @@ struct Annotation: Hashable, Sendable {
     private var body: String {
         switch kind {
         case .invalidQuantile(let value):
-            "quantile value should be between 0 and 1, got " + value
+            "quantile value should be between 0 and 1, got \(value)"
         case .invalidRatio(let value, let capped):
             "ratio value should be between -1 and 1, got \(value), capping to \(capped)"
         case .badBucketLabel(let value):
             "bucket label \"le\" is missing or has a malformed value of "
-                + QuotedText.quote(value) + metric
+                + QuotedText.quote(value.string) + metric
         case .sortInRangeQuery:
             "sort is ineffective for range queries since results are always ordered by labels"
         case .possibleNonCounter(let name):
             "metric might not be a counter, name does not end in _total/_sum/_count/_bucket: "
-                + QuotedText.quote(name)
+                + QuotedText.quote(name.string)
         case .possibleNonCounterType(let type, let name):
             "metric might not be a counter, __type__ label is not set to \"counter\" or "
-                + "\"histogram\", got \(QuotedText.quote(type)): \(QuotedText.quote(name))"
+                + "\"histogram\", got \(QuotedText.quote(type.string)): \(QuotedText.quote(name.string))"
         case .forcedMonotonicity:
             "input to histogram_quantile needed to be fixed for monotonicity (see "
                 + "https://prometheus.io/docs/prometheus/latest/querying/functions/"
@@ -96,32 +101,32 @@ struct Annotation: Hashable, Sendable {
         switch kind {
         case .incompatibleTypes(let operation, let left, let right):
             "incompatible sample types encountered for binary operator "
-                + "\(QuotedText.quote(operation)): \(left) \(operation) \(right)"
+                + "\(QuotedText.quote(operation.string)): \(left) \(operation) \(right)"
         case .incompatibleBuckets(let operation):
             "incompatible bucket layout encountered for binary operator \(operation)"
         case .mixedKinds:
             "encountered a mix of histograms and floats for metric name "
-                + QuotedText.quote(metricName)
+                + QuotedText.quote(metricName.string)
         case .mixedKindsInAggregation: "encountered a mix of histograms and floats for aggregation"
         case .mixedClassicAndNative:
             "vector contains a mix of classic and native histograms" + metric
         case .mixedSchemas:
             "vector contains a mix of histograms with exponential and custom buckets schemas for "
-                + "metric name \(QuotedText.quote(metricName))"
+                + "metric name \(QuotedText.quote(metricName.string))"
         case .notACounter:
-            "this native histogram metric is not a counter: \(QuotedText.quote(metricName))"
+            "this native histogram metric is not a counter: \(QuotedText.quote(metricName.string))"
         case .notAGauge:
-            "this native histogram metric is not a gauge: \(QuotedText.quote(metricName))"
+            "this native histogram metric is not a gauge: \(QuotedText.quote(metricName.string))"
         case .conflictingResets(let operation):
             "conflicting counter resets during histogram \(operation)"
         case .reconciledBounds(let operation):
             "mismatched custom buckets were reconciled during \(operation)"
         case .overlappingStartTime:
             "sample has start time that overlaps with previous sample timestamp for metric "
-                + QuotedText.quote(metricName)
+                + QuotedText.quote(metricName.string)
         case .ignoredHistogramsInRange:
             "ignored histograms in a range containing both floats and histograms for metric name "
-                + QuotedText.quote(metricName)
+                + QuotedText.quote(metricName.string)
         case .ignoredHistograms(let aggregation):
             "ignored histogram in \(aggregation) aggregation"
         case .quantileIsNaN:
@@ -136,7 +141,7 @@ struct Annotation: Hashable, Sendable {
     }
 
     private var metric: String {
-        metricName.isEmpty ? "" : " for metric name \(QuotedText.quote(metricName))"
+        metricName.string.isEmpty ? "" : " for metric name \(QuotedText.quote(metricName.string))"
     }
 }
 

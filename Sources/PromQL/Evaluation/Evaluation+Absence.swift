@@ -55,9 +55,9 @@ extension Evaluation {
     /// An equality matcher sets a label. If there is another matcher for the same label, the label is left out.
     private static func labels(impliedBy matchers: [LabelMatcher]) -> Labels {
         var builder = LabelsBuilder()
-        var seen: Set<String> = []
+        var seen: Set<ByteString> = []
         for matcher in matchers where matcher.name != Labels.metricName {
-            if matcher.operation == .equal, seen.insert(matcher.name).inserted {
+            if matcher.operation == .equal, seen.insert(ByteString(matcher.name)).inserted {
                 builder.set(matcher.name, matcher.value)
             } else {
                 builder.set(matcher.name, "")

@@ -78,7 +78,9 @@ extension Evaluation {
         let budget = budget
         let empty = GroupedFold<Fold>(stepCount: stepCount, histogramUse)
         let place = node.sourceRange.pointing(to: node.expression)
-        let ignored = Annotation(.ignoredHistograms(aggregation: node.operation.rawValue))
+        let ignored = Annotation(
+            .ignoredHistograms(aggregation: ByteString(node.operation.rawValue))
+        )
         let mark = budget.current
         // The next spans use the memory of merged ones.
         let merged = FoldPool<Fold>()

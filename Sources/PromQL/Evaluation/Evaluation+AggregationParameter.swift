@@ -75,7 +75,7 @@ extension Evaluation {
         }
         guard columns.contains(where: isIgnored) else { return }
         annotations.add(
-            Annotation(.ignoredHistograms(aggregation: node.operation.rawValue)),
+            Annotation(.ignoredHistograms(aggregation: ByteString(node.operation.rawValue))),
             at: place
         )
     }

@@ -83,14 +83,14 @@ extension BinaryOperator {
         if notes.contains(.incompatibleTypes) {
             return Annotation(
                 .incompatibleTypes(
-                    operation: rawValue,
-                    left: left.kindName,
-                    right: right.kindName
+                    operation: ByteString(rawValue),
+                    left: ByteString(left.kindName),
+                    right: ByteString(right.kindName)
                 )
             )
         }
         if notes.contains(.incompatibleBuckets) {
-            return Annotation(.incompatibleBuckets(operation: rawValue))
+            return Annotation(.incompatibleBuckets(operation: ByteString(rawValue)))
         }
         return notes.annotations(metricName: "").first
     }

@@ -151,7 +151,10 @@ extension Evaluation {
             let text = column.labels.value(of: "le") ?? ""
             guard let bound = Self.bound(text) else {
                 annotations.add(
-                    Annotation(.badBucketLabel(text), metricName: nameForText(column.labels)),
+                    Annotation(
+                        .badBucketLabel(ByteString(text)),
+                        metricName: nameForText(column.labels)
+                    ),
                     at: place
                 )
                 continue

@@ -76,11 +76,11 @@ private struct InfoJoin {
 
     /// For each info metric the index of the series with the newest sample.
     private func newestSources(at step: Int) throws(EvaluationError) -> [Int] {
-        var newest: [String: Int] = [:]
+        var newest: [ByteString: Int] = [:]
         for (index, source) in sources.enumerated() {
             let time = source.value(at: step)
             guard !time.isAbsent else { continue }
-            let name = source.labels.name
+            let name = ByteString(source.labels.name)
             guard let other = newest[name] else {
                 newest[name] = index
                 continue
@@ -100,7 +100,7 @@ private struct InfoJoin {
 
     /// The element's labels with those of the info series; nil if the element is dropped.
     private func labels(with chosen: [Int]) throws(EvaluationError) -> Labels? {
-        var added: [String: String] = [:]
+        var added: [ByteString: String] = [:]
         var hasMatch = false
         let included = request.includedLabels
         for index in chosen {
@@ -116,15 +116,15 @@ private struct InfoJoin {
                     var text = name
                     guard text.withUTF8({ included.contains($0) }) else { continue }
                 }
-                if let other = added[name], other != value {
+                if let other = added[bytesOf: name], !other.hasSameBytes(as: value) {
                     throw .execution(message: "conflicting label: \(name)")
                 }
-                added[name] = value
+                added[bytesOf: name] = value
             }
         }
         guard hasMatch || !requiresMatch else { return nil }
         var builder = LabelsBuilder(element.labels)
-        for (name, value) in added { builder.set(name, value) }
+        for (name, value) in added { builder.set(name.string, value) }
         return builder.build()
     }
 }

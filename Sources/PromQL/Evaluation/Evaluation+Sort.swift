@@ -76,7 +76,7 @@ extension Evaluation {
             (column, names.map { column.labels.value(of: $0) ?? "" })
         }
         return try control.sorted(keyed) { left, right in
-            for (first, second) in zip(left.1, right.1) where first != second {
+            for (first, second) in zip(left.1, right.1) where !first.hasSameBytes(as: second) {
                 return NaturalOrder.precedes(first, second)
             }
             return left.0.labels < right.0.labels

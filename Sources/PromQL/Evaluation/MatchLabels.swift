@@ -16,9 +16,7 @@ struct MatchLabels {
             matching.cardinality == .oneToOne
             ? LabelProjection(onlyMatching: matching) : nil
         self.dropsReserved = dropsReserved
-        included = Set(matching.include).map { Array($0.utf8) }.sorted {
-            $0.lexicographicallyPrecedes($1)
-        }
+        included = matching.include.distinctByBytes().map { Array($0.utf8) }
     }
 
     /// Whether two elements of the "many" side can get the same labels.

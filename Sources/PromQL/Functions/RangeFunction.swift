@@ -143,7 +143,9 @@ struct RangeFunction: Sendable {
             let type = labels.value(of: "__type__") ?? ""
             guard type != "counter", type != "histogram" else { return }
             memory.annotations.add(
-                Annotation(.possibleNonCounterType(type, metric: labels.name)),
+                Annotation(
+                    .possibleNonCounterType(ByteString(type), metric: ByteString(labels.name))
+                ),
                 at: place
             )
             return
@@ -152,7 +154,7 @@ struct RangeFunction: Sendable {
         source.withName(at: index) { isSuspect = Self.isSuspect($0) }
         guard isSuspect else { return }
         let name = source.labels(at: index).name
-        memory.annotations.add(Annotation(.possibleNonCounter(name)), at: place)
+        memory.annotations.add(Annotation(.possibleNonCounter(ByteString(name))), at: place)
     }
 
     /// False if ``noteNonCounter(_:of:_:)`` need not be called, because all series have the same name of a counter.

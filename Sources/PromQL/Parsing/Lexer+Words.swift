@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 extension Lexer {
     /// Reads a name after its first character, and determines whether it is a keyword.
     mutating func keywordOrIdentifier() -> Token {
@@ -8,7 +10,8 @@ extension Lexer {
             position += 1
         }
         if hasColon { return token(.metricIdentifier) }
-        guard position - start <= Self.longestKeyword, let kind = Self.keywords[lowercasedWord]
+        guard position - start <= Self.longestKeyword,
+            let kind = Self.keywords[bytesOf: lowercasedWord]
         else { return token(.identifier) }
         switch kind {
         case .keyword(.fill), .keyword(.fillLeft), .keyword(.fillRight):
@@ -23,7 +26,7 @@ extension Lexer {
     mutating func durationKeyword() -> Token? {
         while let byte = peek, Self.isLetter(byte) { position += 1 }
         guard position - start <= Self.longestKeyword else { return nil }
-        switch Self.keywords[lowercasedWord] {
+        switch Self.keywords[bytesOf: lowercasedWord] {
         case .keyword(let keyword)?:
             switch keyword {
             case .step, .range, .minOf, .maxOf: return token(.keyword(keyword))
@@ -44,17 +47,19 @@ extension Lexer {
     }
 
     /// All words that are not ordinary names, in lower case.
-    private static let keywords: [String: Token.Kind] = {
-        var table: [String: Token.Kind] = ["inf": .number, "nan": .number]
-        for keyword in Token.Keyword.allCases { table[keyword.rawValue] = .keyword(keyword) }
+    private static let keywords: [ByteString: Token.Kind] = {
+        var table: [ByteString: Token.Kind] = ["inf": .number, "nan": .number]
+        for keyword in Token.Keyword.allCases {
+            table[bytesOf: keyword.rawValue] = .keyword(keyword)
+        }
         for operation in AggregationOperator.allCases {
-            table[operation.rawValue] = .aggregator(operation)
+            table[bytesOf: operation.rawValue] = .aggregator(operation)
         }
         for operation in [BinaryOperator.and, .or, .unless, .arcTangent] {
-            table[operation.rawValue] = .binaryOperator(operation)
+            table[bytesOf: operation.rawValue] = .binaryOperator(operation)
         }
         return table
     }()
 
-    private static let longestKeyword = keywords.keys.map(\.utf8.count).max() ?? 0
+    private static let longestKeyword = keywords.keys.map(\.string.utf8.count).max() ?? 0
 }

@@ -217,7 +217,8 @@ struct TypeChecker {
 
     private func checkMatchingLabels(_ binary: BinaryOperation) throws(ParseError) {
         guard let matching = binary.matching ?? inapplicableMatchings[binary.sourceRange],
-            matching.isOn, let label = matching.labels.first(where: matching.include.contains)
+            matching.isOn,
+            let label = matching.labels.first(where: matching.include.contains(bytesOf:))
         else { return }
         throw error(
             "label \(QuotedText.quote(label)) must not occur in ON and GROUP clause at once",

@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// The labels of an operand's elements that influence the result of the operators above it.
 public enum NeededLabels: Sendable, Hashable {
     case all
@@ -44,11 +46,10 @@ public enum NeededLabels: Sendable, Hashable {
     }
 
     private init(_ labels: [String], isExcluded: Bool) {
-        let labels = Set(labels)
         if isExcluded {
-            self = .allBut(labels.union(["__name__"]).sorted(by: Self.precedes))
+            self = .allBut((labels + ["__name__"]).distinctByBytes())
         } else {
-            self = .only(labels.sorted(by: Self.precedes))
+            self = .only(labels.distinctByBytes())
         }
     }
 
@@ -57,15 +58,33 @@ public enum NeededLabels: Sendable, Hashable {
         switch (self, other) {
         case (.all, _), (_, .all): .all
         case (.only(let left), .only(let right)):
-            .only(Set(left).union(right).sorted(by: Self.precedes))
+            .only((left + right).distinctByBytes())
         case (.allBut(let left), .allBut(let right)):
-            .allBut(Set(left).intersection(right).sorted(by: Self.precedes))
+            .allBut(Self.common(left, right))
         case (.allBut(let excluded), .only(let labels)), (.only(let labels), .allBut(let excluded)):
-            .allBut(excluded.filter { !labels.contains($0) })
+            .allBut(excluded.filter { !labels.contains(bytesOf: $0) })
         }
     }
 
-    private static func precedes(_ left: String, _ right: String) -> Bool {
-        left.utf8.lexicographicallyPrecedes(right.utf8)
+    private static func common(_ left: [String], _ right: [String]) -> [String] {
+        let right = Set(right.map { ByteString($0) })
+        return left.filter { right.contains(ByteString($0)) }
+    }
+
+    /// Compares bytes: names that only look the same are different.
+    public static func == (left: NeededLabels, right: NeededLabels) -> Bool {
+        switch (left, right) {
+        case (.all, .all): true
+        case (.only(let left), .only(let right)), (.allBut(let left), .allBut(let right)):
+            left.hasSameBytes(as: right)
+        default: false
+        }
+    }
+
+    public func hash(into hasher: inout Hasher) {
+        switch self {
+        case .all: break
+        case .only(let names), .allBut(let names): hasher.combine(names.map { ByteString($0) })
+        }
     }
 }

@@ -78,7 +78,7 @@ struct PlanText {
     }
 
     private static func text(_ matchers: [LabelMatcher]) -> String {
-        "{" + matchers.map(CanonicalText.text).sorted().joined(separator: ",") + "}"
+        "{" + matchers.map(CanonicalText.text).sortedByBytes().joined(separator: ",") + "}"
     }
 
     private static func text(_ estimate: FetchEstimate) -> String {

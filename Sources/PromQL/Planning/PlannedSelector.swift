@@ -10,4 +10,15 @@ public struct PlannedSelector: Sendable, Hashable {
     ///
     /// Their source may then be ``CountedGroups``.
     public internal(set) var countedBy: [String]?
+
+    /// Compares bytes: names that only look the same are different.
+    public static func == (left: PlannedSelector, right: PlannedSelector) -> Bool {
+        left.matchers == right.matchers && left.range == right.range
+            && left.countedBy?.map { ByteString($0) } == right.countedBy?.map { ByteString($0) }
+    }
+
+    public func hash(into hasher: inout Hasher) {
+        hasher.combine(matchers)
+        hasher.combine(range)
+    }
 }

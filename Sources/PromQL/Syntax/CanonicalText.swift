@@ -108,7 +108,7 @@ struct CanonicalText {
         let written = selector.name.isEmpty ? selector.matchers[...] : selector.matchers.dropLast()
         if !written.isEmpty || selector.name.isEmpty {
             append("{")
-            append(written.map(Self.text).sorted().joined(separator: ","))
+            append(written.map(Self.text).sortedByBytes().joined(separator: ","))
             append("}")
         }
         append(range)

@@ -78,7 +78,7 @@ extension QueryAPI {
                     try request.results(in: texts, check: $0)
                 }
                 let shown = found.prefix(request.limit)
-                var metadata: [String: MetricMetadata] = [:]
+                var metadata: [ByteString: MetricMetadata] = [:]
                 if name == "metric_names", try parameters.flag("include_metadata"), !shown.isEmpty {
                     metadata = try await self.metadata(of: tenants, in: request.range)
                 }
@@ -97,13 +97,9 @@ extension QueryAPI {
     private func metadata(
         of tenants: TenantSet,
         in range: TimeRange
-    ) async throws -> [String: MetricMetadata] {
+    ) async throws -> [ByteString: MetricMetadata] {
         let found = try await querier.metadata(of: tenants, metric: nil, in: range)
-        return Dictionary(
-            uniqueKeysWithValues: found.compactMap { metric in
-                metric.entries.first.map { (metric.name, $0) }
-            }
-        )
+        return found.reduce(into: [:]) { $0[bytesOf: $1.name] = $1.entries.first }
     }
 }
 
@@ -113,7 +109,7 @@ private enum SearchJSON {
         _ results: ArraySlice<SearchRequest.Result>,
         of request: SearchRequest,
         key: StaticString,
-        metadata: [String: MetricMetadata],
+        metadata: [ByteString: MetricMetadata],
         hasMore: Bool
     ) -> AnswerText {
         var json = JSONBuffer()
@@ -130,7 +126,7 @@ private enum SearchJSON {
                     json.raw(",\"score\":")
                     json.number(result.score)
                 }
-                if let entry = metadata[result.text] { write(entry, to: &json) }
+                if let entry = metadata[bytesOf: result.text] { write(entry, to: &json) }
                 json.raw("}")
             }
             json.raw("}\n")

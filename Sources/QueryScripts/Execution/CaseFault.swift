@@ -1,5 +1,5 @@
 /// Why one execution of a case failed.
-struct CaseFault: Hashable {
+struct CaseFault: Equatable {
     /// One line, without a line break.
     var reason: String
     var expected: [String] = []

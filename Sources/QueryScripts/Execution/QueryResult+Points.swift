@@ -25,7 +25,7 @@ extension QueryResult.Value {
         case (.scalar(let time, let value), .scalar(let otherTime, let otherValue)):
             return time == otherTime && value.bitPattern == otherValue.bitPattern
         case (.string(let time, let text), .string(let otherTime, let otherText)):
-            return time == otherTime && text == otherText
+            return time == otherTime && text.hasSameBytes(as: otherText)
         case (.vector, .vector), (.matrix, .matrix):
             let left = series
             let right = other.series

@@ -51,7 +51,7 @@ struct ResultCheck {
     // MARK: Kinds of results
 
     private func string(_ text: String) -> CaseFault? {
-        guard text != expected.expectedString else { return nil }
+        guard expected.expectedString?.hasSameBytes(as: text) != true else { return nil }
         return CaseFault(reason: "another string", expected: expectedLines, got: ["\"\(text)\""])
     }
 

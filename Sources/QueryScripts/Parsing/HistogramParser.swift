@@ -5,7 +5,7 @@ internal import MetricsModel
 /// Nothing is computed: the count stays as written, even if the sum of the buckets differs.
 struct HistogramParser {
     private var histogram = Histogram()
-    private var keys: Set<Substring> = []
+    private var keys: Set<ByteString> = []
     private var offset: Int32 = 0
     private var counts: [Double] = []
     private var negativeOffset: Int32 = 0
@@ -31,7 +31,7 @@ struct HistogramParser {
         }
         let key = item[..<colon]
         let text = item[colon...].dropFirst()
-        guard keys.insert(key).inserted else {
+        guard keys.insert(ByteString(String(key))).inserted else {
             throw SyntaxFault(reason: "\"\(key)\" occurs twice in a histogram")
         }
         switch key {

@@ -1,5 +1,5 @@
 /// The error of an invalid script, or of a `load` that cannot be stored.
-struct ScriptError: Error, Hashable, CustomStringConvertible {
+struct ScriptError: Error, Equatable, CustomStringConvertible {
     /// The name of the script, as the caller gave it.
     var script: String
     /// From 1.
@@ -10,7 +10,7 @@ struct ScriptError: Error, Hashable, CustomStringConvertible {
 }
 
 /// The error in a line.
-struct SyntaxFault: Error, Hashable {
+struct SyntaxFault: Error, Equatable {
     var reason: String
     /// From 1; nil means the current line.
     var line: Int?

@@ -39,7 +39,7 @@ enum SeriesLineParser {
         } catch {
             throw SyntaxFault(reason: "bad series \"\(metric)\": \(error)")
         }
-        var names: Set<String> = []
+        var names: Set<ByteString> = []
         for matcher in selector.matchers {
             guard matcher.operation == .equal else {
                 throw SyntaxFault(
@@ -47,7 +47,7 @@ enum SeriesLineParser {
                         "bad series \"\(metric)\": label \"\(matcher.name)\" must have a single value"
                 )
             }
-            guard names.insert(matcher.name).inserted else {
+            guard names.insert(ByteString(matcher.name)).inserted else {
                 throw SyntaxFault(
                     reason: "bad series \"\(metric)\": label \"\(matcher.name)\" occurs twice"
                 )

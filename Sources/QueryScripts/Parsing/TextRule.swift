@@ -33,7 +33,7 @@ enum TextRule: CustomStringConvertible {
     func accepts(_ text: String) -> Bool {
         switch self {
         case .any: true
-        case .equal(let wanted): text == wanted
+        case .equal(let wanted): text.hasSameBytes(as: wanted)
         case .matches(_, let expression): expression.matches(text)
         }
     }
