@@ -6,15 +6,18 @@ internal import PromQL
 ///
 /// The version of the samples is part of the key, so a late sample, a merge or a processed deletion is seen at once.
 struct KeptResults: Sendable {
+    /// Everything that the result of a piece depends on, apart from settings that are fixed while the process runs.
     struct Key: Hashable, Sendable {
         let tenant: TenantID
-        let text: String
+        let text: ByteString
         let features: QueryFeatures
         let lookbackDelta: Int64?
-        /// The first step of the whole piece.
-        let start: Int64
+        /// The first and the last step of the whole piece; pieces of different lengths may begin with the same step.
+        let steps: ClosedRange<Int64>
         let step: Int64
-        /// Of the samples that the result of the whole piece depends on.
+        /// The times of the samples that the result of the whole piece depends on.
+        let samples: TimeRange
+        /// The version of these samples.
         let version: SampleVersion.Part
         /// Whether the result may lack steps, because the query did.
         var isPart = false
@@ -50,7 +53,7 @@ struct KeptResults: Sendable {
         for case (let piece, var key?) in zip(pieces, keys) {
             let part = result.part(piece.steps)
             key.isPart = !piece.isWhole
-            let size = 512 + key.text.utf8.count + 16 * key.version.blocks.count
+            let size = 512 + key.text.string.utf8.count + 16 * key.version.blocks.count
             cache.insert(part, size: size + part.size(inPieces: 1), for: key)
         }
     }

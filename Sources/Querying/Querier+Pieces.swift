@@ -58,7 +58,11 @@ extension Querier {
                         steps: steps,
                         evaluated: steps
                     )
-                    keptResults.insert(part, pieces[number..<next], newKeys[number..<next])
+                    // Samples may have passed the retention during the evaluation, and a longer one shows them again.
+                    let keys = newKeys[number..<next].map { key in
+                        key.flatMap { isRetained($0.samples, of: $0.tenant) ? $0 : nil }
+                    }
+                    keptResults.insert(part, pieces[number..<next], keys)
                 }
                 guard next - number < pieces.count else { return result }
                 joined.add(result)
@@ -102,25 +106,30 @@ extension Querier {
             let plans = try plans(for: pieces.map(\.whole), request, whole)
         else { return nil }
         let tenant = request.tenants.tenants[0]
-        let oldest = settings.retention.oldestTime(of: tenant) ?? .min
         let ranges = plans.map { plan in
             plan.selectors.reduce(plan.selectors[0].range) { $0.union($1.range) }
         }
         let range = ranges.reduce(ranges[0]) { $0.union($1) }
         guard let version = await gatherer.version(of: tenant, range) else { return nil }
         let keys = zip(pieces, ranges).map { piece, range -> KeptResults.Key? in
-            guard range.start >= oldest, let part = version.part(range) else { return nil }
+            guard isRetained(range, of: tenant), let part = version.part(range) else { return nil }
             return KeptResults.Key(
                 tenant: tenant,
-                text: request.text,
+                text: ByteString(request.text),
                 features: request.features,
                 lookbackDelta: request.lookbackDelta,
-                start: piece.whole.lowerBound,
+                steps: piece.whole,
                 step: request.step,
+                samples: range,
                 version: part
             )
         }
         return keys.contains { $0 != nil } ? keys : nil
+    }
+
+    /// Whether the tenant's retention hides no sample of the range.
+    private func isRetained(_ range: TimeRange, of tenant: TenantID) -> Bool {
+        range.start >= settings.retention.oldestTime(of: tenant) ?? .min
     }
 }
 

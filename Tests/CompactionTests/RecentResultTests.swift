@@ -89,7 +89,7 @@ import Testing
     }
 
     /// Changes the samples or where they are, and says how.
-    private static func change(
+    static func change(
         _ place: StoreFixture,
         _ group: IngesterGroup,
         _ random: inout SeededGenerator
@@ -164,7 +164,7 @@ import Testing
     }
 
     /// Runs the body with ingesters that have five hours of samples in memory.
-    private static func withGroup(
+    static func withGroup(
         _ count: Int,
         _ body: (StoreFixture, IngesterGroup) async throws -> Void
     ) async throws {
@@ -184,7 +184,7 @@ import Testing
         }
     }
 
-    private static func querier(
+    static func querier(
         _ place: StoreFixture,
         _ group: IngesterGroup,
         _ reads: Reads
@@ -207,7 +207,7 @@ import Testing
 }
 
 /// How many samples each query has read.
-private final class Reads: Sendable {
+final class Reads: Sendable {
     private let state = Mutex<[Int]>([])
 
     var counts: [Int] { state.withLock { $0 } }
