@@ -128,11 +128,9 @@ struct CompareCommand: AsyncParsableCommand {
             )
             comparison.tolerance = tolerance
             comparison.timeout = timeout
-            comparison.ignoredLabels = Set(
-                (ignoreLabels ?? "").split(separator: ",").map {
-                    $0.trimmingCharacters(in: .whitespaces)
-                }
-            )
+            comparison.ignoredLabels = (ignoreLabels ?? "").split(separator: ",").map {
+                $0.trimmingCharacters(in: .whitespaces)
+            }
             return comparison
         }
     }

@@ -40,7 +40,9 @@ struct RuleBackfill {
     init(_ groups: [RuleGroup], fileName: String, known: [SeriesServer.RuleGroup]) throws {
         let stem = URL(fileURLWithPath: fileName).deletingPathExtension().lastPathComponent
         let recordings = groups.flatMap { group in
-            let twin = known.first { $0.name == group.name && [fileName, stem].contains($0.file) }
+            let twin = known.first {
+                $0.name.hasSameBytes(as: group.name) && [fileName, stem].contains(bytesOf: $0.file)
+            }
             let interval = group.interval ?? twin.map { Int64($0.interval * 1000) }
             let schedule = EvaluationSchedule(
                 interval: max(1, interval ?? Self.standardInterval),
@@ -134,7 +136,7 @@ extension RuleBackfill.Recording {
             guard !result.hasHistograms else {
                 throw failure("its results are native histograms, which the query API rounds")
             }
-            let labels = rule.recordedLabels(of: Labels(result.labels.map { ($0.key, $0.value) }))
+            let labels = rule.recordedLabels(of: result.labels)
             values[labels, default: []] += zip(result.timestamps, result.values).map {
                 Sample(timestamp: $0, value: $1)
             }

@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// Lays an answer out to be read in a terminal.
 enum AnswerText {
     /// - Parameter explains: Whether the plan was asked for.
@@ -40,7 +42,7 @@ enum AnswerText {
                 ["SERIES", "VALUE"],
                 elements.map { element in
                     [
-                        labels(element.metric),
+                        labels(element.metric.labels),
                         element.value?.text ?? element.histogram?.text ?? "",
                     ]
                 }
@@ -56,7 +58,7 @@ enum AnswerText {
             (series.values ?? []).map { ($0.time, $0.text) }
             + (series.histograms ?? []).map { ($0.time, $0.text) }
         let ends = [points.min { $0.0 < $1.0 }, points.max { $0.0 < $1.0 }]
-        return [labels(series.metric), String(points.count)]
+        return [labels(series.metric.labels), String(points.count)]
             + ends.map { $0.map { "\($0.1) @\(time($0.0))" } ?? "" }
     }
 
@@ -69,12 +71,11 @@ enum AnswerText {
     }
 
     /// The series as a query would name it.
-    static func labels(_ metric: [String: String]) -> String {
-        let name = metric["__name__"] ?? ""
+    static func labels(_ metric: Labels) -> String {
+        let name = metric.name
         let isPlain = name.isEmpty || isIdentifier(name, allowingColon: true)
-        var members = metric.filter { $0.key != "__name__" }
-            .sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
-            .map { (isIdentifier($0.key) ? $0.key : quoted($0.key)) + "=" + quoted($0.value) }
+        var members = metric.dropping(.metricName).pairs
+            .map { (isIdentifier($0.name) ? $0.name : quoted($0.name)) + "=" + quoted($0.value) }
         if !isPlain { members.insert(quoted(name), at: 0) }
         if members.isEmpty, !name.isEmpty { return name }
         return (isPlain ? name : "") + "{" + members.joined(separator: ", ") + "}"

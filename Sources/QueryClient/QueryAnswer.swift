@@ -44,13 +44,13 @@ struct QueryAnswer: Decodable {
     }
 
     struct Element: Decodable {
-        let metric: [String: String]
+        let metric: AnswerLabels
         let value: FloatPoint?
         let histogram: HistogramPoint?
     }
 
     struct Series: Decodable {
-        let metric: [String: String]
+        let metric: AnswerLabels
         let values: [FloatPoint]?
         let histograms: [HistogramPoint]?
     }
@@ -115,6 +115,9 @@ struct QueryAnswer: Decodable {
     let infos: [String]?
 
     init(_ body: [UInt8]) throws {
-        self = try JSONDecoder().decode(QueryAnswer.self, from: Data(body))
+        self = try JSONDecoder().decode(
+            QueryAnswer.self,
+            from: Data(AnswerLabels.asLists(in: body))
+        )
     }
 }

@@ -1,5 +1,6 @@
 internal import AsyncHTTPClient
 internal import Foundation
+public import MetricsModel
 internal import NIOCore
 internal import NIOHTTP1
 
@@ -7,7 +8,7 @@ internal import NIOHTTP1
 public struct SeriesServer: Sendable {
     /// One series in the result of a range query.
     public struct Series: Sendable {
-        public var labels: [String: String]
+        public var labels: Labels
         /// Milliseconds since the Unix epoch, ascending.
         public var timestamps: [Int64]
         /// One for each timestamp.
@@ -127,7 +128,7 @@ public struct SeriesServer: Sendable {
         return series.map { one in
             let points = one.values ?? []
             return Series(
-                labels: one.metric,
+                labels: one.metric.labels,
                 timestamps: points.map { Int64(($0.time * 1000).rounded()) },
                 values: points.map { Double($0.text) ?? .nan },
                 hasHistograms: one.histograms?.isEmpty == false

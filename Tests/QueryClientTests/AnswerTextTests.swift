@@ -1,3 +1,4 @@
+import MetricsModel
 import Testing
 
 @testable import QueryClient
@@ -33,12 +34,14 @@ import Testing
         #expect(output(body) == QueryOutput(standardOutput: "sum(a)\n  a\n"))
     }
 
-    @Test(arguments: [
-        ([:], "{}"), (["__name__": "a:b"], "a:b"),
-        (["__name__": "up", "b": "1", "a": "2"], #"up{a="2", b="1"}"#),
-        (["1": "x"], #"{"1"="x"}"#), (["__name__": "é"], #"{"é"}"#),
-    ])
-    func `series are named as in queries`(metric: [String: String], text: String) {
+    @Test(
+        arguments: [
+            ([:], "{}"), (["__name__": "a:b"], "a:b"),
+            (["__name__": "up", "b": "1", "a": "2"], #"up{a="2", b="1"}"#),
+            (["1": "x"], #"{"1"="x"}"#), (["__name__": "é"], #"{"é"}"#),
+        ] as [(Labels, String)]
+    )
+    func `series are named as in queries`(metric: Labels, text: String) {
         #expect(AnswerText.labels(metric) == text)
     }
 }

@@ -1,9 +1,11 @@
+internal import MetricsModel
+
 /// Compares the answers of two servers to one query: labels, times and values, in any order.
 struct AnswerComparison {
     /// Two values are equal if they differ by at most this share of the larger one.
     var tolerance = 1e-6
     /// Labels that only one of the servers has, such as the external labels of Prometheus.
-    var ignoredLabels: Set<String> = []
+    var ignoredLabels: [String] = []
 
     /// Most differences that are described.
     private static let maximumDifferences = 3
@@ -67,11 +69,13 @@ struct AnswerComparison {
     }
 
     private func areEqual(_ first: String, _ second: String) -> Bool {
-        if first == second { return true }
+        if first.hasSameBytes(as: second) { return true }
         let (numbers, others) = (first.split(separator: " "), second.split(separator: " "))
         return numbers.count == others.count
             && zip(numbers, others).allSatisfy { one, other in
-                guard let one = Double(one), let other = Double(other) else { return one == other }
+                guard let one = Double(one), let other = Double(other) else {
+                    return one.utf8.elementsEqual(other.utf8)
+                }
                 // The difference of infinities is no number, or infinite.
                 return one == other || one.isNaN && other.isNaN
                     || (one - other).isFinite
@@ -80,15 +84,15 @@ struct AnswerComparison {
     }
 
     /// The points of each series by time; nil if two have the same labels.
-    private func series(of result: QueryAnswer.Result) -> [String: [Point]]? {
-        let series: [([String: String], [Point])] =
+    private func series(of result: QueryAnswer.Result) -> [ByteString: [Point]]? {
+        let series: [(Labels, [Point])] =
             switch result {
             case .none: []
             case .single(let point): [([:], [Self.point(point)])]
             case .vector(let elements):
                 elements.map { element in
                     (
-                        element.metric,
+                        element.metric.labels,
                         [element.value.map(Self.point), element.histogram.map(Self.point)]
                             .compactMap(\.self)
                     )
@@ -96,16 +100,17 @@ struct AnswerComparison {
             case .matrix(let series):
                 series.map { series in
                     (
-                        series.metric,
+                        series.metric.labels,
                         ((series.values ?? []).map(Self.point)
                             + (series.histograms ?? []).map(Self.point))
                             .sorted { $0.time < $1.time }
                     )
                 }
             }
-        var named: [String: [Point]] = [:]
+        var named: [ByteString: [Point]] = [:]
+        let ignored = LabelNameSet(ignoredLabels)
         for (labels, points) in series {
-            let name = AnswerText.labels(labels.filter { !ignoredLabels.contains($0.key) })
+            let name = ByteString(AnswerText.labels(labels.dropping(ignored)))
             guard named.updateValue(points, forKey: name) == nil else { return nil }
         }
         return named

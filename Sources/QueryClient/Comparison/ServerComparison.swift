@@ -35,7 +35,7 @@ public struct ServerComparison: Sendable {
     /// Two values are equal if they differ by at most this share of the larger one.
     public var tolerance = 1e-6
     /// Labels that only one of the servers has.
-    public var ignoredLabels: Set<String> = []
+    public var ignoredLabels: [String] = []
     /// Seconds until each answer has arrived.
     public var timeout = 150.0
 
