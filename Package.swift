@@ -210,7 +210,7 @@ let package = Package(
         .target(
             name: "QueryClient",
             dependencies: [
-                "AccessControl",
+                "AccessControl", "MetricsModel",
                 .product(name: "AsyncHTTPClient", package: "async-http-client"),
                 .product(name: "NIOSSL", package: "swift-nio-ssl"),
                 .product(name: "NIOCore", package: "swift-nio"),
@@ -476,7 +476,7 @@ let package = Package(
         .testTarget(
             name: "QueryClientTests",
             dependencies: [
-                "QueryClient",
+                "MetricsModel", "QueryClient",
                 .product(name: "AsyncHTTPClient", package: "async-http-client"),
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOPosix", package: "swift-nio"),

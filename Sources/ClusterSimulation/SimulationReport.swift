@@ -35,6 +35,8 @@ public struct SimulationFigures: Sendable, Equatable {
     public var queriesFailed = 0
     /// Queries that the ingesters answered alone while the database was away.
     public var answersWithoutDatabase = 0
+    /// Answers with parts from the results cache that were compared with computed ones.
+    public var cachedAnswersCompared = 0
     public var deletions = 0
     public var crashes = 0
     public var faults = 0
@@ -51,6 +53,7 @@ public struct SimulationFigures: Sendable, Equatable {
         queriesAnswered += other.queriesAnswered
         queriesFailed += other.queriesFailed
         answersWithoutDatabase += other.answersWithoutDatabase
+        cachedAnswersCompared += other.cachedAnswersCompared
         deletions += other.deletions
         crashes += other.crashes
         faults += other.faults

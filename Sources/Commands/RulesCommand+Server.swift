@@ -154,18 +154,22 @@ private struct RuleChange: CustomStringConvertible {
         from present: [RuleGroupDocument],
         to wanted: [RuleGroupDocument]
     ) -> [RuleChange] {
-        let known = Dictionary(present.map { ($0.group.name, $0.yaml) }) { first, _ in first }
-        let names = Set(wanted.map(\.group.name))
-        let written = wanted.filter { known[$0.group.name] != $0.yaml }.map { document in
+        let known = Dictionary(present.map { (ByteString($0.group.name), $0.yaml) }) { first, _ in
+            first
+        }
+        let names = Set(wanted.map { ByteString($0.group.name) })
+        let written = wanted.filter {
+            known[bytesOf: $0.group.name]?.hasSameBytes(as: $0.yaml) != true
+        }.map { document in
             RuleChange(
                 namespace: namespace,
                 group: document.group.name,
                 document: document.yaml,
-                isNew: known[document.group.name] == nil
+                isNew: known[bytesOf: document.group.name] == nil
             )
         }
         let deleted = known.keys.filter { !names.contains($0) }.sorted()
-            .map { RuleChange(namespace: namespace, group: $0) }
+            .map { RuleChange(namespace: namespace, group: $0.string) }
         return written + deleted
     }
 }

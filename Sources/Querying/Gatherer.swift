@@ -156,8 +156,7 @@ struct Gatherer: Sendable {
     private func foundLabelNames(_ request: SelectRequest) async throws -> [String] {
         if try await deletions(request).contains(where: { $0.phase != .done }) {
             // Names that only deleted series have are left out.
-            let names = Set(try await foundSeries(request).flatMap { $0.pairs.map(\.name) })
-            return SortedUnion.strings([Array(names)])
+            return try await foundSeries(request).flatMap { $0.pairs.map(\.name) }.distinctByBytes()
         }
         let recent = try await askIngesters(of: request.tenant, within: request.range) {
             try await $0.labelNames(request)
@@ -175,8 +174,8 @@ struct Gatherer: Sendable {
         _ request: SelectRequest
     ) async throws -> [String] {
         if try await deletions(request).contains(where: { $0.phase != .done }) {
-            let values = Set(try await foundSeries(request).compactMap { $0.value(of: name) })
-            return SortedUnion.strings([Array(values)])
+            return try await foundSeries(request).compactMap { $0.value(of: name) }
+                .distinctByBytes()
         }
         let recent = try await askIngesters(of: request.tenant, within: request.range) {
             try await $0.labelValues(name, request)

@@ -41,7 +41,7 @@ import Testing
             ]),
             "ClusterTransport": core.union(["ClusterInterface"]),
             "BlockInspection": model.union(["BlockFormat", "ClusterInterface"]),
-            "QueryClient": ["AccessControl"],
+            "QueryClient": model.union(["AccessControl"]),
             "CapacityPlanning": ["HashRing"],
             "Diagnosis": model.union([
                 "ClusterInterface", "HashRing", "QueryClient", "Querying", "ServiceSupport",

@@ -31,6 +31,7 @@ import Testing
         Case(bug: .newDiskVouches, faults: [.lostDisks]),
         Case(bug: .lossNotSaid, faults: [.lostDisks]),
         Case(bug: .flushedBlocksNotKept, faults: [.goingBack]),
+        Case(bug: .lateSamplesUnreported, faults: []),
     ]
 
     @Test func `there is a case for every bug that can be planted`() {

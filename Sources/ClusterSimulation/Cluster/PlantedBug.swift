@@ -26,4 +26,6 @@ public enum PlantedBug: String, Sendable, CaseIterable {
     case lossNotSaid
     /// Ingesters keep nothing of what they have flushed.
     case flushedBlocksNotKept
+    /// Ingesters report only the newest change of a tenant's samples, so the results cache misses late samples.
+    case lateSamplesUnreported
 }

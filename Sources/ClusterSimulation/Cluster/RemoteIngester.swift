@@ -13,6 +13,8 @@ struct RemoteIngester: IngesterClient {
 
     /// See ``PlantedBug/flushedSamplesForgotten``.
     var claimsEverything = false
+    /// See ``PlantedBug/lateSamplesUnreported``.
+    var hidesLateSamples = false
 
     static let writeTimeout = Duration.seconds(5)
     private static let readTimeout = Duration.seconds(20)
@@ -94,7 +96,9 @@ struct RemoteIngester: IngesterClient {
 
     func changes(of tenant: TenantID, in range: TimeRange) async throws -> [SampleChange] {
         let request = SelectRequest(tenant: tenant, matchers: [], range: range)
-        return try await call(read: request) { try await $0.changes(of: tenant, in: range) }
+        let changes = try await call(read: request) { try await $0.changes(of: tenant, in: range) }
+        // The first one is the start of the ingester.
+        return hidesLateSamples ? changes.prefix(1) + changes.dropFirst().suffix(1) : changes
     }
 
     func countedSeries(_ request: SelectRequest) async throws -> [CountedSeries] {

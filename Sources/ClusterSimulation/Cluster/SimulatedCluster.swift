@@ -21,6 +21,7 @@ public final class SimulatedCluster: @unchecked Sendable {
     private(set) var queriers: [Endpoint<Querier>] = []
     private var compactors: [Endpoint<Compactor>] = []
     private(set) var clients: [Client] = []
+    private lazy var dashboard = Dashboard(of: clients[0], in: self)
     /// The kinds of faults in this run.
     let faults: FaultKinds
     let hasZones: Bool
@@ -152,10 +153,13 @@ public final class SimulatedCluster: @unchecked Sendable {
         for number in queriers.indices { startQuerier(number) }
         for number in compactors.indices { startCompactor(number) }
         for client in clients { client.start() }
+        dashboard.start()
     }
 
     private func end() {
         for client in clients { client.stop() }
+        dashboard.stop()
+        figures.cachedAnswersCompared = dashboard.cachedAnswerCount
         let processes =
             machines.map(\.process) + distributors.map(\.process) + queriers.map(\.process)
             + compactors.map(\.process) + [database.endpoint.process]
@@ -197,7 +201,8 @@ public final class SimulatedCluster: @unchecked Sendable {
                         ?? Endpoint(member.address)
                 },
                 network: network,
-                claimsEverything: settings.plantedBug == .flushedSamplesForgotten
+                claimsEverything: settings.plantedBug == .flushedSamplesForgotten,
+                hidesLateSamples: settings.plantedBug == .lateSamplesUnreported
             )
         }
     }

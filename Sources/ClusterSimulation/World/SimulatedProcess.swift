@@ -81,4 +81,6 @@ struct InlineWorkers: WorkerPool {
     ) async throws -> Value {
         try work()
     }
+
+    func submit(_ work: @escaping @Sendable (_ mayRun: Bool) -> Void) { work(true) }
 }

@@ -31,6 +31,11 @@ struct LimitsReader {
         static let usualMaxAge = "2w"
     }
 
+    private static let queryLengthNote =
+        "max_query_length limits only the time from the first to the last step here; Cortex also counts windows "
+        + "such as [30d], in instant queries too; to limit those, set `max_samples_per_query`; "
+        + "`maxQueryLength` gives no warning"
+
     private static let ageKey = LimitKey.all.first { $0.name == "maxSampleAge" }
 
     /// What is above the names, for messages.
@@ -123,6 +128,9 @@ struct LimitsReader {
             return zero.instead.flatMap(LimitKey.named).map {
                 Value(key: $0, text: "true", place: place, source: name.source)
             }
+        }
+        if name.text == "max_query_length", DurationText.parse(text).map({ $0 > .zero }) == true {
+            findings.warn(place, name.source, Self.queryLengthNote)
         }
         if let note = value.note { findings.warn(place, name.source, "\(name.text): \(note)") }
         return Value(key: key, text: value.text, place: place, source: name.source)

@@ -194,6 +194,16 @@ import Testing
         #expect(same.limits == found.limits && same.warnings.isEmpty)
     }
 
+    @Test func `the length of queries has a warning only under the name of Cortex`() throws {
+        let found = try Self.read("max_query_length: 1h")
+        #expect(found.limits?.maxQueryLengthMilliseconds == 3_600_000)
+        #expect(found.warnings.count == 1)
+        #expect(found.warnings.first?.contains("Cortex also counts windows") == true)
+        for text in ["maxQueryLength: 1h", "max_total_query_length: 1h", "max_query_length: 0s"] {
+            #expect(try Self.read(text).warnings.isEmpty, "\(text)")
+        }
+    }
+
     @Test func `a rate with a strategy gives no warning`() throws {
         #expect(
             try Self.read("ingestion_rate: 5, ingestion_rate_strategy: global").warnings.isEmpty
@@ -363,7 +373,7 @@ import Testing
         #expect(limits["games"]?.ingestionRate == 0)
         #expect(
             loaded.warnings.map { $0.key.split(separator: ".").last } == [
-                "max_fetched_chunks_per_query", "max_query_parallelism",
+                "max_fetched_chunks_per_query", "max_query_length", "max_query_parallelism",
                 "store_gateway_tenant_shard_size",
                 "ingestion_rate", "max_metadata_length", "ingestion_rate", "ingestion_burst_size",
                 "ingester_limits", "ingester_stream_chunks_when_using_blocks", "multi_kv_config",
