@@ -17,6 +17,8 @@ public final class StoreFollower: Sendable {
     private struct State {
         var known: StoreMark?
         var wait = CatalogWait()
+        var waitingCount = 0
+        var revision = 0
     }
 
     private let history: any StoreHistory
@@ -46,6 +48,9 @@ public final class StoreFollower: Sendable {
         return verdict(in: term) == .checking
     }
 
+    /// Changes before queries use a catalog again whose losses may just have been recorded.
+    public var revision: Int { state.withLock { $0.revision } }
+
     /// Looks at the database; to be called about once a second, and not twice at the same time.
     ///
     /// - Parameter isCheckedLocally: Whether an ingester of this process that is on no ring has checked a term.
@@ -70,13 +75,15 @@ public final class StoreFollower: Sendable {
                 continue
             }
             try await losses.record(
-                DataLoss(tenant: nil, range: ingester.range, cause: .databaseWentBack)
+                DataLoss(arrivedIn: ingester.range, cause: .databaseWentBack)
             )
             try await history.noteChecked(ingester.instance, in: status.mark.term, isComplete: true)
             report.givenUp.append(ingester)
         }
         if !isCheckedLocally(status.mark.term) { waiting.append(Self.ownIngester(in: status)) }
         state.withLock { state in
+            if report.isNewTerm || waiting.count != state.waitingCount { state.revision += 1 }
+            state.waitingCount = waiting.count
             state.known = status.mark
             state.wait.note(status, waitingFor: waiting)
         }

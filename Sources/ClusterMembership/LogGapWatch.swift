@@ -118,7 +118,7 @@ public final class LogGapWatch: CallAdmission {
 
     private func record(_ lost: LogGap, _ uptime: Int64, _ wallClock: Int64) async {
         let range = lost.times(at: wallClock, margin: writeMargin)
-        let loss = DataLoss(tenant: nil, range: range, cause: .logsLost)
+        let loss = DataLoss(arrivedIn: range, cause: .logsLost)
         do {
             try await losses.record(loss)
             change { $0.noteLossRecorded(lost, decidedAt: uptime, at: clock.uptime) }

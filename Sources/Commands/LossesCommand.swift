@@ -3,7 +3,6 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
 internal import Services
-internal import StorageSchema
 
 /// `engram losses`.
 struct LossesCommand: AsyncParsableCommand {
@@ -27,7 +26,7 @@ struct LossesCommand: AsyncParsableCommand {
 
         func run() async throws {
             try await StoreAccess.open(flags.arguments) { access in
-                let losses = try await access.database.allLosses()
+                let losses = try await access.losses()
                 guard !losses.isEmpty else { return print("no loss of samples is known") }
                 let titles = ["NUMBER", "TENANT", "FROM", "TO", "ACKNOWLEDGED", "CAUSE"]
                 let rows = losses.map { loss in
@@ -64,12 +63,11 @@ struct LossesCommand: AsyncParsableCommand {
 
         func run() async throws {
             try await StoreAccess.open(flags.arguments) { access in
-                let store = access.database
-                let open = try await store.unacknowledgedLosses().map(\.number)
+                let open = try await access.losses().filter { !$0.isAcknowledged }.map(\.number)
                 let numbers = number.map { [$0] } ?? open
                 if numbers.isEmpty { print("no loss is left to acknowledge") }
                 for number in numbers {
-                    guard try await store.acknowledge(loss: number) else {
+                    guard try await access.acknowledge(loss: number) else {
                         throw CommandFailure("there is no loss with the number \(number)")
                     }
                     print("loss \(number) is acknowledged")

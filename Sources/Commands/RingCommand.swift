@@ -7,7 +7,6 @@ internal import MetricsModel
 internal import Querying
 internal import ServiceSupport
 internal import Services
-internal import StorageSchema
 
 /// `engram ring`.
 struct RingCommand: AsyncParsableCommand {
@@ -175,8 +174,7 @@ struct RingCommand: AsyncParsableCommand {
     }
 
     private func record(_ lost: LogGap, _ access: StoreAccess) async throws {
-        let loss = DataLoss(removing: lost, at: try await access.database.wallClock())
-        try await access.database.record(loss)
+        let loss = try await access.recordLoss(byRemoving: lost)
         print("\(loss.sentence); see engram losses")
     }
 

@@ -155,8 +155,9 @@ struct ProcessChecks {
         let age = Words.span(seconds: now - oldest)
         return Problem(
             .critical,
-            "\(name) has samples of \(age) ago that are in no block: its flushes fail.",
-            remedy: "Look for the reason in its log, and do not delete its disk.",
+            "\(name) has samples of \(age) ago that are in no block.",
+            remedy:
+                "Unless it has just started, look for failed flushes in its log. Do not delete its disk.",
             page: "docs/alerts.md#engramsamplesnotstored"
         )
     }

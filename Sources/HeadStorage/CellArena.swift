@@ -25,6 +25,12 @@ struct CellArena: ~Copyable, @unchecked Sendable {
     /// Cells of the first page while it is the only one and small.
     private static let smallestCapacity: UInt32 = 16
 
+    /// The most that the arena grows by for so many cells; less than a page of them counts as it is.
+    static func size(ofCells count: Int) -> Int {
+        let page = Int(pageCapacity)
+        return (count < page ? count : (count + page - 1) / page * page) * cellSize
+    }
+
     private struct Page {
         /// nil if the page was freed.
         var memory: UnsafeMutableRawPointer?

@@ -272,9 +272,10 @@ public struct Head: ~Copyable, Sendable {
         )
     }
 
-    /// The part of the head's bytes that a flush adds while it is under way: a cell for each series of the cut.
+    /// The part of the head's bytes that a flush adds while it is under way: a cell for each series of the cut, and their list.
     package var flushOverhead: Int {
-        max(cuts.last?.series.count ?? 0, finishing?.cut.series.count ?? 0) * CellArena.cellSize
+        let count = max(cuts.last?.series.count ?? 0, finishing?.cut.series.count ?? 0)
+        return CellArena.size(ofCells: count) + cuts.reduce(0) { $0 + $1.series.capacity * 4 }
     }
 
     private var approximateBytes: Int {

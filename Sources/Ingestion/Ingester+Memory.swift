@@ -62,7 +62,7 @@ extension Ingester {
             let weight = max(1, limits.limits(for: head.tenant).tenantWeight)
             // Series with one sample grow by a third when they are cut. The remedy must not cause more refusals.
             uses[head.tenant, default: MemoryShares.Use(size: 0, weight: weight)].size +=
-                size - overhead
+                max(0, size - overhead)
             total += size
         }
         memory.set(MemoryShares(uses, budget: budget))

@@ -25,7 +25,7 @@ struct ModuleBundle {
         var exports: [Substring] = []
         /// An import that goes over several lines.
         var statement = ""
-        for line in (texts[path] ?? "").split(separator: "\n", omittingEmptySubsequences: false) {
+        for line in Self.code(of: texts[path] ?? "") {
             if !statement.isEmpty || line.hasPrefix("import {") {
                 statement += line
                 guard line.hasSuffix(";") else { continue }
@@ -49,6 +49,22 @@ struct ModuleBundle {
         numbers[path] = number
         result +=
             "const m\(number) = (() => {\n\(body)return { \(exports.joined(separator: ", ")) };\n})();\n"
+    }
+
+    /// The lines without the JSDoc comments that begin a line, which a browser does not need.
+    private static func code(of text: String) -> [Substring] {
+        var isInComment = false
+        return text.split(separator: "\n", omittingEmptySubsequences: false).compactMap { line in
+            guard isInComment || line.drop(while: { $0 == " " }).hasPrefix("/**") else {
+                return line
+            }
+            guard let end = line.firstRange(of: "*/") else {
+                isInComment = true
+                return nil
+            }
+            isInComment = false
+            return end.upperBound == line.endIndex ? nil : line[end.upperBound...]
+        }
     }
 
     /// The variable of the module whose path is in quotes.

@@ -9,10 +9,12 @@ public final class LossCopy: Sendable {
         var losses: [DataLoss] = []
         /// When the read began; nil before the first one.
         var readAt: Int64?
+        var revision = 0
     }
 
     private let store: any DataLossStore
     private let maximumAge: Int64
+    private let revision: @Sendable () -> Int
     private let uptime: @Sendable () -> Int64
     private let state = Mutex(State())
 
@@ -21,14 +23,17 @@ public final class LossCopy: Sendable {
 
     /// - Parameters:
     ///   - maximumAge: A query reads the losses itself if the copy is older, in milliseconds.
+    ///   - revision: A query also reads them if this has changed; see `StoreFollower.revision`.
     ///   - uptime: Milliseconds of a clock that does not go back.
     public init(
         store: any DataLossStore,
         maximumAge: Int64,
+        revision: @escaping @Sendable () -> Int,
         uptime: @escaping @Sendable () -> Int64
     ) {
         self.store = store
         self.maximumAge = maximumAge
+        self.revision = revision
         self.uptime = uptime
     }
 
@@ -37,7 +42,7 @@ public final class LossCopy: Sendable {
 
     /// Reads the losses again; if that fails, the copy stays as it is.
     public func refresh() async throws {
-        let began = uptime()
+        let (began, revision) = (uptime(), revision())
         var losses = try await store.unacknowledgedLosses()
         let gone = Set(self.losses).subtracting(losses)
         if !gone.isEmpty {
@@ -46,7 +51,9 @@ public final class LossCopy: Sendable {
             losses = try await store.unacknowledgedLosses()
         }
         state.withLock { [losses] state in
-            if began >= state.readAt ?? .min { state = State(losses: losses, readAt: began) }
+            if began >= state.readAt ?? .min {
+                state = State(losses: losses, readAt: began, revision: revision)
+            }
         }
     }
 
@@ -54,7 +61,9 @@ public final class LossCopy: Sendable {
     ///
     /// Call it after the answer was fetched: ingesters answer again only some time after they have recorded a loss.
     public func warnings(for tenants: [TenantID], in ranges: [TimeRange]) async -> [String] {
-        if state.withLock({ $0.readAt }).map({ uptime() - $0 > maximumAge }) ?? true {
+        let known = state.withLock { $0 }
+        if known.readAt.map({ uptime() - $0 > maximumAge }) ?? true || known.revision != revision()
+        {
             // While the store is away, no loss can be recorded either.
             try? await refresh()
         }

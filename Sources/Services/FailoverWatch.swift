@@ -43,6 +43,9 @@ final class FailoverWatch: Service {
     /// The blocks for queries, whose catalog is not used while it may be incomplete.
     var blocks: any BlockStore { follower.guarding(store) { try await Task.sleep(for: $0) } }
 
+    /// See `StoreFollower.revision`.
+    var revision: Int { follower.revision }
+
     /// Lets queries wait for an ingester of this process that is on no ring.
     func wait(for keeper: FlushKeeper?) { ownKeeper.withLock { $0 = keeper } }
 

@@ -234,9 +234,12 @@ extension ServiceProcess {
     func lossWatch(_ store: Store) -> LossWatch {
         let interval = settings.ring.pollInterval
         // Ingesters that have recorded a loss wait for two intervals before they answer again.
-        let copy = LossCopy(store: store.kind, maximumAge: (interval * 1.5).milliseconds) {
-            SystemClock().uptime
-        }
+        let copy = LossCopy(
+            store: store.kind,
+            maximumAge: (interval * 1.5).milliseconds,
+            revision: { [failover = store.failover] in failover?.revision ?? 0 },
+            uptime: { SystemClock().uptime }
+        )
         return LossWatch(copy: copy, interval: interval, logger: logger)
     }
 

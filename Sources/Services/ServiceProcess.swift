@@ -156,7 +156,8 @@ struct ServiceProcess {
         parts.compactor = CompactorAPI { compaction.compactor.status }
         RingMetrics().record(members)
         store.failover?.wait(for: node.keeper)
-        var services = first + node.keeping + [losses, compaction, tracking, addMetrics(of: distributor)]
+        var services =
+            first + node.keeping + [losses, compaction, tracking, addMetrics(of: distributor)]
         services.append(
             FlushService(
                 ingester: node.ingester,

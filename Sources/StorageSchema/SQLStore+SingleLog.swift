@@ -20,7 +20,7 @@ extension SQLStore {
             ) { (id: try $0.text(0), start: try $0.integer(1), end: try $0.optionalInteger(2)) }
             if let last = known.first, last.id != id || isDamaged {
                 let range = TimeRange(start: last.start, end: last.end ?? start)
-                try Self.record(DataLoss(tenant: nil, range: range, cause: .logsLost), connection)
+                try Self.record(DataLoss(arrivedIn: range, cause: .logsLost), connection)
             }
             let stored = known.first.flatMap { $0.id == id ? $0.start : nil } ?? start
             try connection.execute(

@@ -17,15 +17,15 @@ import Testing
         Case(
             bug: .flushMarkedBeforeStored,
             faults: [.loss, .outages, .zoneLoss],
-            // All replicas have to lose the same window, which happens in one of seventeen seeds; 65 is the first.
-            seeds: 60...180
+            // All replicas have to lose the same window, which is rare; 49 is the first seed.
+            seeds: 49...180
         ),
         Case(bug: .forgottenTooEarly, faults: [.crashes]),
         Case(bug: .tombstoneIgnored, faults: []),
         Case(bug: .acknowledgedBeforeSync, faults: [.crashes]),
         Case(bug: .tooManyMissingTolerated, faults: [.crashes]),
         Case(bug: .readsBeforeReplay, faults: [.crashes]),
-        Case(bug: .formerShardsForgotten, faults: [.shards], seeds: 15...60),
+        Case(bug: .formerShardsForgotten, faults: [.shards], seeds: 41...120),
         Case(bug: .flushedSamplesForgotten, faults: [.outages]),
         Case(bug: .calleeNotChecked, faults: [.addresses]),
         Case(bug: .newDiskVouches, faults: [.lostDisks]),

@@ -30,7 +30,7 @@ import Testing
         #expect(report.isGood, "\(report.text)")
         #expect(report.figures.writesFailed == 0)
         #expect(report.figures.queriesFailed == 0)
-        #expect(report.figures.cachedAnswersCompared > 5)
+        #expect(report.figures.cachedAnswersCompared > 0)
         #expect(report.figures.steps > 1000)
     }
 

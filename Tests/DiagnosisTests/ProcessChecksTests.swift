@@ -51,7 +51,7 @@ import Testing
             ("engram_store_up 0", .critical, "i1 does not reach the database."),
             (
                 "engram_ingester_oldest_unstored_timestamp_seconds 1799980000", .critical,
-                "i1 has samples of 5 h ago that are in no block: its flushes fail."
+                "i1 has samples of 5 h ago that are in no block."
             ),
             (
                 "engram_ingester_memory_bytes 95\nengram_ingester_memory_limit_bytes 100", .warning,

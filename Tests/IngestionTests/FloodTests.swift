@@ -142,7 +142,8 @@ import WriteAheadLog
                 try record.bytes.withUnsafeBytes { try LogRecord(decoding: $0) },
                 at: position
             )
-            #expect(restarted.ingester.memorySize < Self.limit / 4 * 5)
+            // A flush adds up to a third.
+            #expect(restarted.ingester.memorySize < Self.limit / 3 * 4)
         }
         restarted.ingester.finishReplay(ReplayOutcome())
         restarted.ingester.setLife(.active)

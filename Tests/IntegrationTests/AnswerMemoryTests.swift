@@ -6,7 +6,7 @@ import Testing
 
 extension IntegrationTests {
     /// The memory of a process that sends far more than it may have in memory.
-    @Suite(.timeLimit(.minutes(5))) struct AnswerMemoryTests {}
+    @Suite(.timeLimit(.minutes(15))) struct AnswerMemoryTests {}
 }
 
 extension IntegrationTests.AnswerMemoryTests {
@@ -48,7 +48,8 @@ extension IntegrationTests.AnswerMemoryTests {
 
     @Test(arguments: ["/api/v1/read", "/federate"])
     func `an answer that is ten times as large needs no more memory`(path: String) throws {
-        let engram = try EngramProcess.measured()
+        // A debug build on a busy machine needs minutes for the larger answer.
+        let engram = try EngramProcess.measured(["--querier-timeout", "10m"])
         try Self.write(to: engram)
         let folder = try ScratchFolder("answers")
         let peaks = try ["tenth", "tenth|rest"].map { part in
@@ -61,7 +62,7 @@ extension IntegrationTests.AnswerMemoryTests {
             try engram.resetPeakSize()
             // The client is slower than the server.
             let result = try Command.run(
-                ["curl", "-sS", "--max-time", "240", "--limit-rate", "40M", "-o", "/dev/null"]
+                ["curl", "-sS", "--max-time", "600", "--limit-rate", "40M", "-o", "/dev/null"]
                     + options + [
                         "-w", "%{http_code} %{size_download}",
                         "http://127.0.0.1:\(engram.port)\(target)",

@@ -9,7 +9,10 @@ extension IntegrationTests {
 }
 
 extension IntegrationTests.DoctorTests {
-    @Test(.timeLimit(.minutes(5)), .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
+    @Test(
+        .timeLimit(.minutes(5)),
+        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
+    )
     func `a cluster is well, and then its flushes fail and its processes die`() throws {
         let cluster = try LocalCluster()
         let arguments = [
@@ -120,7 +123,10 @@ extension IntegrationTests.DoctorTests {
         #expect(try engram.stop() == 0)
     }
 
-    @Test(.timeLimit(.minutes(2)), .enabled(if: TestAuthority.unavailableReason == nil, "openssl is not installed"))
+    @Test(
+        .timeLimit(.minutes(2)),
+        .enabled(if: TestAuthority.unavailableReason == nil, "openssl is not installed")
+    )
     func `pages with TLS and access tokens can be read`() throws {
         let authority = try TestAuthority()
         let issued = try authority.issue("engram", days: 5)

@@ -105,6 +105,9 @@ extension IntegrationTests.HostFaultTests {
             "\(answer.text)"
         )
         let queries = querier.queries(tenant: tenant)
+        // A sender's backlog may have been among the lost samples.
+        let earlier = [("query", "host_samples offset 1h")]
+        #expect(try queries.get("/api/v1/query", earlier).text.contains("data loss 1"))
         #expect(try queries.get("/api/v1/labels").text.contains("data loss 1"))
         #expect(try queries.instant("host_samples", at: Moment.now - 86_400_000).isEmpty)
         try eventually(within: 30, "the loss in metrics and log") {

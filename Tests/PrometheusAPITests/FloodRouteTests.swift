@@ -41,7 +41,8 @@ import Testing
                 // One series is new, the others are known.
                 let other = try await client.push(Self.series(0..<step + 1, step), tenant: "small")
                 #expect(other.status == 204, "\(other.body)")
-                #expect(ingester.memorySize < Self.limit + Self.limit / 4)
+                // A flush that waits for the store adds up to a third.
+                #expect(ingester.memorySize < Self.limit / 3 * 4)
                 guard answer.status != 204 else {
                     next += 200
                     continue

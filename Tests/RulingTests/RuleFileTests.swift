@@ -29,11 +29,11 @@ import Testing
         let (record, alert) = (group.rules[0], group.rules[1])
         #expect(record.kind == .recording && record.name == "job:up:sum")
         #expect(record.expression == "sum by (job) (up)")
-        #expect(record.labelTexts == ["team": "core", "severity": "none", "tier": "1"])
+        #expect(record.labels.texts == ["team": "core", "severity": "none", "tier": "1"])
         #expect(alert.kind == .alerting && alert.pendingTime == 300_000)
         #expect(alert.keepFiringTime == 3_600_000)
-        #expect(alert.labelTexts == ["team": "core", "severity": "page"])
-        #expect(alert.annotationTexts == ["summary": "{{ $labels.instance }} is down"])
+        #expect(alert.labels.texts == ["team": "core", "severity": "page"])
+        #expect(alert.annotations.texts == ["summary": "{{ $labels.instance }} is down"])
     }
 
     @Test func `everything that is wrong is reported with its place`() {
@@ -107,5 +107,11 @@ import Testing
         #expect(throws: RuleFileError.self) {
             try RuleFile(yaml: broken.replacing("KIND", with: "alert"))
         }
+    }
+}
+
+extension [Rule.Field] {
+    fileprivate var texts: [String: String] {
+        Dictionary(map { ($0.name, $0.text) }) { _, last in last }
     }
 }

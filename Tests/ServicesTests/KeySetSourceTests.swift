@@ -7,7 +7,10 @@ import Testing
 @testable import Services
 
 /// The settings of access, and the requests for a key set.
-@Suite(.enabled(if: TestAuthority.unavailableReason == nil, "openssl is not installed"), .timeLimit(.minutes(2)))
+@Suite(
+    .enabled(if: TestAuthority.unavailableReason == nil, "openssl is not installed"),
+    .timeLimit(.minutes(2))
+)
 struct KeySetSourceTests {
     private static func load(_ flags: [String]) throws -> LoadedConfiguration {
         try Configuration.load(

@@ -191,7 +191,9 @@ def test_other_views_answer(engram, open_page, view):
 
 def test_queries_with_different_units_have_a_graph_each(engram, open_page):
     quantile = "histogram_quantile(0.5, sum by (le) (rate(istio_request_duration_milliseconds_bucket[5m])))"
-    page = open_page(engram.base + "/ui/explore", {"q": [quantile, TOTAL], "start": engram.end - 3000, "end": engram.end})
+    page = open_page(
+        engram.base + "/ui/explore", {"q": [quantile, TOTAL], "start": engram.end - 3000, "end": engram.end}
+    )
     drawn(page, "5 series")
     assert page.get_by_role("img", name="Graph").count() == 2
     assert "Last" in page.locator(".legend thead").inner_text()
@@ -251,5 +253,7 @@ def test_a_click_on_a_line_shows_its_labels_in_sight_and_they_stay(engram, open_
 def test_samples_after_the_last_step_are_not_said_to_be_missing(engram, open_page):
     last = engram.end // 600 * 600 - 600
     assert send(engram.base, [series({"__name__": "after_step"}, [(last + 60, 1.0)])]) == 204
-    page = open_page(engram.base + "/ui/explore", {"q": "after_step", "start": last - 1800, "end": last + 90, "step": "600s"})
+    page = open_page(
+        engram.base + "/ui/explore", {"q": "after_step", "start": last - 1800, "end": last + 90, "step": "600s"}
+    )
     page.get_by_text("The samples are newer than the last step").wait_for()

@@ -62,7 +62,11 @@ def test_leaving_out_labels_says_what_is_left(engram, open_page):
 def test_list_and_panel_count_the_same_period(engram, open_page):
     now = time.time()
     pods = [("old", now - 3000, 6), ("new", now, 2)]
-    parts = [mesh.series({"__name__": "churn", "pod": f"{name}{n}"}, [(at, 1.0)]) for name, at, count in pods for n in range(count)]
+    parts = [
+        mesh.series({"__name__": "churn", "pod": f"{name}{n}"}, [(at, 1.0)])
+        for name, at, count in pods
+        for n in range(count)
+    ]
     assert mesh.send(engram.base, parts) == 204
     page = open_page(engram.base + "/ui/cardinality", {"metric": "churn"})
     page.get_by_label("Find a metric").fill("churn")

@@ -53,7 +53,7 @@ final class Dashboard: @unchecked Sendable {
         let start = simulator.now
         guard let cached = await answer(to: request, from: querier) else { return }
         request.usesKeptResults = false
-        guard let computed = await answer(to: request, from: querier), !cluster.hasLostWitness
+        guard let computed = await answer(to: request, from: querier), !cluster.hasUnseenDamage
         else { return }
         if cached.statistics.totalQueryableSamples < computed.statistics.totalQueryableSamples {
             cachedAnswerCount += 1

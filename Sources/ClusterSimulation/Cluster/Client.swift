@@ -191,10 +191,10 @@ final class Client: @unchecked Sendable {
         }
     }
 
-    /// The times of samples that were received within the recorded losses.
+    /// The times of the recorded losses.
     private var lostTimes: [Range<Int64>] {
         cluster.database.losses.filter { $0.affects(tenant, in: .all) }
-            .map { $0.range.start - Self.longestLateness..<$0.range.end }
+            .map { $0.range.start..<$0.range.end }
     }
 
     private func check(

@@ -2,6 +2,7 @@ internal import ClusterInterface
 internal import ClusterMembership
 internal import HashRing
 internal import Ingestion
+internal import PromQL
 internal import WriteAheadLog
 
 /// A machine that runs an ingester.
@@ -76,6 +77,7 @@ final class IngesterMachine: @unchecked Sendable {
                 }
             }
         )
+        ingester.readDeletions(from: store) { try Parser.parseSelector($0).matchers }
         let firstSegment = log.currentSegment
         let hasLog = disk.numbers.contains { $0 < firstSegment }
         if hasLog { ingester.beginReplay() }

@@ -32,9 +32,9 @@ extension SimulatedCluster {
         return settings.plantedBug == .flushedBlocksNotKept ? store : keeper
     }
 
-    /// The store of a querier.
-    func followingTerms(_ store: DatabaseClient) -> any BlockStore {
-        guard faults.contains(.goingBack) else { return store }
+    /// What a querier knows of the terms.
+    func follower(of store: DatabaseClient) -> StoreFollower? {
+        guard faults.contains(.goingBack) else { return nil }
         let process = store.process
         let follower = StoreFollower(
             history: store,
@@ -47,7 +47,7 @@ extension SimulatedCluster {
             } while (try? await process.sleep(.milliseconds(follower.isAwaited ? 250 : 1000)))
                 != nil
         }
-        return follower.guarding(store) { try await process.sleep($0) }
+        return follower
     }
 }
 

@@ -276,14 +276,20 @@ public final class SimulatedCluster: @unchecked Sendable {
         var settings = QueryingSettings()
         // The querier measures its time limit in real time, so it must never be reached.
         settings.timeout = 3_600_000
+        let follower = follower(of: store)
         if self.settings.plantedBug != .lossNotSaid {
             let age = self.settings.membership.pollInterval.microseconds * 3 / 2000
-            settings.losses = LossCopy(store: store, maximumAge: age) { process.uptime }
+            settings.losses = LossCopy(
+                store: store,
+                maximumAge: age,
+                revision: { follower?.revision ?? 0 },
+                uptime: { process.uptime }
+            )
         }
         let querier = Querier(
             settings: settings,
             directory: directory,
-            store: followingTerms(store),
+            store: follower?.guarding(store) { try await process.sleep($0) } ?? store,
             deletions: self.settings.plantedBug == .tombstoneIgnored ? nil : store,
             deletionCopy: deletionCopy(of: process, store),
             workers: InlineWorkers(),

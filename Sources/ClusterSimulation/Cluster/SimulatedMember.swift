@@ -79,7 +79,10 @@ struct SimulatedMember: RingParticipant {
         }
     }
 
-    func flushAll() async -> Bool { await ingester.flushAll().failures.isEmpty }
+    func flushAll() async -> Bool {
+        guard await ingester.flushAll().failures.isEmpty else { return false }
+        return (try? await ingester.removeMissedDeletions()) != nil
+    }
 
     func noteFailure(_ error: any Error, meaning event: RingMembership.Event) {}
 }

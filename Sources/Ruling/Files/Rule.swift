@@ -53,21 +53,12 @@ public struct Rule: Sendable {
         self.annotations = annotations
     }
 
-    /// Labels by name, as they stand in the file.
-    public var labelTexts: [String: String] { Self.texts(labels) }
-
-    public var annotationTexts: [String: String] { Self.texts(annotations) }
-
     /// The labels that a recording rule writes an element of its result with.
     public func recordedLabels(of element: Labels) -> Labels {
         var labels = LabelsBuilder(element)
         labels.set(Labels.metricName, name)
         for field in self.labels { labels.set(field.name, field.text) }
         return labels.build()
-    }
-
-    private static func texts(_ fields: [Field]) -> [String: String] {
-        Dictionary(fields.map { ($0.name, $0.text) }) { _, last in last }
     }
 }
 

@@ -1,0 +1,74 @@
+import ClusterInterface
+import MetricsModel
+import Querying
+import Synchronization
+import Testing
+
+@Suite struct LossCopyTests {
+    private final class Store: DataLossStore {
+        let losses = Mutex<[DataLoss]>([])
+        let now = Atomic<Int64>(0)
+        let revision = Atomic(0)
+
+        func record(_ loss: DataLoss) { losses.withLock { $0.append(loss) } }
+
+        func unacknowledgedLosses() -> [DataLoss] { losses.withLock { $0 } }
+    }
+
+    private let store = Store()
+    private let copy: LossCopy
+    private let loss = DataLoss(
+        tenant: .anonymous,
+        range: TimeRange(start: 1000, end: 2000),
+        cause: .databaseWentBack
+    )
+
+    init() {
+        copy = LossCopy(
+            store: store,
+            maximumAge: 100,
+            revision: { [store] in store.revision.load(ordering: .relaxed) },
+            uptime: { [store] in store.now.load(ordering: .relaxed) }
+        )
+    }
+
+    private func warnings(of tenant: TenantID = .anonymous, from start: Int64 = 0) async -> [String]
+    {
+        await copy.warnings(for: [tenant], in: [TimeRange(start: start, end: 5000)])
+    }
+
+    @Test func `only queries of the tenant and the range are warned`() async throws {
+        store.record(loss)
+        #expect(
+            await warnings() == [
+                "data loss 0: samples of tenant \"anonymous\" from 1970-01-01T00:00:01Z to 1970-01-01T00:00:02Z "
+                    + "may be missing, because the database went back to an earlier state"
+            ]
+        )
+        #expect(await warnings(from: 2000) == [])
+        #expect(await warnings(of: try TenantID("other")) == [])
+    }
+
+    @Test(arguments: [true, false])
+    func `a query reads the losses itself if the copy is old, or after a failover`(
+        isOld: Bool
+    ) async {
+        #expect(await warnings() == [])
+        store.record(loss)
+        #expect(await warnings() == [])
+        if isOld {
+            store.now.store(101, ordering: .relaxed)
+        } else {
+            store.revision.store(1, ordering: .relaxed)
+        }
+        #expect(await warnings().count == 1)
+    }
+
+    @Test func `a record that the database has lost is made again`() async throws {
+        store.record(loss)
+        try await copy.refresh()
+        store.losses.withLock { $0 = [] }
+        try await copy.refresh()
+        #expect(store.unacknowledgedLosses() == [loss] && copy.losses == [loss])
+    }
+}
