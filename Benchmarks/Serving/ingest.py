@@ -4,7 +4,7 @@
 
 The servers take turns, each time in an empty directory, so that a host whose speed changes slows all of them. Each is
 killed after its last response, and started again. The last table has the medians. The data come from the folder
-shared/bench beside this repository.
+shared/bench beside this repository. BASELINE=…/engram adds another build of Engram.
 """
 
 import argparse
@@ -16,7 +16,7 @@ import time
 import urllib.parse
 import urllib.request
 
-from peers import Peer, engram, manifest, others, tool
+from peers import Peer, builds, manifest, others, tool
 
 
 def main() -> None:
@@ -25,7 +25,7 @@ def main() -> None:
     parser.add_argument("--scrapes", type=int, default=120)
     parser.add_argument("--runs", type=int, default=3)
     options = parser.parse_args()
-    peers = [engram("engram"), *others()]
+    peers = [*builds("engram"), *others()]
     runs = collections.defaultdict(list)
     with tempfile.TemporaryDirectory(prefix="engram-bench-") as directory:
         workload = f"{directory}/mesh.rw"

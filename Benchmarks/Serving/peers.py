@@ -85,6 +85,15 @@ def engram(name: str, *arguments: str) -> Peer:
     return Peer(name, [str(PROGRAM), *options], prefix="/prometheus", writes="/api/v1/push")
 
 
+def builds(name: str, *arguments: str) -> list[Peer]:
+    """This build of Engram, and then the one whose program the variable BASELINE names."""
+    peers = [engram(name, *arguments)]
+    if program := os.environ.get("BASELINE"):
+        peers.append(engram(f"{name}, baseline", *arguments))
+        peers[-1].command[0] = program
+    return peers
+
+
 def others() -> list[Peer]:
     """The servers whose programs the environment names.
 

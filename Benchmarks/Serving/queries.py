@@ -8,6 +8,7 @@ data and the queries come from the folder shared/bench beside this repository.
 
 Engram runs twice: once after all samples were flushed to blocks, and once with all of them in memory. These lie in the
 future, as windows that have ended would be flushed. Answers from blocks must equal those of Prometheus.
+BASELINE=…/engram adds another build of Engram.
 """
 
 import argparse
@@ -19,7 +20,7 @@ import time
 import urllib.request
 from typing import Any
 
-from peers import Peer, engram, library, manifest, others, tool
+from peers import Peer, builds, library, manifest, others, tool
 
 query = library("query")
 ENGRAM = ("blocks", "memory")
@@ -39,10 +40,11 @@ def main() -> None:
     tomorrow = (int(time.time()) // 86400 + 1) * 86400
     with contextlib.ExitStack() as stack:
         peers = [stack.enter_context(peer) for peer in others()]
-        blocks = stack.enter_context(engram("blocks"))
-        memory = stack.enter_context(engram("memory", "--limits-creation-grace-period=7d"))
-        servers = load([*peers, blocks], "end-now", options) + load([memory], str(tomorrow), options)
-        urllib.request.urlopen(f"{blocks.url}/ingester/flush", data=b"").close()
+        blocks = [stack.enter_context(peer) for peer in builds("blocks")]
+        memory = [stack.enter_context(peer) for peer in builds("memory", "--limits-creation-grace-period=7d")]
+        servers = load(peers + blocks, "end-now", options) + load(memory, str(tomorrow), options)
+        for peer in blocks:
+            urllib.request.urlopen(f"{peer.url}/ingester/flush", data=b"").close()
         for peer in peers:
             peer.wait_until_idle()
         print(f"\n{'':32}" + "".join(f"{peer.name:>20}" for peer, _, _ in servers))
@@ -94,7 +96,7 @@ def by_rank(answer: dict[object, dict[float, float]]) -> dict[int, dict[float, f
 def print_row(title: str, times: dict[str, float]) -> None:
     """Also says where Engram takes more than a tenth and 0.2 ms longer than the fastest other server."""
     first = next(iter(times.values()))
-    best = min((ms for name, ms in times.items() if name not in ENGRAM), default=float("inf"))
+    best = min((ms for name, ms in times.items() if not name.startswith(ENGRAM)), default=float("inf"))
     slow = [name for name in ENGRAM if times[name] > best * 1.1 + 0.2]
     columns = "".join(f"{ms:12.2f} ({ms / first:5.2f})" for ms in times.values())
     print(f"{title:32}{columns}" + (f"  slower from {' and '.join(slow)}" if slow else ""), flush=True)
