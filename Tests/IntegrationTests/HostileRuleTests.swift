@@ -121,6 +121,20 @@ extension IntegrationTests.HostileRuleTests {
         #expect(try engram.stop() == 0)
     }
 
+    @Test func `a stop does not wait for an endless group, and is no death`() throws {
+        let engram = try EngramProcess.single(Self.arguments)
+        try Self.writeMany(to: engram)
+        try Self.put("g", Self.endless, into: engram)
+        for _ in 0..<2 {
+            try Self.awaitQueries(1, in: engram)
+            #expect(try engram.stop() == 0, "\(engram.log)")
+            try engram.start()
+        }
+        try Self.awaitQueries(1, in: engram)
+        #expect(try engram.metric("engram_rules_groups_set_aside") == 0)
+        #expect(!engram.log.contains("a rule fails") && !engram.log.contains("have to wait"))
+    }
+
     @Test func `label names that only look alike reach alerts, recordings and Alertmanager`() throws
     {
         let alertmanager = try DocumentServer("")

@@ -71,6 +71,7 @@ public struct GroupEvaluator: Sendable {
             $0 + LargeTexts.excess(of: $1.0, $1.1)
         }
         for (index, rule) in group.rules.enumerated() {
+            if Task.isCancelled { throw EvaluationPostponed(CancellationError()) }
             excess -= LargeTexts.excess(of: rule, state.rules[index])
             let evaluation = RuleEvaluation(
                 context: self,

@@ -14,6 +14,9 @@ final class Ruler: Sendable {
     /// The most groups that are evaluated at the same time.
     static let maximumConcurrent = 8
 
+    /// How long evaluations may go on when the process stops; the next process repeats those that take longer.
+    private static let stopDelay = Duration.seconds(2)
+
     private let evaluator: GroupEvaluator
     private let store: any RuleStore
     /// nil if tenants cannot be deleted.
@@ -128,13 +131,7 @@ final class Ruler: Sendable {
         evaluator.writer = LeasedWriter(writer: evaluator.writer) { self.mayWrite(due.partition) }
         var state = due.state
         for slot in due.times {
-            guard !Task.isShuttingDownGracefully else {
-                // Stopping in order between two evaluations is no death.
-                let marked = state
-                state.endEvaluation(isComplete: false)
-                if state != marked { _ = await save(state, of: due.key, due.partition) }
-                return
-            }
+            guard !Task.isShuttingDownGracefully else { return await leave(due, state) }
             if await isDeleted(due.key.tenant, since: state) {
                 return await stop(due, state, at: now)
             }
@@ -143,11 +140,12 @@ final class Ruler: Sendable {
                 guard await save(state, of: due.key, due.partition) else { return }
             }
             let before = state
-            do throws(EvaluationPostponed) {
-                try await evaluate(due, at: slot, &state, by: evaluator)
+            do {
+                state = try await evaluate(due, at: slot, from: before, by: evaluator)
             } catch {
+                guard !Task.isShuttingDownGracefully else { return await leave(due, before) }
                 logger.warning("rules have to wait", metadata: due.key.metadata(error))
-                let reason = error.description
+                let reason = "\(error)"
                 let shown = queue.withLock { $0.postpone(due, because: reason, at: now) }
                 // Other processes show the reason, too.
                 if let shown, shown != before { _ = await save(shown, of: due.key, due.partition) }
@@ -161,26 +159,56 @@ final class Ruler: Sendable {
         }
     }
 
+    /// Removes the mark of a group: stopping in order is no death.
+    private func leave(_ due: DueGroup, _ marked: GroupState) async {
+        var state = marked
+        state.endEvaluation(isComplete: false)
+        if state != marked { _ = await save(state, of: due.key, due.partition) }
+    }
+
+    /// - Returns: The state after the evaluation.
     private func evaluate(
         _ due: DueGroup,
         at slot: Int64,
-        _ state: inout GroupState,
+        from before: GroupState,
         by evaluator: GroupEvaluator
-    ) async throws(EvaluationPostponed) {
-        let (before, isLast) = (state, slot == due.times.last)
-        let alerts = try await evaluator.evaluate(
-            due.group,
-            of: due.key.tenant,
-            &state,
-            at: slot,
-            isMadeUp: !isLast
-        )
+    ) async throws -> GroupState {
+        let isLast = slot == due.times.last
+        var (state, alerts) = try await Self.cancellingAtStop {
+            var state = before
+            let alerts = try await evaluator.evaluate(
+                due.group,
+                of: due.key.tenant,
+                &state,
+                at: slot,
+                isMadeUp: !isLast
+            )
+            return (state, alerts)
+        }
         guard mayWrite(due.partition) else { throw EvaluationPostponed(LeasedWriter.Expired()) }
         metrics.evaluations.increment()
         if !isLast { metrics.madeUp.increment() }
         if !alerts.isEmpty { notify(due.key.tenant, alerts) }
         noteFailures(due, state, before: before)
         logger.note(rulesWithoutSeries: state.takeRulesWithoutSeries(), in: due.key)
+        return state
+    }
+
+    /// Cancels work that is still under way ``stopDelay`` after the process was told to stop, and drops its result.
+    private static func cancellingAtStop<Value: Sendable>(
+        _ work: @escaping @Sendable () async throws -> Value
+    ) async throws -> Value {
+        try await withThrowingTaskGroup { group in
+            defer { group.cancelAll() }
+            group.addTask(operation: work)
+            group.addTask {
+                try await gracefulShutdown()
+                try await Task.sleep(for: stopDelay)
+                throw CancellationError()
+            }
+            guard let value = try await group.next() else { throw CancellationError() }
+            return value
+        }
     }
 
     /// - Returns: Whether this process may go on with the group.
