@@ -22,11 +22,8 @@ extension QueryAPI {
         json.raw("{\"status\":\"success\"")
         // As in Prometheus, there is no list without a selector.
         if !selectors.isEmpty {
-            let found = try await querier.exemplars(
-                of: tenants,
-                matching: selectors,
-                in: TimeRange(start: start, end: end == .max ? .max : end + 1)
-            )
+            let range = TimeRange(start: start, end: end == .max ? .max : end + 1)
+            let found = try await querier.exemplars(of: tenants, matching: selectors, in: range)
             json.raw(",\"data\":")
             json.list(found) { json, series in
                 json.raw("{\"seriesLabels\":")
@@ -35,6 +32,8 @@ extension QueryAPI {
                 json.list(series.exemplars) { Self.write($1, to: &$0) }
                 json.raw("}")
             }
+            let warnings = await querier.lossWarnings(for: tenants, in: [range])
+            ResultJSON.notes("warnings", warnings, &json)
         }
         json.raw("}")
         return json

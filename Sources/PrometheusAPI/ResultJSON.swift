@@ -128,7 +128,8 @@ enum ResultJSON {
     /// Texts of one kind that are shown; the others are counted.
     private static let maximumNotes = 10
 
-    private static func notes(_ name: StaticString, _ texts: [String], _ json: inout JSONBuffer) {
+    /// Appends a member with a list of texts, unless there are none.
+    static func notes(_ name: StaticString, _ texts: [String], _ json: inout JSONBuffer) {
         guard !texts.isEmpty else { return }
         json.raw(",\"")
         json.raw(name)

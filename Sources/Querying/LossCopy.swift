@@ -62,17 +62,21 @@ public final class LossCopy: Sendable {
     /// Call it after the answer was fetched: ingesters answer again only some time after they have recorded a loss.
     public func warnings(for tenants: [TenantID], in ranges: [TimeRange]) async -> [String] {
         let known = state.withLock { $0 }
+        var failure: [String] = []
         if known.readAt.map({ uptime() - $0 > maximumAge }) ?? true || known.revision != revision()
         {
-            // While the store is away, no loss can be recorded either.
-            try? await refresh()
+            do { try await refresh() } catch {
+                // While the store is away, no loss can be recorded either, and the answer tells of the outage.
+                let cause = (error as? StoreError)?.refusal
+                failure = cause.map { ["cannot read whether samples are lost: \($0)"] } ?? []
+            }
         }
         let found = losses.filter { loss in
             tenants.contains { tenant in ranges.contains { loss.affects(tenant, in: $0) } }
         }
         let rest = found.count - Self.maximumWarnings
         return found.prefix(Self.maximumWarnings).map { "data loss \($0.number): \($0.sentence)" }
-            + (rest > 0 ? ["data loss: \(rest) more losses touch this query"] : [])
+            + (rest > 0 ? ["data loss: \(rest) more losses touch this query"] : []) + failure
     }
 }
 

@@ -9,10 +9,14 @@ import Testing
         let losses = Mutex<[DataLoss]>([])
         let now = Atomic<Int64>(0)
         let revision = Atomic(0)
+        let failure = Mutex<StoreError?>(nil)
 
         func record(_ loss: DataLoss) { losses.withLock { $0.append(loss) } }
 
-        func unacknowledgedLosses() -> [DataLoss] { losses.withLock { $0 } }
+        func unacknowledgedLosses() throws -> [DataLoss] {
+            if let failure = failure.withLock({ $0 }) { throw failure }
+            return losses.withLock { $0 }
+        }
     }
 
     private let store = Store()
@@ -35,6 +39,11 @@ import Testing
     private func warnings(of tenant: TenantID = .anonymous, from start: Int64 = 0) async -> [String]
     {
         await copy.warnings(for: [tenant], in: [TimeRange(start: start, end: 5000)])
+    }
+
+    @Test func `a store that refuses to tell its losses is a warning`() async {
+        store.failure.withLock { $0 = .refused("permission denied") }
+        #expect(await warnings() == ["cannot read whether samples are lost: permission denied"])
     }
 
     @Test func `only queries of the tenant and the range are warned`() async throws {
@@ -69,6 +78,6 @@ import Testing
         try await copy.refresh()
         store.losses.withLock { $0 = [] }
         try await copy.refresh()
-        #expect(store.unacknowledgedLosses() == [loss] && copy.losses == [loss])
+        #expect(try store.unacknowledgedLosses() == [loss] && copy.losses == [loss])
     }
 }
