@@ -258,6 +258,9 @@ public struct Head: ~Copyable, Sendable {
         (cuts.compactMap { $0.windows.min() } + [windows.oldestStart].compactMap(\.self)).min()
     }
 
+    /// The end (ms) of the newest window with samples that belong to no cut; nil if there are none.
+    public var newestWindowEnd: Int64? { windows.newestStart.map(settings.windowEnd(ofStart:)) }
+
     /// Number of series in memory.
     public var seriesCount: Int { fingerprints.count }
 

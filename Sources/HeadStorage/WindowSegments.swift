@@ -22,6 +22,9 @@ struct WindowSegments {
     /// The start of the oldest window that may have samples that belong to no cut.
     var oldestStart: Int64? { segments.keys.min() }
 
+    /// The start of the newest window that may have samples that belong to no cut.
+    var newestStart: Int64? { segments.keys.max() }
+
     /// Whether there may be samples before a time that belong to no cut.
     func mayHaveSamples(before end: Int64) -> Bool { segments.keys.contains { $0 < end } }
 

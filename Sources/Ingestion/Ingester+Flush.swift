@@ -100,6 +100,7 @@ extension Ingester {
         // Differs from all numbers in the log that is being read, whatever the clock says.
         let begun = life.takesReads ? nextCut() : nextCut() | 1 << 63
         let now = now()
+        let isReplayed = life.takesReads
         var takesAll = false
         let ticket = tenant.state.withLock { state -> LogTicket? in
             metrics.setSeries(state.head.seriesCount, of: tenant.tenant)
@@ -107,7 +108,9 @@ extension Ingester {
             state.exemplars.setLimit(
                 limits.limits(for: tenant.tenant).exemplars(with: ringShare.withLock { $0 })
             )
+            if isReplayed { state.arrivals.look(windowEnd: state.head.newestWindowEnd, at: now) }
             guard let end = end(state, now) else { return nil }
+            state.arrivals.cut(before: end)
             takesAll = end == .max
             // Also if nothing was stored, because finding that out takes a pass over all series.
             if end < .max { state.schedule.cut(before: end) }
@@ -138,7 +141,11 @@ extension Ingester {
             metrics.exemplarsLost.increment(by: state.exemplars.takeLostCount())
             let cutBefore = takesAll ? .max : state.schedule.cutBefore
             let stored = storedThrough(cutBefore: cutBefore, at: now, of: tenant.tenant)
-            state.storedThrough = max(state.storedThrough, stored)
+            state.storedThrough = max(
+                state.storedThrough,
+                stored,
+                min(now, state.arrivals.cutThrough)
+            )
         }
         if heads.forgetIfEmpty(tenant) { metrics.forgetSeries(of: tenant.tenant) }
     }

@@ -38,6 +38,7 @@ final class TenantHead: Sendable {
         var changes = SampleChanges()
         /// All samples that were received before this time are in blocks; milliseconds since the Unix epoch.
         var storedThrough: Int64
+        var arrivals = ArrivalTimes()
 
         /// Bytes of memory, about.
         var approximateSize: Int { head.statistics.approximateBytes }

@@ -59,7 +59,6 @@ import WriteAheadLog
     {
         let fixture = Fixture()
         let ingester = fixture.ingester
-        let grace = TenantLimits().creationGracePeriodMilliseconds
         #expect(ingester.unstoredAge == 0)
         fixture.clock.set(start + 1000)
         _ = try await ingester.write(WriteBatch(tenant, Fixture.labels(1), [(start, 1)]))
@@ -75,10 +74,25 @@ import WriteAheadLog
         _ = try await ingester.write(WriteBatch(tenant, Fixture.labels(1), [(due, 1)]))
         fixture.clock.advance(by: FlushBackoff.longest)
         _ = await ingester.flushDue()
-        // A sample from the future is newer than the window, although it was received before the window ended.
-        #expect(ingester.unstoredAge == fixture.clock.now - (start + Fixture.window - grace))
+        #expect(ingester.unstoredAge == fixture.clock.now - due)
         _ = await ingester.flushAll()
         #expect(ingester.unstoredAge == 0)
+    }
+
+    @Test func `a sample that is ahead of the clock counts from before it arrived`() async throws {
+        let fixture = Fixture()
+        let (ingester, end) = (fixture.ingester, start + Fixture.window)
+        fixture.clock.set(start + 1000)
+        _ = try await ingester.write(WriteBatch(tenant, Fixture.labels(1), [(start, 1)]))
+        fixture.clock.set(end - 20_000)
+        _ = await ingester.flushDue()
+        fixture.clock.set(end - 10_000)
+        _ = try await ingester.write(WriteBatch(tenant, Fixture.labels(1), [(end, 1)]))
+        for time in [end - 5000, end + Fixture.flushDelay] {
+            fixture.clock.set(time)
+            _ = await ingester.flushDue()
+        }
+        #expect(ingester.unstoredAge == Fixture.flushDelay + 20_000)
     }
 
     @Test func `if memory is short the oldest samples of the largest tenant are stored early`()

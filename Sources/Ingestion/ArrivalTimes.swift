@@ -1,0 +1,23 @@
+/// Finds the time before which all samples that a head has received belong to cuts.
+///
+/// Samples may be ahead of the clock, so the end of a cut does not tell. All times are milliseconds since the Unix epoch.
+struct ArrivalTimes {
+    /// All samples that were received before this time belong to cuts.
+    private(set) var cutThrough = Int64.min
+    /// For each end of a window, the last time at which no later sample had arrived; ascending.
+    private var looks: [(windowEnd: Int64, at: Int64)] = []
+
+    /// - Parameter windowEnd: All samples that belong to no cut are before it; nil if there are none.
+    mutating func look(windowEnd: Int64?, at now: Int64) {
+        let end = windowEnd ?? .min
+        while let last = looks.last, last.windowEnd >= end { looks.removeLast() }
+        looks.append((end, now))
+    }
+
+    /// Notes that all samples before a time now belong to a cut.
+    mutating func cut(before end: Int64) {
+        guard let index = looks.lastIndex(where: { $0.windowEnd <= end }) else { return }
+        cutThrough = max(cutThrough, looks[index].at)
+        looks.removeFirst(index + 1)
+    }
+}
