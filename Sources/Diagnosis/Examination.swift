@@ -83,24 +83,34 @@ public struct Examination: Sendable {
         let others = ProcessTarget.all(known, beside: members)
         let distributors = others.count { $0.kind == .other(.distributor) }
         let queriers = others.count { $0.kind == .other(.querier) }
+        let living = members.filter { $0.heartbeatAge <= heartbeatTimeout }
+        // They may run and use another server. At the address of a living member, that one would answer.
+        let silent = members.filter { member in
+            let address = ProcessTarget.address(of: member)
+            return member.heartbeatAge > heartbeatTimeout
+                && !living.contains { ProcessTarget.address(of: $0) == address }
+        }.map { ProcessTarget($0) }
+        let silentNames = silent.map(\.name)
+        let reports = await reports(living.map { ProcessTarget($0) } + silent + others)
+            .filter { $0.failure == nil || !silentNames.contains($0.name) }
         let ring = RingChecks(
             members,
+            answering: reports.filter { $0.failure == nil }.map(\.name),
             heartbeatTimeout: heartbeatTimeout,
             replicationFactor: replicationFactor
         )
-        let living = members.filter { $0.heartbeatAge <= heartbeatTimeout }
-        let reports = await reports(living.map { ProcessTarget($0) } + others)
+        let roles = RingChecks.problems(
+            distributors: distributors,
+            queriers: queriers,
+            hasEarlierVersion: known.contains { $0.scheme == nil }
+        )
         let now = Date.now.timeIntervalSince1970
         let counts = [
             Words.count(distributors, "distributor"), Words.count(members.count, "ingester"),
             Words.count(queriers, "querier"),
         ]
         return (
-            RingChecks.problems(
-                distributors: distributors,
-                queriers: queriers,
-                hasEarlierVersion: known.contains { $0.scheme == nil }
-            ) + ring.problems
+            (ring.isOutdated ? [] : roles) + ring.problems
                 + reports.flatMap { ProcessChecks($0, now: now).problems }
                 + ProcessChecks.versions(of: reports),
             "the database answers, and \(Words.list(counts)) are active"

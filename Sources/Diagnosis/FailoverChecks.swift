@@ -7,8 +7,21 @@ enum FailoverChecks {
     /// Asks the servers of a store; an SQLite file has no such problems.
     static func problems(of store: any SQLStore) async throws -> [Problem] {
         guard let store = store as? any ReplicatedStore else { return [] }
-        return problems(writable: await store.writableServers())
+        let servers = await store.survey()
+        return problems(writable: servers.writable) + problems(silent: servers.silent)
             + problems(try await store.durability())
+    }
+
+    static func problems(silent servers: [String]) -> [Problem] {
+        servers.map { server in
+            Problem(
+                .warning,
+                "The server \(server) of the URL does not answer.",
+                remedy: "Start it again, or remove it from store.url. "
+                    + "If it was promoted last, stop the server that answers: that is a former primary.",
+                page: page
+            )
+        }
     }
 
     static func problems(writable servers: [String]) -> [Problem] {

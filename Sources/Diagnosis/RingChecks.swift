@@ -7,19 +7,33 @@ struct RingChecks {
     private let ring: HashRing
     private let members: [RingMember]
     private let dead: [RingMember]
+    /// Members that run although their heartbeats do not arrive.
+    private let unheard: [RingMember]
     private let quorum: Quorum
 
-    /// - Parameter heartbeatTimeout: A member without a heartbeat for longer is dead, in milliseconds.
-    init(_ members: [RingMember], heartbeatTimeout: Int64, replicationFactor: Int) {
+    /// - Parameters:
+    ///   - answering: The names of the members at whose HTTP address a process answers.
+    ///   - heartbeatTimeout: A member that does not answer and has sent no heartbeat for longer is dead, in milliseconds.
+    init(
+        _ members: [RingMember],
+        answering: [String] = [],
+        heartbeatTimeout: Int64,
+        replicationFactor: Int
+    ) {
         self.members = members
-        dead = members.filter { $0.heartbeatAge > heartbeatTimeout }
+        let silent = members.filter { $0.heartbeatAge > heartbeatTimeout }
+        dead = silent.filter { !answering.contains($0.instance) }
+        unheard = silent.filter { answering.contains($0.instance) }
         quorum = Quorum(replicationFactor: replicationFactor)
         ring = HashRing(members: members) {
             $0.state.takesWrites && $0.heartbeatAge <= heartbeatTimeout
         }
     }
 
-    var problems: [Problem] { availability + sharedAddresses + size + zones }
+    var problems: [Problem] { heartbeats + availability + sharedAddresses + size + zones }
+
+    /// Whether ingesters run and none of them uses this database, which then tells nothing about the cluster.
+    var isOutdated: Bool { !unheard.isEmpty && unheard.count + dead.count == members.count }
 
     /// - Parameter failure: Why a single `engram`, which needs no ring, does not answer either.
     static func empty(_ failure: String) -> Problem {
@@ -84,8 +98,27 @@ struct RingChecks {
         return missing.count > quorum.missingReadsTolerated
     }
 
+    private var heartbeats: [Problem] {
+        guard let age = unheard.map(\.heartbeatAge).min() else { return [] }
+        let names = Words.list(unheard.map(\.instance))
+        return [
+            Problem(
+                .critical,
+                (unheard.count == 1 ? "The ingester \(names) runs" : "The ingesters \(names) run")
+                    + ", but no heartbeat has reached this database for \(Words.span(milliseconds: age)).",
+                remedy: isOutdated
+                    ? "If the server that answers is a former primary, stop it and start the current one. "
+                        + "Otherwise look at the log of an ingester."
+                    : "Look at the log of each, and at the network between it and the database.",
+                page: isOutdated
+                    ? "docs/postgresql.md#two-primaries" : "docs/operations.md#the-database-is-away"
+            )
+        ]
+    }
+
     /// Dead members, and what they lead to.
     private var availability: [Problem] {
+        guard !isOutdated else { return [] }
         let refused = (refusesWrites ? ["writes"] : []) + (refusesQueries ? ["queries"] : [])
         let effect = refused.isEmpty ? "" : ", so \(Words.list(refused)) get status 503"
         guard let first = dead.min(by: { $0.heartbeatAge < $1.heartbeatAge }) else {

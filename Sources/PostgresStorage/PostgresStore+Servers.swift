@@ -1,22 +1,30 @@
+public import ClusterInterface
 import Dispatch
 public import StorageSchema
 
 /// The servers of the URL.
-extension PostgresStore: ReplicatedStore {
+extension PostgresStore: ReplicatedStore, PositionExchange {
     /// The newest position that this process knows; see ``PostgresSettings/knownPosition``.
     public var position: ServerPosition? { database.withChoice { $0.position } }
 
+    public var positionText: String? { position?.description }
+
+    public func learn(positionText: String) {
+        if let told = ServerPosition(positionText) { database.learn(told) }
+    }
+
     /// Also turns to a server that has replaced the one in use.
-    public func writableServers() async -> [String] {
-        guard search.addresses.count > 1 else { return [] }
-        let servers = await withCheckedContinuation { continuation in
+    public func survey() async -> ServerSurvey {
+        guard search.addresses.count > 1 else { return ServerSurvey() }
+        let (servers, silent) = await withCheckedContinuation { continuation in
             DispatchQueue(label: "engram.postgres.survey").async { [search] in
                 continuation.resume(returning: search.survey())
             }
         }
         // Several addresses may lead to one server.
         var terms: Set<String> = []
-        return servers.filter { terms.insert($0.term).inserted }.map(\.name)
+        let writable = servers.filter { terms.insert($0.term).inserted }.map(\.name)
+        return ServerSurvey(writable: writable, silent: silent)
     }
 
     public func durability() async throws -> Durability {

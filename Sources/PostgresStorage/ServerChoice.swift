@@ -13,9 +13,9 @@ struct ServerChoice {
         var position: ServerPosition?
     }
 
-    /// nil before the first connection.
+    /// nil before the first connection, and when another process knows that it was replaced.
     private(set) var current: Server?
-    /// The position of the latest server that told it, also in earlier runs.
+    /// The position of the latest server that told it, also in earlier runs or to an ingester.
     private(set) var position: ServerPosition?
 
     init(position: ServerPosition?) { self.position = position }
@@ -41,6 +41,12 @@ struct ServerChoice {
         }
         current = server
         position = server.position ?? position
+    }
+
+    /// Gives up the server in use if another process knows a newer position of the same database.
+    mutating func learn(_ told: ServerPosition) {
+        guard position?.isOlder(than: told) == true else { return }
+        (current, position) = (nil, told)
     }
 
     /// The newest of the servers that have replaced this one; nil if none has.

@@ -18,7 +18,7 @@ struct ServerSearch: Sendable {
             do throws(StoreError) {
                 var (connection, server) = try open(rest.removeFirst())
                 if server.term != database.currentTerm,
-                    let newer = ServerChoice.successor(of: server, among: writableServers(rest))
+                    let newer = ServerChoice.successor(of: server, among: ask(rest).writable)
                 {
                     try database.use(newer)
                     (connection, server) = try open(newer.index)
@@ -36,31 +36,38 @@ struct ServerSearch: Sendable {
 
     /// Asks all servers, and turns to one that has replaced the server in use.
     ///
-    /// - Returns: The servers that accept writes.
-    func survey() -> [ServerChoice.Server] {
-        let servers = writableServers(Array(addresses.indices))
+    /// - Returns: The servers that accept writes, and the names of those that do not answer.
+    func survey() -> (writable: [ServerChoice.Server], silent: [String]) {
+        let (servers, silent) = ask(Array(addresses.indices))
         if let current = database.withChoice({ $0.current }),
             let newer = ServerChoice.successor(of: current, among: servers)
         {
             // It fails only if a connection has found an even newer one meanwhile.
             try? database.use(newer)
         }
-        return servers
+        return (servers, silent.map { addresses[$0].name })
     }
 
     /// Asks servers at the same time, so that those that have vanished take one timeout together.
-    private func writableServers(_ indices: [Int]) -> [ServerChoice.Server] {
+    private func ask(_ indices: [Int]) -> (writable: [ServerChoice.Server], silent: [Int]) {
         let found = Found()
         let group = DispatchGroup()
         for index in indices {
             // A queue of its own has a thread of its own, even if there is only one core.
             DispatchQueue(label: "engram.postgres.search").async(group: group) {
-                guard let server = try? open(index).server else { return }
-                found.servers.withLock { $0.append(server) }
+                do throws(StoreError) {
+                    let server = try open(index).server
+                    found.servers.withLock { $0.append(server) }
+                } catch {
+                    if error.refusal == nil { found.silent.withLock { $0.append(index) } }
+                }
             }
         }
         group.wait()
-        return found.servers.withLock { $0 }.sorted { $0.index < $1.index }
+        return (
+            found.servers.withLock { $0 }.sorted { $0.index < $1.index },
+            found.silent.withLock { $0 }.sorted()
+        )
     }
 
     private func open(
@@ -81,5 +88,6 @@ struct ServerSearch: Sendable {
 
     private final class Found: Sendable {
         let servers = Mutex<[ServerChoice.Server]>([])
+        let silent = Mutex<[Int]>([])
     }
 }

@@ -24,7 +24,10 @@ final class SharedDatabaseState: Sendable {
         try choice.withLock { choice throws(StoreError) in try choice.use(server) }
     }
 
-    /// The term of the server in use; nil before the first connection.
+    /// See ``ServerChoice/learn(_:)``.
+    func learn(_ position: ServerPosition) { choice.withLock { $0.learn(position) } }
+
+    /// The term of the server in use; nil if there is none.
     var currentTerm: String? { withChoice { $0.current?.term } }
 
     /// The error of all calls during an outage; nil if there is none.

@@ -6,6 +6,7 @@ internal import Ingestion
 internal import Logging
 internal import MetricsModel
 internal import PostgresStorage
+internal import PromQL
 internal import ServiceLifecycle
 internal import StorageSchema
 internal import Synchronization
@@ -87,7 +88,7 @@ final class FailoverWatch: Service {
         if let lost = report.lostMark {
             logger.error(
                 "the database went back to an earlier state; ingesters store again what they have kept",
-                metadata: ["had_reached": "\(Date.text(milliseconds: lost.progress))"]
+                metadata: ["had_reached": "\(CalendarDate.text(milliseconds: lost.progress))"]
             )
         } else if report.isNewTerm {
             logger.info("the database was restarted or replaced")
@@ -97,8 +98,8 @@ final class FailoverWatch: Service {
                 "an ingester has not stored again what the database may have lost",
                 metadata: [
                     "instance": "\(ingester.instance)",
-                    "from": "\(Date.text(milliseconds: ingester.range.start))",
-                    "to": "\(Date.text(milliseconds: ingester.range.end))",
+                    "from": "\(CalendarDate.text(milliseconds: ingester.range.start))",
+                    "to": "\(CalendarDate.text(milliseconds: ingester.range.end))",
                 ]
             )
         }
@@ -120,7 +121,7 @@ final class FailoverWatch: Service {
         // Random, so that processes that started together do not connect together.
         while (try? await Task.sleep(for: Self.surveyInterval * Double.random(in: 0.5...1))) != nil
         {
-            let servers = await store.writableServers()
+            let servers = await store.survey().writable
             writable.record(max(0, servers.count - 1))
             guard reminder.isDue(while: servers.count > 1) else { continue }
             logger.error(
@@ -145,12 +146,5 @@ struct PositionFile: Sendable {
 
     func write(_ position: ServerPosition) throws {
         try "\(position)\n".write(toFile: path, atomically: true, encoding: .utf8)
-    }
-}
-
-extension Date {
-    /// A time for the log.
-    static func text(milliseconds: Int64) -> String {
-        Date(timeIntervalSince1970: Double(milliseconds) / 1000).ISO8601Format()
     }
 }

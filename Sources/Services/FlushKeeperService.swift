@@ -1,8 +1,8 @@
 internal import ClusterInterface
-internal import Foundation
 internal import Ingestion
 internal import Logging
 internal import MetricsModel
+internal import PromQL
 internal import ServiceLifecycle
 
 /// Lets an ingester check every second that the database still has what it has flushed, and logs what it finds.
@@ -36,7 +36,8 @@ struct FlushKeeperService: Service {
             tell(report)
             failure = report.archiveFailure
         } catch {
-            // Others tell of a store that is silent.
+            // Others tell of a store that is silent. After a cancellation, one more check follows.
+            guard !Task.isCancelled else { return }
             failure = (error as? StoreError)?.refusal
         }
         guard let failure, reminder.isDue(while: true) else { return }
@@ -66,8 +67,8 @@ struct FlushKeeperService: Service {
                 "the database has lost blocks that this ingester no longer keeps",
                 metadata: [
                     "tenant": "\(loss.tenant?.name ?? "all")",
-                    "from": "\(Date.text(milliseconds: loss.range.start))",
-                    "to": "\(Date.text(milliseconds: loss.range.end))",
+                    "from": "\(CalendarDate.text(milliseconds: loss.range.start))",
+                    "to": "\(CalendarDate.text(milliseconds: loss.range.end))",
                 ]
             )
         }

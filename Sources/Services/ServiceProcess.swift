@@ -198,7 +198,7 @@ struct ServiceProcess {
     }
 
     private func runDistributor(_ store: Store, _ first: [any Service]) async -> ExitCode {
-        let pool = IngesterClientPool(settings: transport, logger: logger)
+        let pool = clientPool(store)
         let (targets, watch) = ring(store, pool)
         let (distributor, tracking) = distributor(store, ring: targets)
         readiness.follow(IngesterReach.condition) { IngesterReach.ofWrites(distributor) }
@@ -259,6 +259,7 @@ struct ServiceProcess {
         let rpc = try IngesterServer(
             ingester: node.ingester,
             admission: gaps,
+            positions: store.positions,
             executors: threads.executorBesideOthers,
             address: settings.rpc.listen.description,
             settings: transport
@@ -333,7 +334,7 @@ struct ServiceProcess {
         _ first: [any Service]
     ) async throws -> ExitCode {
         let roles = settings.querier.roles
-        let pool = IngesterClientPool(settings: transport, logger: logger)
+        let pool = clientPool(store)
         let (targets, watch) = ring(store, pool)
         var services = first + [ClientPoolService(pool: pool), RingWatchService(watch: watch)]
         var parts = HTTPServer.Parts(
@@ -377,6 +378,10 @@ struct ServiceProcess {
             logger: logger,
             shutdownBound: shutdownBound
         )
+    }
+
+    private func clientPool(_ store: Store) -> IngesterClientPool {
+        IngesterClientPool(settings: transport, positions: store.positions, logger: logger)
     }
 
     private func ingesterNode(

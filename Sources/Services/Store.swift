@@ -59,6 +59,9 @@ struct Store: Sendable {
     /// The blocks for queries, which wait for ingesters after a failover.
     var queriedBlocks: any BlockStore { failover?.blocks ?? kind }
 
+    /// nil for SQLite.
+    var positions: (any PositionExchange)? { kind as? PostgresStore }
+
     func check() async throws { try await kind.check() }
 
     func schemaVersion() async throws -> Int { try await kind.schemaVersion() }

@@ -1,10 +1,23 @@
 /// A store on a server that may have standbys.
 public protocol ReplicatedStore: Sendable {
-    /// The servers of the URL that accept writes, as host and port; none if the URL names only one.
-    func writableServers() async -> [String]
+    /// Asks all servers of the URL; none if it names only one.
+    func survey() async -> ServerSurvey
 
     /// How safe a commit on the server in use is.
     func durability() async throws -> Durability
+}
+
+/// The state of the servers of a URL, each named by host and port.
+public struct ServerSurvey: Sendable, Equatable {
+    /// Those that accept writes.
+    public var writable: [String]
+    /// Those that do not answer.
+    public var silent: [String]
+
+    public init(writable: [String] = [], silent: [String] = []) {
+        self.writable = writable
+        self.silent = silent
+    }
 }
 
 /// What a commit survives.

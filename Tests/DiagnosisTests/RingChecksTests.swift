@@ -8,6 +8,7 @@ import Testing
     private func problems(
         _ zones: [String],
         dead: Set<Int> = [],
+        answering: [String] = [],
         states: [Int: MemberState] = [:],
         replicationFactor: Int = 3
     ) -> [Problem] {
@@ -23,6 +24,7 @@ import Testing
         }
         return RingChecks(
             members,
+            answering: answering,
             heartbeatTimeout: 60_000,
             replicationFactor: replicationFactor
         ).problems
@@ -34,6 +36,25 @@ import Testing
     ])
     func `a whole ring has no problem`(zones: [String], replicationFactor: Int) {
         #expect(problems(zones, replicationFactor: replicationFactor) == [])
+    }
+
+    @Test func `ingesters that answer are not taken for dead, and their ring is not to be cleared`()
+    {
+        let all = problems(["a", "b", "c"], dead: [0, 1, 2], answering: ["i0", "i1"])
+        #expect(
+            all.map(\.text) == [
+                "The ingesters i0 and i1 run, but no heartbeat has reached this database for 5 min."
+            ]
+        )
+        #expect(
+            all.allSatisfy { $0.remedy.contains("former primary") && !$0.remedy.contains("clear") }
+        )
+        let one = problems(["a", "b", "c"], dead: [1], answering: ["i0", "i1", "i2"])
+        #expect(
+            one.map(\.remedy) == [
+                "Look at the log of each, and at the network between it and the database."
+            ]
+        )
     }
 
     @Test func `one dead ingester of three is a warning, two stop writes and queries`() {

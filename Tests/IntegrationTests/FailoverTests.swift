@@ -56,13 +56,17 @@ extension IntegrationTests.FailoverTests {
         request.tenant("a").with("Authorization", token.map { "Bearer \($0)" })
     }
 
+    /// The query of all samples.
+    private var samples: [(String, String)] {
+        [("query", "m[1m]"), ("time", QueryClient.seconds(start + 30_000))]
+    }
+
     /// The number of samples in the first answer with status 200.
     private func sampleCount(in process: EngramProcess, token: String? = nil) throws -> Int {
-        let parameters = [("query", "m[1m]"), ("time", QueryClient.seconds(start + 30_000))]
         var body: [UInt8] = []
         try eventually(within: 90, "answer in \(process.log)", every: 0.05) {
             let answer = try process.send(
-                Self.signed(token, .get("/prometheus/api/v1/query", parameters))
+                Self.signed(token, .get("/prometheus/api/v1/query", samples))
             )
             body = Array(answer.body)
             return answer.status == 200
@@ -134,6 +138,28 @@ extension IntegrationTests.FailoverTests {
         #expect(try standby.query("select count(*) from data_losses", url: current) == "0")
 
         standby.stopImmediately()
+        // A querier has no disk, so only the ingesters can tell it that the server which answers is outdated.
+        querier.killNow()
+        try FileManager.default.removeItem(atPath: querier.folder.file("log"))
+        try querier.launch()
+        try awaitLog("listening", in: querier)
+        try eventually(within: 60, "a refusal in \(querier.log)", every: 0.05) {
+            let answer = try querier.send(
+                Self.signed(nil, .get("/prometheus/api/v1/query", samples))
+            )
+            try #require(answer.status == 503, "\(answer.text)")
+            return answer.text.contains("but this process knows of timeline 2")
+        }
+        let outdated = try CommandRun(
+            ["doctor", "--dead-after", "1"]
+                + store
+        ).text
+        #expect(
+            outdated.contains("The ingesters a, b and c run, but")
+                && outdated.contains("does not answer")
+                && !outdated.contains("ring clear") && !outdated.contains("No distributor"),
+            "\(outdated)"
+        )
         ingesters[1].killNow()
         try FileManager.default.removeItem(atPath: ingesters[1].folder.file("log"))
         try ingesters[1].launch()

@@ -111,20 +111,26 @@ struct FailoverTests {
             try await running.durability()
                 == Durability(syncsToDisk: false, standbyCount: 1, waitsForStandby: false)
         )
-        #expect(await running.writableServers().count == 1)
+        #expect(await running.survey() == ServerSurvey(writable: [primary].compactMap(\.address)))
         try standby.cutOff()
         try standby.promote()
 
         // Both accept writes now.
         let restarted = try store(on: [primary, standby])
         #expect(try await port(restarted) == standby.port)
-        #expect(await running.writableServers() == [primary, standby].compactMap(\.address))
+        #expect(await running.survey().writable == [primary, standby].compactMap(\.address))
         #expect(try await port(running) == standby.port)
 
         standby.stopImmediately()
         let position = try #require(running.position.flatMap { ServerPosition("\($0)") })
         let informed = try store(on: [primary, standby], knowing: position)
-        for store in [running, informed] {
+        // This one can know it only from an ingester.
+        let told = try store(on: [primary, standby])
+        #expect(await told.survey().silent == [standby].compactMap(\.address))
+        told.learn(positionText: "another/origin 0 9")
+        #expect(try await port(told) == primary.port)
+        told.learn(positionText: try #require(running.positionText))
+        for store in [running, informed, told] {
             let error = await #expect(throws: StoreError.self) { try await store.members() }
             #expect(
                 error?.refusal?.contains("timeline 1, but this process knows of timeline 2") == true
@@ -138,7 +144,7 @@ struct FailoverTests {
         try standby.startAgain()
         let later = try store(on: [standby, primary])
         #expect(try await port(later) == primary.port)
-        for store in [running, restarted, informed, command, later] { await store.close() }
+        for store in [running, restarted, informed, told, command, later] { await store.close() }
     }
 
     @Test func `a promoted standby lacks the marks of its lag, and a restarted server lacks none`()

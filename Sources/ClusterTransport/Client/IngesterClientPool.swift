@@ -5,6 +5,7 @@ internal import Synchronization
 /// The clients of all ingesters that this process calls, one for each address and identity.
 public final class IngesterClientPool: Sendable {
     private let settings: TransportSettings
+    private let positions: (any PositionExchange)?
     private let logger: Logger
     private let state = Mutex(State())
     /// New clients, which ``run()`` has to start.
@@ -28,8 +29,14 @@ public final class IngesterClientPool: Sendable {
         var isStopped = false
     }
 
-    public init(settings: TransportSettings = .init(), logger: Logger) {
+    /// - Parameter positions: Learns the position of the database from all answers.
+    public init(
+        settings: TransportSettings = .init(),
+        positions: (any PositionExchange)? = nil,
+        logger: Logger
+    ) {
         self.settings = settings
+        self.positions = positions
         self.logger = logger
         (started, start) = AsyncStream.makeStream()
     }
@@ -44,6 +51,7 @@ public final class IngesterClientPool: Sendable {
             let client = try RemoteIngesterClient(
                 address: target.address,
                 identity: target.identity,
+                positions: positions,
                 settings: settings,
                 logger: logger
             )

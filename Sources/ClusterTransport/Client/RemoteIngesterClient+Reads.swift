@@ -59,7 +59,9 @@ extension RemoteIngesterClient {
                     try await self.client.call(method, headers, timeout: timeout, message: payload)
                     {
                         call in
-                        if let mismatch = ProtocolVersion.mismatch(try await call.headers()) {
+                        let start = try await call.headers()
+                        self.positions?.learn(from: start)
+                        if let mismatch = ProtocolVersion.mismatch(start) {
                             throw TransportError.notSupported(peer: self.address, cause: mismatch)
                         }
                         return try await receive(call)

@@ -17,20 +17,25 @@ public final class RemoteIngesterClient: IngesterClient {
     let settings: TransportSettings
     /// The headers of all calls.
     let headers: HPACKHeaders
+    let positions: (any PositionExchange)?
     private let pushes: PushQueue
     private let logger: Logger
     private let toldMismatch = Mutex(false)
 
-    /// - Parameter identity: The ingester that has to answer; nil for whichever has the address.
+    /// - Parameters:
+    ///   - identity: The ingester that has to answer; nil for whichever has the address.
+    ///   - positions: Learns the ingester's position of the database, before the caller gets an answer.
     /// - Throws: ``TransportError/invalidAddress(_:)``, ``TransportError/unprotected(peer:)``.
     public init(
         address: String,
         identity: IngesterIdentity? = nil,
+        positions: (any PositionExchange)? = nil,
         settings: TransportSettings = .init(),
         logger: Logger
     ) throws(TransportError) {
         self.address = address
         self.settings = settings
+        self.positions = positions
         var headers = ProtocolVersion.headers
         if let identity { headers.add(contentsOf: identity.headers) }
         self.headers = headers
@@ -201,6 +206,7 @@ public final class RemoteIngesterClient: IngesterClient {
     private func receive(_ call: Call) async -> (opened: Bool, cause: String) {
         do {
             let headers = try await call.headers()
+            positions?.learn(from: headers)
             if let mismatch = ProtocolVersion.mismatch(headers) {
                 report(mismatch)
                 return (false, mismatch)

@@ -18,6 +18,7 @@ public final class IngesterServer: Sendable {
     /// - Parameters:
     ///   - ingester: Does the work.
     ///   - admission: Refuses calls for other ingesters, and reads of lost samples; nil admits all.
+    ///   - positions: Knows the position of the database, which each answer tells.
     ///   - executors: Where the calls for a tenant run, so that they do not hold up other tenants; nil for the default
     ///     executor.
     ///   - address: `host:port`. The host is an address of this machine, or empty for all; port 0 chooses a free port.
@@ -25,6 +26,7 @@ public final class IngesterServer: Sendable {
     public init(
         ingester: any IngesterClient,
         admission: (any CallAdmission)? = nil,
+        positions: (any PositionExchange)? = nil,
         executors: @escaping @Sendable (TenantID) -> (any TaskExecutor)? = { _ in nil },
         address: String,
         settings: TransportSettings = .init()
@@ -37,6 +39,7 @@ public final class IngesterServer: Sendable {
         service = IngesterService(
             ingester: ingester,
             admission: admission,
+            positions: positions,
             executors: executors,
             settings: settings,
             draining: draining

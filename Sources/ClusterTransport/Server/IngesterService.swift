@@ -6,6 +6,7 @@ internal import NIOHPACK
 struct IngesterService: Sendable {
     let ingester: any IngesterClient
     var admission: (any CallAdmission)?
+    var positions: (any PositionExchange)?
     /// Where the calls for a tenant run.
     let executors: @Sendable (TenantID) -> (any TaskExecutor)?
     let settings: TransportSettings
@@ -41,7 +42,8 @@ struct IngesterService: Sendable {
         {
             throw CallError(.unavailable, mismatch)
         }
-        let start = CallHeaders.answer(custom: ProtocolVersion.headers)
+        var start = CallHeaders.answer(custom: ProtocolVersion.headers)
+        positions?.tell(in: &start)
         if method == .write {
             call.begin(start, isUrgent: true)
             let receiver = PushReceiver(

@@ -1,0 +1,11 @@
+/// Passes the position of the database, such as its timeline, from ingesters to their callers.
+///
+/// A process without a disk cannot tell a former primary from the current one if only the former answers. Ingesters
+/// can, so each of their answers has the newest position that they know.
+public protocol PositionExchange: Sendable {
+    /// The newest position that this process knows, in printable ASCII; nil if it knows none.
+    var positionText: String? { get }
+
+    /// Takes the position of an ingester; from then on, no older server is used.
+    func learn(positionText: String)
+}

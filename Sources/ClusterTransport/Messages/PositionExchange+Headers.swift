@@ -1,0 +1,15 @@
+internal import ClusterInterface
+internal import NIOHPACK
+
+/// The header by which an answer tells the position of the database.
+extension PositionExchange {
+    private static var header: String { "engram-database" }
+
+    func tell(in headers: inout HPACKHeaders) {
+        if let positionText { headers.add(name: Self.header, value: positionText) }
+    }
+
+    func learn(from headers: HPACKHeaders) {
+        if let text = headers.first(name: Self.header) { learn(positionText: text) }
+    }
+}
