@@ -28,6 +28,7 @@ public enum SchemaMigrations {
         ("rules", Files._012_rules_postgres_sql, Files._012_rules_sqlite_sql),
         ("losses", Files._013_losses_postgres_sql, Files._013_losses_sqlite_sql),
         ("terms", Files._014_terms_postgres_sql, Files._014_terms_sqlite_sql),
+        ("log_stamps", Files._015_log_stamps_postgres_sql, Files._015_log_stamps_sqlite_sql),
     ]
 
     public static let postgres = steps.enumerated().map { index, step in

@@ -24,6 +24,7 @@ public final class LogGapWatch: CallAdmission {
     }
 
     private let state: Mutex<State>
+    private let logStamp: @Sendable () -> Int64
     private let writeMargin: Int64
     private let limits: LimitsTable
     private let losses: any DataLossStore
@@ -34,11 +35,13 @@ public final class LogGapWatch: CallAdmission {
 
     /// - Parameters:
     ///   - isLogComplete: What the disk says; false for a new one.
+    ///   - logStamp: The stamp on the disk, which must not move before ``knowsPredecessor``.
     ///   - writeTimeout: How long distributors wait for a replica.
     public init(
         instance: String,
         logID: String,
         isLogComplete: Bool,
+        logStamp: @escaping @Sendable () -> Int64,
         settings: MembershipSettings,
         writeTimeout: Duration,
         limits: LimitsTable,
@@ -51,12 +54,14 @@ public final class LogGapWatch: CallAdmission {
             instance: instance,
             logID: logID,
             isLogComplete: isLogComplete,
+            logStamp: logStamp(),
             quorum: Quorum(replicationFactor: settings.replicationFactor),
             writeMargin: writeMargin,
             lossDelay: 2 * settings.pollInterval.milliseconds
         )
         let identity = IngesterIdentity(cluster: "", instance: instance, logID: logID)
         state = Mutex(State(repair: repair, identity: identity))
+        self.logStamp = logStamp
         self.limits = limits
         self.losses = losses
         self.clock = clock
@@ -65,6 +70,9 @@ public final class LogGapWatch: CallAdmission {
     }
 
     public var identity: IngesterIdentity { state.withLock { $0.identity } }
+
+    /// Whether the log has been compared with what the ring knew of it.
+    public var knowsPredecessor: Bool { state.withLock { $0.repair.knowsPredecessor } }
 
     /// What the ingester lacks; nil if nothing, or if that is not known yet.
     public var gap: LogGap? { state.withLock { $0.repair.gap(at: clock.uptime) } }
@@ -88,16 +96,27 @@ public final class LogGapWatch: CallAdmission {
     /// Takes a new reading of the ring, and returns at once.
     public func take(_ ring: ObservedRing) { feed.yield((ring.members, ring.countsByZone)) }
 
-    /// Registers the member with the identity and the gap of its log.
-    func register(_ member: RingMember, in store: any RingStore) async throws -> RingMember {
-        if !state.withLock({ $0.repair.knowsPredecessor }) {
-            let row = try await store.members().first { $0.instance == member.instance }
-            change { $0.notePredecessor(row, at: clock.uptime) }
-        }
+    /// The member with the state of its log, for its row.
+    ///
+    /// - Parameter unstoredAge: See ``RingParticipant/unstoredAge``.
+    func described(_ member: RingMember, unstoredAge: Int64?) -> RingMember {
         var member = member
         member.logID = identity.logID
+        member.logStamp = logStamp()
         member.gap = gap
-        let row = try await store.register(member)
+        member.unstoredAge = state.withLock { $0.repair.unstoredAge(unstoredAge, at: clock.uptime) }
+        return member
+    }
+
+    /// Registers the member with the state of its log.
+    func register(_ member: RingMember, in store: any RingStore) async throws -> RingMember {
+        if !knowsPredecessor {
+            let began = clock.uptime
+            let row = try await store.members().first { $0.instance == member.instance }
+            let now = clock.uptime
+            change { $0.notePredecessor(row, readTime: now - began, at: now) }
+        }
+        let row = try await store.register(described(member, unstoredAge: nil))
         state.withLock { $0.identity.cluster = row.cluster }
         return row
     }

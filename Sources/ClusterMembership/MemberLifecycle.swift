@@ -146,11 +146,10 @@ public final class MemberLifecycle: Sendable {
                 let row = try await gaps.register(member, in: store)
                 return .registered(row, others: try await store.members())
             }
-        case .heartbeat(var member):
-            member.unstoredAge = participant.unstoredAge
-            member.gap = gaps.gap
-            return await outcome(for: member) { [member] in
-                try await store.heartbeat(member)
+        case .heartbeat(let member):
+            let row = gaps.described(member, unstoredAge: participant.unstoredAge)
+            return await outcome(for: member) {
+                try await store.heartbeat(row)
                 return .heartbeatStored
             }
         case .unregister(let member):

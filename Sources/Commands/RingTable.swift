@@ -42,7 +42,7 @@ struct RingTable {
             ])
             if member.gap != nil {
                 notes.append(
-                    "\(member.instance) has a new or damaged log, and counts as missing until the others have flushed"
+                    "\(member.instance) has a new, damaged or outdated log, and counts as missing until the others have flushed"
                 )
             }
             guard isDead else { continue }

@@ -27,7 +27,7 @@ enum LossChecks {
             guard let gap = member.gap else { return nil }
             return Problem(
                 .warning,
-                "\(member.instance) came back with a new or damaged log \(Words.span(milliseconds: gap.endAge)) ago, "
+                "\(member.instance) came back with a new, damaged or outdated log \(Words.span(milliseconds: gap.endAge)) ago, "
                     + "and counts as missing until all other ingesters have flushed.",
                 remedy:
                     "This takes half a minute. If it lasts, start the ingesters that are dead, or see why flushes fail.",

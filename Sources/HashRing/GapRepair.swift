@@ -23,6 +23,7 @@ public struct GapRepair: Sendable {
 
     private let instance: String
     private let logID: String
+    private let logStamp: Int64
     private let quorum: Quorum
     private let writeMargin: Int64
     private let lossDelay: Int64
@@ -33,22 +34,27 @@ public struct GapRepair: Sendable {
     public private(set) var knowsPredecessor = false
     /// When earlier processes took samples that were in no block; nil if the ring had no such member.
     private var unstored: ClosedRange<Int64>?
+    /// All that earlier processes took before this time is in blocks; nil if they have not told it.
+    private var storedThrough: Int64?
     private var recordedLoss: (times: ClosedRange<Int64>, at: Int64)?
 
     /// - Parameters:
     ///   - isLogComplete: What the disk says; false for a new one.
+    ///   - logStamp: What the disk says; see ``RingMember/logStamp``.
     ///   - writeMargin: How long after one replica another may still take the same write.
     ///   - lossDelay: How long queriers may need to learn of a recorded loss.
     public init(
         instance: String,
         logID: String,
         isLogComplete: Bool,
+        logStamp: Int64,
         quorum: Quorum,
         writeMargin: Int64,
         lossDelay: Int64
     ) {
         self.instance = instance
         self.logID = logID
+        self.logStamp = logStamp
         self.quorum = quorum
         self.writeMargin = writeMargin
         self.lossDelay = lossDelay
@@ -69,8 +75,17 @@ public struct GapRepair: Sendable {
         isLogComplete ? nil : (gap(at: now)?.endAge ?? 0) - writeMargin
     }
 
+    /// The age for the member's row: stored samples stay stored, even if a replay does not tell since when.
+    ///
+    /// - Parameter own: What the ingester knows itself, as ``RingMember/unstoredAge``.
+    public func unstoredAge(_ own: Int64?, at now: Int64) -> Int64? {
+        [own, storedThrough.map { now - $0 }].compactMap(\.self).min()
+    }
+
     /// Takes the member's row as it was before this process registered; only the first call counts.
-    public mutating func notePredecessor(_ row: RingMember?, at now: Int64) {
+    ///
+    /// - Parameter readTime: How long the read of the row took.
+    public mutating func notePredecessor(_ row: RingMember?, readTime: Int64 = 0, at now: Int64) {
         guard !knowsPredecessor else { return }
         knowsPredecessor = true
         guard let row, row.mayHoldSamples else {
@@ -80,7 +95,8 @@ public struct GapRepair: Sendable {
         let unstored = now - row.gapWithoutLog.startAge...now
         self.unstored = unstored
         // Earlier versions name no log.
-        let isOtherLog = !row.logID.isEmpty && row.logID != logID
+        let isOtherLog = !row.logID.isEmpty && (row.logID != logID || row.logStamp > logStamp)
+        if !isOtherLog { storedThrough = row.unstoredAge.map { now - readTime - $0 } }
         if !isOtherLog, !isDamaged, let gap = row.gap {
             state = .gap(now - max(gap.startAge, gap.endAge)...now - gap.endAge)
         } else if isOtherLog || state == .doubtful {

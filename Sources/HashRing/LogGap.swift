@@ -1,4 +1,4 @@
-/// The time in which an ingester took samples that its log no longer has, because its disk is new or damaged.
+/// The time in which an ingester took samples that its log no longer has, because its disk is new, damaged or an older copy.
 ///
 /// Times are ages in milliseconds, as all times in the ring.
 public struct LogGap: Sendable, Equatable {

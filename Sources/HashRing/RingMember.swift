@@ -52,6 +52,8 @@ public struct RingMember: Sendable, Equatable {
     public var cluster = ""
     /// The random name of the member's log; empty if an earlier version has registered.
     public var logID = ""
+    /// The stamp that the member's log has reached; a log with a smaller one is an older copy.
+    public var logStamp: Int64 = 0
     /// What the member took and its log has lost; nil if other members have stored their copies.
     public var gap: LogGap?
     /// Age of the row, in milliseconds; nil if it is not known.
@@ -86,13 +88,14 @@ public struct RingMember: Sendable, Equatable {
         self.deletionsSeen = deletionsSeen
     }
 
-    /// Whether the two members give the same ring: everything but ages, gaps and deletions is equal.
+    /// Whether the two members give the same ring: everything but ages, stamps, gaps and deletions is equal.
     public func isPlaced(as other: RingMember) -> Bool {
         var other = other
         other.heartbeatAge = heartbeatAge
         other.unstoredAge = unstoredAge
         other.deletionsSeen = deletionsSeen
         other.gap = gap
+        other.logStamp = logStamp
         other.registeredAge = registeredAge
         return self == other
     }

@@ -1,17 +1,32 @@
 internal import Glibc
+internal import Synchronization
 
-/// The file `identity` among the segments of a log: a random name of the log, and whether the log is complete.
+/// The file `identity` among the segments of a log: a random name of the log, and what is known of its contents.
 ///
-/// It has one line, the name and `complete` or `incomplete`. A log is incomplete if it may lack samples that its ingester
-/// has acknowledged and that are in no block.
-public struct LogIdentityFile: Sendable {
+/// `docs/formats/write-ahead-log.md` describes its one line.
+public final class LogIdentityFile: Sendable {
+    /// What the file says besides the name.
+    public struct State: Sendable, Equatable {
+        /// False if the log may lack samples that its ingester has acknowledged and that are in no block.
+        public var isComplete: Bool
+        /// Grows while the log does. The store gets it afterwards, so a log with a smaller one is an older copy.
+        public var stamp: Int64 = 0
+        /// All that was taken before this time is in the store, in milliseconds since the Unix epoch; 0 if not known.
+        ///
+        /// The store gets it first, so a store with an earlier time is an older copy. Only a single `engram` sets it.
+        public var storedThrough: Int64 = 0
+    }
+
     public let id: String
     /// What the file said when it was opened.
-    public let wasComplete: Bool
+    public let initial: State
     private let directory: String
+    private let saved: Mutex<State>
+    /// Locked while the file is replaced, which readers of the state do not wait for.
+    private let saving = Mutex(())
 
     /// The length of the longest line.
-    private static let maximumSize = 64
+    private static let maximumSize = 128
 
     /// Reads the file, or gives the log a new name.
     ///
@@ -21,24 +36,35 @@ public struct LogIdentityFile: Sendable {
     public init(directory: String, hasSegments: Bool) throws(FileLogError) {
         self.directory = directory
         let words = hasSegments ? try Self.read(directory + "/identity") : []
-        if let words, words.count == 2, words[0].utf8.allSatisfy({ isxdigit(Int32($0)) != 0 }) {
-            (id, wasComplete) = (words[0], words[1] == "complete")
-            return
-        }
-        id = String(UInt128.random(in: 0 ... .max), radix: 16)
+        let found = words.flatMap(Self.parse)
+        id = found?.id ?? String(UInt128.random(in: 0 ... .max), radix: 16)
         // Segments without the file are those of an earlier version.
-        wasComplete = words == nil
-        try save(isComplete: wasComplete)
+        initial = found?.state ?? State(isComplete: words == nil)
+        saved = Mutex(initial)
+        if found == nil { try write(initial) }
     }
 
+    /// What is on stable storage.
+    public var state: State { saved.withLock { $0 } }
+
     /// Replaces the file; it is on stable storage when the call returns.
-    public func save(isComplete: Bool) throws(FileLogError) {
+    public func save(_ change: (inout State) -> Void) throws(FileLogError) {
+        try saving.withLock { _ throws(FileLogError) in
+            var state = state
+            change(&state)
+            try write(state)
+            saved.withLock { [state] in $0 = state }
+        }
+    }
+
+    private func write(_ state: State) throws(FileLogError) {
         let (path, unfinished) = (directory + "/identity", directory + "/identity.new")
-        let line = Array("\(id) \(isComplete ? "complete" : "incomplete")\n".utf8)
+        let word = state.isComplete ? "complete" : "incomplete"
+        let line = Array("\(id) \(word) \(state.stamp) \(state.storedThrough)\n".utf8)
         let file = open(unfinished, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o640)
         guard file >= 0 else { throw .system(operation: "create", path: unfinished, code: errno) }
         defer { close(file) }
-        guard write(file, line, line.count) == line.count, fsync(file) == 0,
+        guard Glibc.write(file, line, line.count) == line.count, fsync(file) == 0,
             rename(unfinished, path) == 0
         else { throw .system(operation: "write", path: path, code: errno) }
         try LocalDirectory.sync(directory)
@@ -55,5 +81,15 @@ public struct LogIdentityFile: Sendable {
         guard count >= 0 else { throw .system(operation: "read", path: path, code: errno) }
         return String(decoding: bytes[..<count], as: UTF8.self)
             .split(whereSeparator: \.isWhitespace).map(String.init)
+    }
+
+    /// Nil if the file is damaged.
+    private static func parse(_ words: [String]) -> (id: String, state: State)? {
+        let numbers = words.count == 2 ? [0, 0] : words.dropFirst(2).map { Int64($0) }
+        guard numbers.count == 2, let stamp = numbers[0], let stored = numbers[1], stamp < 1 << 62,
+            words[0].utf8.allSatisfy({ isxdigit(Int32($0)) != 0 })
+        else { return nil }
+        let isComplete = words[1] == "complete"
+        return (words[0], State(isComplete: isComplete, stamp: stamp, storedThrough: stored))
     }
 }

@@ -158,6 +158,15 @@ struct IngesterNode: Sendable {
         }
     }
 
+    var logEnd: LogPosition { log.end }
+
+    /// Changes ``identity`` on a thread that may wait for the disk.
+    func saveIdentity(
+        _ change: @escaping @Sendable (inout LogIdentityFile.State) -> Void
+    ) async throws {
+        try await workers.run { [identity] in try identity.save(change) }
+    }
+
     func close() { log.close() }
 
     /// Watches the log and the memory, and records the metrics of the log.

@@ -22,14 +22,14 @@ struct LogGapReport: Sendable {
         switch event {
         case .logChanged(let isComplete):
             do {
-                try file.save(isComplete: isComplete)
+                try file.save { $0.isComplete = isComplete }
             } catch {
                 logger.error("cannot save the state of the log", metadata: ["error": "\(error)"])
             }
         case .gapOpened(let range):
             isOpen.record(1)
             logger.warning(
-                "the log is new or damaged; queries count this ingester as missing until the others have flushed",
+                "the log is new, damaged or outdated; queries count this ingester as missing until the others have flushed",
                 metadata: [
                     "from": "\(CalendarDate.text(milliseconds: range.start))",
                     "to": "\(CalendarDate.text(milliseconds: range.end))",

@@ -183,7 +183,7 @@ enum MetricDescriptions {
             "Failed reads of the keys for JSON Web Tokens; the previous ones stay in force.",
         "engram_data_losses": "Losses of samples that no operator has acknowledged.",
         "engram_ingester_log_gap":
-            "1 while the log is new or damaged and other ingesters have not stored their copies yet, else 0.",
+            "1 while the log is new, damaged or outdated and other ingesters have not stored their copies yet, else 0.",
         "engram_ring_members":
             "Ingesters on the ring, by state; UNHEALTHY if the last heartbeat is too old.",
         "engram_store_up": "1 while the store answers, else 0.",

@@ -19,12 +19,12 @@ struct ReplayService: Service {
         } catch is CancellationError {
             return
         }
-        // If the store can be written, already the first query gets the warning of a loss.
-        let isBegun = await record.begin(isDamaged: isDamaged)
+        // If the store can be written, already the first query gets the warning of a loss. If not, it is tried again below.
+        try? await record.begin(isDamaged: isDamaged)
         node.ingester.setLife(.active)
         readiness.set(RingMemberService.condition, .ready)
         await cancelWhenGracefulShutdown {
-            await record.keepUpToDate(isBegun: isBegun, isDamaged: isDamaged)
+            await record.keepUpToDate(isDamaged: isDamaged)
         }
     }
 }

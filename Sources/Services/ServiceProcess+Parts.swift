@@ -247,7 +247,8 @@ extension ServiceProcess {
         LogGapWatch(
             instance: settings.ring.instanceID,
             logID: node.identity.id,
-            isLogComplete: node.identity.wasComplete,
+            isLogComplete: node.identity.initial.isComplete,
+            logStamp: { node.identity.state.stamp },
             settings: membership,
             writeTimeout: settings.write.timeout,
             limits: limits.table,

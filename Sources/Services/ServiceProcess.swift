@@ -185,6 +185,7 @@ struct ServiceProcess {
             losses: losses.copy,
             logger: logger
         )
+        services.append(LogStampService(node: node, logger: logger) { record.isBegun })
         services.append(ReplayService(node: node, record: record, readiness: readiness))
         services += rules
         let code = await ServiceRunner.run(
@@ -316,6 +317,7 @@ struct ServiceProcess {
             FlushService(ingester: node.ingester, interval: flushInterval, logger: logger),
             node.watch(readiness),
             node.checkpoints,
+            LogStampService(node: node, logger: logger) { gaps.knowsPredecessor },
             // Last, so that it stops first: it flushes and leaves while the rest still serves reads.
             life,
         ]

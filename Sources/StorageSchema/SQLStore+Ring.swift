@@ -19,22 +19,25 @@ extension SQLStore {
             let rows = try connection.query(
                 """
                 insert into ring_members (instance, address, http_address, zone, state, tokens,
-                    epoch, deletions_seen, heartbeat_at, registered_at, log_id, gap_start, gap_end)
+                    epoch, deletions_seen, heartbeat_at, registered_at, stored_through, log_id, log_stamp,
+                    gap_start, gap_end)
                 values (\(member.instance), \(member.address), \(member.httpAddress),
                     \(member.zone), \(member.state.rawValue), \(.tokens(member.tokens)),
-                    \(epochs[0]), \(deletionsSeen), \(.now), \(.now), \(member.logID),
+                    \(epochs[0]), \(deletionsSeen), \(.now), \(.now),
+                    \(.ago(milliseconds: member.unstoredAge)), \(member.logID), \(member.logStamp),
                     \(.ago(milliseconds: member.gap?.startAge)), \(.ago(milliseconds: member.gap?.endAge)))
                 on conflict (instance) do update set address = excluded.address,
                     http_address = excluded.http_address, zone = excluded.zone, \(newTokens)
                     state = excluded.state, epoch = excluded.epoch,
-                    heartbeat_at = excluded.heartbeat_at, stored_through = null,
-                    log_id = excluded.log_id, gap_start = excluded.gap_start, gap_end = excluded.gap_end
+                    heartbeat_at = excluded.heartbeat_at, stored_through = excluded.stored_through,
+                    log_id = excluded.log_id, log_stamp = excluded.log_stamp,
+                    gap_start = excluded.gap_start, gap_end = excluded.gap_end
                 returning \(RingMember.columns), tokens, deletions_seen
                 """
             ) { row in
                 var member = try RingMember(row)
-                member.tokens = try row.tokens(13)
-                member.deletionsSeen = try row.optionalInteger(14)
+                member.tokens = try row.tokens(14)
+                member.deletionsSeen = try row.optionalInteger(15)
                 return member
             }
             return rows[0]
@@ -52,7 +55,7 @@ extension SQLStore {
                 """
                 update ring_members set state = \(member.state.rawValue), \(tokens)
                     heartbeat_at = \(.now), deletions_seen = \(member.deletionsSeen),
-                    stored_through = \(.ago(milliseconds: member.unstoredAge)),
+                    stored_through = \(.ago(milliseconds: member.unstoredAge)), log_stamp = \(member.logStamp),
                     gap_start = \(.ago(milliseconds: member.gap?.startAge)),
                     gap_end = \(.ago(milliseconds: member.gap?.endAge))
                 where instance = \(member.instance) and epoch = \(member.epoch)
@@ -205,7 +208,7 @@ extension RingMember {
     fileprivate static let columns: SQLStatement = """
         instance, address, http_address, zone, state, epoch, \(.age(of: "heartbeat_at")),
         \(.age(of: "stored_through")), (select id from cluster), coalesce(log_id, ''),
-        \(.age(of: "registered_at")), \(.age(of: "gap_start")), \(.age(of: "gap_end"))
+        \(.age(of: "registered_at")), \(.age(of: "gap_start")), \(.age(of: "gap_end")), log_stamp
         """
 
     fileprivate init(_ row: any SQLRow) throws {
@@ -227,6 +230,7 @@ extension RingMember {
         )
         cluster = try row.text(8)
         logID = try row.text(9)
+        logStamp = try row.integer(13)
         registeredAge = try row.age(10)
         if try row.optionalInteger(11) != nil {
             gap = LogGap(startAge: try row.age(11), endAge: try row.age(12))

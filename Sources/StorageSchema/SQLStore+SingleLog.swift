@@ -1,45 +1,71 @@
 import ClusterInterface
 import MetricsModel
 
-/// The log of a single `engram`, which has no row in the ring. Times are milliseconds since the Unix epoch.
+/// What the log of a single `engram` says of itself. Times are milliseconds since the Unix epoch.
+public struct SingleLog: Sendable, Equatable {
+    public var id: String
+    /// See `RingMember.logStamp`.
+    public var stamp: Int64
+    /// All that was taken before this time is in blocks; 0 if that is not known.
+    public var storedThrough: Int64
+
+    public init(id: String, stamp: Int64 = 0, storedThrough: Int64 = 0) {
+        self.id = id
+        self.stamp = stamp
+        self.storedThrough = storedThrough
+    }
+}
+
+/// The log of a single `engram`, which has no row in the ring.
 extension SQLStore {
-    /// Makes a log the current one, and records a loss if the samples of the last process are not all in it.
+    /// Makes a log the current one, and records a loss if log and store together lack samples.
     ///
-    /// The call may be repeated.
+    /// That is so if the log is new, damaged or an older copy, and if the store is new or an older copy. The call may
+    /// be repeated.
     ///
     /// - Parameters:
     ///   - isDamaged: Whether the replay has skipped parts of the log.
     ///   - start: When this process began to take samples.
-    public func begin(singleLog id: String, isDamaged: Bool, at start: Int64) async throws {
+    public func begin(_ log: SingleLog, isDamaged: Bool, at start: Int64) async throws {
         try await write(.cluster) { connection in
-            let known = try connection.query(
+            let last = try connection.query(
                 """
-                select log_id, log_stored_through, log_closed_at from cluster
+                select log_id, log_stamp, log_stored_through, log_closed_at from cluster
                 where log_id is not null \(.forUpdate)
                 """
-            ) { (id: try $0.text(0), start: try $0.integer(1), end: try $0.optionalInteger(2)) }
-            if let last = known.first, last.id != id || isDamaged {
-                let range = TimeRange(start: last.start, end: last.end ?? start)
+            ) { row in
+                let log = SingleLog(
+                    id: try row.text(0),
+                    stamp: try row.integer(1),
+                    storedThrough: try row.integer(2)
+                )
+                return (log: log, closedAt: try row.optionalInteger(3))
+            }.first
+            let known = last?.log.storedThrough ?? 0
+            if let last, last.log.id != log.id || last.log.stamp > log.stamp || isDamaged {
+                let range = TimeRange(start: known, end: last.closedAt ?? start)
                 try Self.record(DataLoss(arrivedIn: range, cause: .logsLost), connection)
             }
-            let stored = known.first.flatMap { $0.id == id ? $0.start : nil } ?? start
+            let flushed = TimeRange(start: known, end: max(known, log.storedThrough))
+            try Self.record(DataLoss(arrivedIn: flushed, cause: .databaseWentBack), connection)
+            let stored = last?.log.id == log.id || log.storedThrough > 0 ? flushed.end : start
             try connection.execute(
-                "update cluster set log_id = \(id), log_stored_through = \(stored), log_closed_at = null"
+                """
+                update cluster set log_id = \(log.id), log_stamp = \(log.stamp),
+                    log_stored_through = \(stored), log_closed_at = null
+                """
             )
         }
     }
 
-    /// - Parameters:
-    ///   - time: All that the process took before is in blocks.
-    ///   - closedAt: When it took its last sample; nil if it still runs.
-    public func note(singleLog id: String, storedThrough time: Int64, closedAt: Int64?) async throws
-    {
+    /// - Parameter closedAt: When the process took its last sample; nil if it still runs.
+    public func note(_ log: SingleLog, closedAt: Int64?) async throws {
         try await write(.cluster) { connection in
             _ = try connection.execute(
                 """
-                update cluster set log_closed_at = \(closedAt),
-                    log_stored_through = \(.greatest)(log_stored_through, \(time))
-                where log_id = \(id)
+                update cluster set log_closed_at = \(closedAt), log_stamp = \(log.stamp),
+                    log_stored_through = \(.greatest)(log_stored_through, \(log.storedThrough))
+                where log_id = \(log.id)
                 """
             )
         }

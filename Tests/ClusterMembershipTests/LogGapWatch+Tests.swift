@@ -8,6 +8,7 @@ extension LogGapWatch {
             instance: "a",
             logID: "1",
             isLogComplete: isLogComplete,
+            logStamp: { 0 },
             settings: MembershipSettings(),
             writeTimeout: .seconds(5),
             limits: LimitsTable(),

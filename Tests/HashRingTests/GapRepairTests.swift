@@ -32,6 +32,7 @@ import Testing
             instance: "b",
             logID: "new",
             isLogComplete: isLogComplete,
+            logStamp: 100,
             quorum: Quorum(replicationFactor: copies),
             writeMargin: margin,
             lossDelay: 10_000
@@ -72,6 +73,24 @@ import Testing
         repair.notePredecessor(Self.member("b", log: logInRing), at: 0)
         #expect(repair.gap(at: 5) == (hasGap ? LogGap(startAge: 600_005, endAge: 5) : nil))
         #expect(repair.isLogComplete == !hasGap)
+    }
+
+    @Test(arguments: [(stampInRing: 99, hasGap: false), (100, false), (101, true)])
+    func `an older copy of the log has a gap`(stampInRing: Int64, hasGap: Bool) {
+        var (repair, row) = (Self.repair(isLogComplete: true), Self.member("b", log: "new"))
+        row.logStamp = stampInRing
+        repair.notePredecessor(row, at: 0)
+        #expect(repair.isLogComplete == !hasGap)
+    }
+
+    @Test func `what was stored before a restart stays stored`() {
+        var repair = Self.repair(isLogComplete: true)
+        #expect(repair.unstoredAge(nil, at: 0) == nil)
+        repair.notePredecessor(Self.member("b", log: "new", unstored: 120_000), readTime: 7, at: 0)
+        #expect(repair.unstoredAge(nil, at: 1000) == 121_007)
+        #expect(repair.unstoredAge(6_720_000, at: 1000) == 121_007)
+        #expect(repair.unstoredAge(500, at: 1000) == 500)
+        #expect(Self.emptied().unstoredAge(nil, at: 1000) == nil)
     }
 
     @Test func `a new log is doubted until the ring says that the member is new too`() {

@@ -54,7 +54,7 @@ extension IntegrationTests.HostFaultTests {
             return answer.text.contains("its log has lost")
         }
         let doctor = try CommandRun(["doctor", "--store-url", cluster.storeURL])
-        #expect(doctor.text.contains("ingester-b came back with a new or damaged log"))
+        #expect(doctor.text.contains("ingester-b came back with a new, damaged or outdated log"))
 
         // It remembers.
         b.killNow()
@@ -67,6 +67,42 @@ extension IntegrationTests.HostFaultTests {
         }
         c.killNow()
         try Self.expect(1, in: cluster.queriers[0])
+    }
+
+    @Test(.timeLimit(.minutes(5)))
+    func `an ingester with an older copy of its disk counts as missing`() throws {
+        let cluster = try LocalCluster(ingesters: Self.quickGaps)
+        let (a, b, c) = (cluster.ingesters[0], cluster.ingesters[1], cluster.ingesters[2])
+        let snapshot = try Snapshot(of: "data", in: b)
+        a.killNow()
+        try Self.write(cluster)
+        try a.start()
+        try eventually(within: 60, "a newer stamp in the ring", every: 0.1) {
+            let newer = "instance = 'ingester-b' and log_stamp > \(snapshot.time)"
+            let query = "select count(*) from ring_members where \(newer)"
+            return try cluster.postgres.query(query, url: cluster.storeURL) == "1"
+        }
+        c.killNow()
+        try snapshot.restore()
+        #expect(try b.metric("engram_ingester_log_gap") == 1)
+        #expect(try Self.query(cluster.queriers[0]).status == 503)
+        try c.start()
+        try Self.expect(1, in: cluster.queriers[0])
+    }
+
+    @Test(.timeLimit(.minutes(5)))
+    func `a single engram whose database is an older copy says so`() throws {
+        let engram = try EngramProcess.single()
+        #expect(try engram.stop() == 0)
+        let snapshot = try Snapshot(of: "data/engram.db", in: engram)
+        #expect(try Self.push(to: engram).status == 204)
+        #expect(try engram.stop() == 0)
+        try snapshot.restore()
+        try Self.expectLoss(
+            in: engram,
+            store: ["--data-directory", engram.folder.file("data")],
+            cause: "the database went back"
+        )
     }
 
     @Test(.timeLimit(.minutes(5)))
@@ -93,8 +129,33 @@ extension IntegrationTests.HostFaultTests {
         try Self.expectLoss(in: engram, store: ["--data-directory", engram.folder.file("data")])
     }
 
+    /// A copy of a file or folder of a process, which is killed for each step and started again.
+    private struct Snapshot {
+        let process: EngramProcess
+        let path: String
+        let time: Int64
+
+        init(of name: String, in process: EngramProcess) throws {
+            process.killNow()
+            (self.process, path, time) = (process, process.folder.file(name), Moment.now)
+            try FileManager.default.copyItem(atPath: path, toPath: path + ".copy")
+            try process.start()
+        }
+
+        func restore() throws {
+            process.killNow()
+            try FileManager.default.removeItem(atPath: path)
+            try FileManager.default.moveItem(atPath: path + ".copy", toPath: path)
+            try process.start()
+        }
+    }
+
     /// Checks all reports of a loss, and that an acknowledgement ends them.
-    private static func expectLoss(in querier: EngramProcess, store: [String]) throws {
+    private static func expectLoss(
+        in querier: EngramProcess,
+        store: [String],
+        cause: String = "were lost or damaged"
+    ) throws {
         var answer = try query(querier)
         try eventually(within: 120, "an answer, but \(answer.text)", every: 0.1) {
             answer = try query(querier)
@@ -108,6 +169,7 @@ extension IntegrationTests.HostFaultTests {
         // A sender's backlog may have been among the lost samples.
         let earlier = [("query", "host_samples offset 1h")]
         #expect(try queries.get("/api/v1/query", earlier).text.contains("data loss 1"))
+        #expect(try queries.get("/api/v1/query_exemplars", earlier).text.contains("data loss 1"))
         #expect(try queries.get("/api/v1/labels").text.contains("data loss 1"))
         #expect(try queries.instant("host_samples", at: Moment.now - 86_400_000).isEmpty)
         try eventually(within: 30, "the loss in metrics and log") {
@@ -117,7 +179,7 @@ extension IntegrationTests.HostFaultTests {
         let listen = ["--http-listen", "127.0.0.1:\(querier.port)"]
         let doctor = try CommandRun(["doctor"] + store + listen)
         #expect(doctor.status == 1 && doctor.text.contains("Data loss 1"), "\(doctor.text)")
-        #expect(try CommandRun(["losses"] + store).text.contains("were lost or damaged"))
+        #expect(try CommandRun(["losses"] + store).text.contains(cause))
 
         #expect(try CommandRun(["losses", "acknowledge", "9"] + store).status == 1)
         #expect(try CommandRun(["losses", "acknowledge", "1"] + store).status == 0)

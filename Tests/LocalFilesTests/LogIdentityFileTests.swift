@@ -13,13 +13,15 @@ import Testing
     @Test func `a log keeps its name as long as it keeps its segments`() throws {
         try withDirectory { path in
             let first = try LogIdentityFile(directory: path, hasSegments: false)
-            #expect(!first.wasComplete)
-            #expect(try !LogIdentityFile(directory: path, hasSegments: true).wasComplete)
-            try first.save(isComplete: true)
+            #expect(!first.initial.isComplete)
+            #expect(try !LogIdentityFile(directory: path, hasSegments: true).initial.isComplete)
+            try first.save { $0.isComplete = true }
+            try first.save { ($0.stamp, $0.storedThrough) = (7, 5) }
             let second = try LogIdentityFile(directory: path, hasSegments: true)
-            #expect(second.id == first.id && second.wasComplete)
+            #expect(second.id == first.id && second.initial.isComplete)
+            #expect(second.initial == first.state && second.initial.stamp == 7)
             let emptied = try LogIdentityFile(directory: path, hasSegments: false)
-            #expect(emptied.id != first.id && !emptied.wasComplete)
+            #expect(emptied.id != first.id && !emptied.initial.isComplete)
         }
     }
 
@@ -27,9 +29,11 @@ import Testing
         throws
     {
         try withDirectory { path in
-            #expect(try LogIdentityFile(directory: path, hasSegments: true).wasComplete)
+            #expect(try LogIdentityFile(directory: path, hasSegments: true).initial.isComplete)
+            try Data("ab complete\n".utf8).write(to: URL(filePath: path + "/identity"))
+            #expect(try LogIdentityFile(directory: path, hasSegments: true).id == "ab")
             try Data([0, 0, 0xFF]).write(to: URL(filePath: path + "/identity"))
-            #expect(try !LogIdentityFile(directory: path, hasSegments: true).wasComplete)
+            #expect(try !LogIdentityFile(directory: path, hasSegments: true).initial.isComplete)
         }
     }
 }

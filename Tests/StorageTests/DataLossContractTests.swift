@@ -38,16 +38,37 @@ import Testing
         kind: StoreKind
     ) async throws {
         try await kind.withStore { store in
-            try await store.begin(singleLog: "1", isDamaged: false, at: 100)
-            try await store.note(singleLog: "1", storedThrough: 200, closedAt: 200)
-            try await store.begin(singleLog: "2", isDamaged: false, at: 300)
-            try await store.note(singleLog: "2", storedThrough: 350, closedAt: nil)
-            try await store.begin(singleLog: "2", isDamaged: false, at: 400)
+            try await store.begin(SingleLog(id: "1"), isDamaged: false, at: 100)
+            try await store.note(SingleLog(id: "1", storedThrough: 200), closedAt: 200)
+            try await store.begin(SingleLog(id: "2"), isDamaged: false, at: 300)
+            try await store.note(SingleLog(id: "2", storedThrough: 350), closedAt: nil)
+            try await store.begin(SingleLog(id: "2"), isDamaged: false, at: 400)
             #expect(try await store.allLosses().isEmpty)
-            try await store.begin(singleLog: "3", isDamaged: false, at: 500)
+            try await store.begin(SingleLog(id: "3"), isDamaged: false, at: 500)
             #expect(try await store.allLosses().map(\.range) == [loss(350, 500).range])
-            try await store.begin(singleLog: "3", isDamaged: true, at: 600)
+            try await store.begin(SingleLog(id: "3"), isDamaged: true, at: 600)
             #expect(try await store.allLosses().map(\.range) == [loss(350, 600).range])
+        }
+    }
+
+    @Test(arguments: StoreKind.available)
+    func `an older copy of the log or of the store is a loss, once`(kind: StoreKind) async throws {
+        try await kind.withStore { store in
+            let log = SingleLog(id: "1", stamp: 7, storedThrough: 200)
+            try await store.begin(SingleLog(id: "1"), isDamaged: false, at: 100)
+            try await store.note(log, closedAt: nil)
+            try await store.begin(log, isDamaged: false, at: 300)
+            #expect(try await store.allLosses().isEmpty)
+            for start: Int64 in [400, 500] {
+                try await store.begin(SingleLog(id: "1", stamp: 6), isDamaged: false, at: start)
+            }
+            for start: Int64 in [800, 900] {
+                let ahead = SingleLog(id: "1", stamp: 9, storedThrough: 700)
+                try await store.begin(ahead, isDamaged: false, at: start)
+            }
+            let losses = try await store.allLosses()
+            #expect(losses.map(\.cause) == [.logsLost, .databaseWentBack])
+            #expect(losses.map(\.range) == [loss(200, 400).range, loss(200, 700).range])
         }
     }
 
@@ -63,9 +84,10 @@ import Testing
             #expect(member.cluster.count == 32 && member.logID == "1")
             let gap = try #require(try await store.members().first?.gap)
             #expect(gap.startAge >= 899_999 && (299_999..<899_999).contains(gap.endAge))
-            member.gap = nil
+            (member.gap, member.logStamp) = (nil, 7)
             try await store.heartbeat(member)
             #expect(try await store.members().map(\.gap) == [nil])
+            #expect(try await store.members().map(\.logStamp) == [7])
         }
     }
 }

@@ -49,6 +49,8 @@ import Testing
             try await store.heartbeat(current)
             // A process that takes the identity has not reported it yet.
             #expect(try await store.register(member()).unstoredAge == nil)
+            current.unstoredAge = 5000
+            #expect(try await store.register(current).unstoredAge ?? 0 >= 4999)
         }
     }
 

@@ -148,6 +148,8 @@ final class IngesterMachine: @unchecked Sendable {
             instance: name,
             logID: identity.id,
             isLogComplete: identity.isComplete,
+            // No simulated disk is replaced by an older copy.
+            logStamp: { 0 },
             settings: cluster.settings.membership,
             writeTimeout: RemoteIngester.writeTimeout,
             limits: limits,

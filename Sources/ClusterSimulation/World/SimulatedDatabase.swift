@@ -342,6 +342,7 @@ final class SimulatedDatabase: @unchecked Sendable {
             heartbeatAt: now,
             registeredAt: members[member.instance]?.registeredAt ?? now
         )
+        members[member.instance]?.storedThrough = member.unstoredAge.map { now - $0 }
         return member
     }
 
@@ -354,6 +355,7 @@ final class SimulatedDatabase: @unchecked Sendable {
         members[member.instance]?.member.tokens = member.tokens
         members[member.instance]?.member.deletionsSeen = member.deletionsSeen
         members[member.instance]?.member.gap = member.gap
+        members[member.instance]?.member.logStamp = member.logStamp
         members[member.instance]?.heartbeatAt = now
         members[member.instance]?.storedThrough = member.unstoredAge.map { now - $0 }
     }
