@@ -21,7 +21,7 @@ SWIFT_FILES := Sources Tests Benchmarks/EngineBenchmarks Benchmarks/HotPaths Ben
 
 # What checks the web interface: formatter, linter, types, and a driver for Chromium.
 WEB_TOOLS := .build/web-tools/bin
-WEB_FILES := Sources/WebInterface/page Tests/WebInterfaceTests deno.json
+WEB_FILES := Sources/Network/WebInterface/page Tests/System/WebInterfaceTests deno.json
 
 .PHONY: help run build build-tests test test-web web-tools nightly fuzz simulate chaos outage sanitize lint format cluster cluster-stop bench bench-secure bench-neighbour bench-flood bench-ingest bench-queries bench-series bench-months bench-rules bench-web docs dependencies test-dependencies
 
@@ -54,8 +54,8 @@ web-tools:
 	@scripts/install-web-tools
 
 test-web: web-tools ## test the web interface in Chromium, with the debug build
-	$(WEB_TOOLS)/deno test --quiet --no-check --allow-read Tests/WebInterfaceTests
-	$(WEB_TOOLS)/python Tests/WebInterfaceTests/run.py
+	$(WEB_TOOLS)/deno test --quiet --no-check --allow-read Tests/System/WebInterfaceTests
+	$(WEB_TOOLS)/python Tests/System/WebInterfaceTests/run.py
 
 # What takes too long for each change. All of it runs, whatever fails.
 nightly: ## long simulation, chaos, outage, sanitizers and fuzzing
@@ -133,7 +133,7 @@ bench-secure bench-neighbour bench-flood bench-series bench-months bench-ingest 
 bench-web: web-tools ## how quick the pages of the web interface are, in Chromium
 	swift build $(RELEASE) --product engram
 	ENGRAM_BIN_DIR=$(CURDIR)/.build/release ENGRAM_TEST_GOALS=1 \
-		$(WEB_TOOLS)/python Tests/WebInterfaceTests/run.py -k 'test_5_times or rules_are_listed'
+		$(WEB_TOOLS)/python Tests/System/WebInterfaceTests/run.py -k 'test_5_times or rules_are_listed'
 
 docs: build-tests ## write the generated pages of docs/
 	ENGRAM_WRITE_DOCS=1 scripts/run-tests "ConfigurationReference|FunctionReference|LimitsPage|APIReference|CapacityModelTests"

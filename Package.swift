@@ -1,17 +1,356 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-/// The settings of every target of ours.
-let strict: [SwiftSetting] = [
-    .enableUpcomingFeature("ExistentialAny"),
-    .enableUpcomingFeature("InternalImportsByDefault"),
-    .enableUpcomingFeature("MemberImportVisibility"),
-    .treatAllWarnings(as: .error),
-]
+// MARK: Products of other packages
 
-/// Core and roles call each other for each series: generic code is specialised across their borders.
-let fast: [SwiftSetting] =
-    strict + [.unsafeFlags(["-cross-module-optimization"], .when(configuration: .release))]
+let argumentParser = product("ArgumentParser", "swift-argument-parser")
+let configuration = product("Configuration", "swift-configuration")
+let httpClient = product("AsyncHTTPClient", "async-http-client")
+let httpTypes = product("HTTPTypes", "swift-http-types")
+let hummingbird = product("Hummingbird", "hummingbird")
+let hummingbirdCore = product("HummingbirdCore", "hummingbird")
+let hummingbirdHTTP2 = product("HummingbirdHTTP2", "hummingbird")
+let hummingbirdTesting = product("HummingbirdTesting", "hummingbird")
+let lifecycle = product("ServiceLifecycle", "swift-service-lifecycle")
+let logging = product("Logging", "swift-log")
+let metrics = product("CoreMetrics", "swift-metrics")
+let nioCore = product("NIOCore", "swift-nio")
+let nioEmbedded = product("NIOEmbedded", "swift-nio")
+let nioHPACK = product("NIOHPACK", "swift-nio-http2")
+let nioHTTP1 = product("NIOHTTP1", "swift-nio")
+let nioHTTP2 = product("NIOHTTP2", "swift-nio-http2")
+let nioPosix = product("NIOPosix", "swift-nio")
+let nioSSL = product("NIOSSL", "swift-nio-ssl")
+let nioTLS = product("NIOTLS", "swift-nio")
+let unixSignals = product("UnixSignals", "swift-service-lifecycle")
+let yams = product("Yams", "Yams")
+
+// MARK: Layers, from the lowest
+
+let cLibraries = layer("CLibraries") {
+    systemLibrary("CCrypto", pkgConfig: "libcrypto", apt: "libssl-dev")
+    systemLibrary("CLibpq", pkgConfig: "libpq", apt: "libpq-dev")
+    systemLibrary("CSnappy", pkgConfig: nil, apt: "libsnappy-dev")
+    systemLibrary("CSQLite", pkgConfig: "sqlite3", apt: "libsqlite3-dev")
+    systemLibrary("CZlib", pkgConfig: "zlib", apt: "zlib1g-dev")
+    systemLibrary("CZstd", pkgConfig: "libzstd", apt: "libzstd-dev")
+    shim("CHashing", linking: [])
+    shim("CJemalloc", linking: ["jemalloc"])
+    shim("CRE2", linking: ["re2"])
+    shim("CResolver", linking: ["resolv"])
+}
+
+let core = layer("Core") {
+    fast("MetricsModel", ["CHashing", "CRE2"])
+    fast("ChunkCoding", ["MetricsModel"])
+    fast("BlockFormat", ["CHashing", "CZstd", "ChunkCoding", "MetricsModel"])
+    fast("HeadStorage", ["CHashing", "ChunkCoding", "MetricsModel"])
+    fast("WriteAheadLog", ["CHashing", "MetricsModel"])
+    fast("HashRing", ["MetricsModel"])
+    fast("PromQL", ["CHashing", "MetricsModel"])
+    plain("AccessControl", ["CCrypto", "MetricsModel"])
+    tests("MetricsModelTests", ["MetricsModel"])
+    tests("ChunkCodingTests", ["ChunkCoding", "MetricsModel"], exclude: ["Golden"])
+    tests("BlockFormatTests", ["BlockFormat", "CZstd", "MetricsModel"], exclude: ["Golden"])
+    tests("HeadStorageTests", ["ChunkCoding", "ClusterInterface", "HeadStorage", "MetricsModel"])
+    tests("WriteAheadLogTests", ["MetricsModel", "WriteAheadLog"], exclude: ["Golden"])
+    tests("HashRingTests", ["HashRing"])
+    tests("PromQLTests", ["MetricsModel", "PromQL"])
+    tests("AccessControlTests", ["AccessControl", "MetricsModel"])
+}
+
+let formats = layer("Formats") {
+    fast("RemoteWrite", ["CHashing", "CSnappy", "MetricsModel"])
+    plain("YAMLCoding", ["MetricsModel", yams])
+    tests("RemoteWriteTests", ["MetricsModel", "RemoteWrite"])
+    tests("YAMLCodingTests", ["MetricsModel", "YAMLCoding"])
+}
+
+let cluster = layer("Cluster") {
+    fast("ClusterInterface", ["BlockFormat", "ChunkCoding", "HashRing", "MetricsModel"])
+    fast("ClusterMembership", ["ClusterInterface", "HashRing", "MetricsModel"])
+    tests(
+        "ClusterInterfaceTests",
+        [
+            "ClusterInterface", "ClusterTransport", "Distribution", "EmbeddedStorage", "HashRing",
+            "Ingestion", "LocalFiles", "MetricsModel", "Querying", "StorageSchema", logging,
+        ]
+    )
+    tests(
+        "ClusterMembershipTests",
+        ["ClusterInterface", "ClusterMembership", "HashRing", "MetricsModel"]
+    )
+}
+
+let roles = layer("Roles") {
+    fast(
+        "Distribution",
+        ["CHashing", "ClusterInterface", "HashRing", "MetricsModel", "RemoteWrite", metrics]
+    )
+    fast(
+        "Ingestion",
+        [
+            "BlockFormat", "ChunkCoding", "ClusterInterface", "HashRing", "HeadStorage",
+            "MetricsModel", "WriteAheadLog", metrics,
+        ]
+    )
+    fast(
+        "Querying",
+        ["BlockFormat", "ChunkCoding", "ClusterInterface", "MetricsModel", "PromQL", metrics]
+    )
+    fast("Compaction", ["BlockFormat", "ClusterInterface", "MetricsModel", metrics])
+    fast("Ruling", ["CHashing", "ClusterInterface", "MetricsModel", "PromQL", "YAMLCoding"])
+    tests(
+        "DistributionTests",
+        ["ClusterInterface", "Distribution", "HashRing", "MetricsModel", "RemoteWrite", metrics]
+    )
+    tests(
+        "IngestionTests",
+        [
+            "BlockFormat", "ChunkCoding", "ClusterInterface", "HeadStorage", "Ingestion",
+            "MetricsModel", "WriteAheadLog",
+        ]
+    )
+    tests(
+        "QueryingTests",
+        ["BlockFormat", "ChunkCoding", "ClusterInterface", "MetricsModel", "PromQL", "Querying"]
+    )
+    tests(
+        "CompactionTests",
+        [
+            "BlockFormat", "ClusterInterface", "Compaction", "EmbeddedStorage", "Ingestion",
+            "LocalFiles", "MetricsModel", "PromQL", "Querying", "StorageSchema",
+        ]
+    )
+    tests(
+        "RulingTests",
+        ["ClusterInterface", "MetricsModel", "PromQL", "QueryScripts", "RuleScripts", "Ruling"]
+    )
+}
+
+let storage = layer("Storage") {
+    Target.target(
+        name: "SchemaMigrations",
+        path: "migrations",
+        resources: [.embedInCode("sql")],
+        swiftSettings: strict()
+    )
+    plain("StorageSchema", ["ClusterInterface", "HashRing", "MetricsModel", "SchemaMigrations"])
+    plain("LocalFiles", ["CHashing", "ClusterInterface", "MetricsModel", "WriteAheadLog", metrics])
+    plain(
+        "PostgresStorage",
+        ["CLibpq", "ClusterInterface", "MetricsModel", "SchemaMigrations", "StorageSchema"]
+    )
+    plain(
+        "EmbeddedStorage",
+        [
+            "CSQLite", "ClusterInterface", "LocalFiles", "MetricsModel", "SchemaMigrations",
+            "StorageSchema",
+        ]
+    )
+    tests(
+        "StorageSchemaTests",
+        ["ClusterInterface", "MetricsModel", "SchemaMigrations", "StorageSchema"]
+    )
+    tests("LocalFilesTests", ["ClusterInterface", "LocalFiles", "MetricsModel", "WriteAheadLog"])
+    tests(
+        "PostgresStorageTests",
+        [
+            "ClusterInterface", "HashRing", "MetricsModel", "PostgresStorage", "SchemaMigrations",
+            "StorageSchema",
+        ]
+    )
+    tests(
+        "StorageTests",
+        [
+            "ClusterInterface", "EmbeddedStorage", "HashRing", "MetricsModel", "PostgresStorage",
+            "SchemaMigrations", "StorageSchema",
+        ]
+    )
+}
+
+let network = layer("Network") {
+    fast(
+        "ClusterTransport",
+        [
+            "ChunkCoding", "ClusterInterface", "MetricsModel", "PromQL", logging, nioCore, nioHPACK,
+            nioHTTP2, nioPosix, nioSSL, nioTLS,
+        ]
+    )
+    // The files are text in the executable; `files.c` names them.
+    Target.target(name: "WebInterface", exclude: ["page"])
+    fast(
+        "PrometheusAPI",
+        [
+            "AccessControl", "CZlib", "CZstd", "ChunkCoding", "ClusterInterface", "Compaction",
+            "Distribution", "HashRing", "Ingestion", "MetricsModel", "PromQL", "Querying",
+            "RemoteWrite", "Ruling", "WebInterface", metrics, httpTypes, hummingbird,
+            hummingbirdCore, hummingbirdHTTP2, logging, nioCore, nioHTTP1, nioHTTP2, nioTLS,
+            lifecycle,
+        ]
+    )
+    plain(
+        "QueryClient",
+        ["AccessControl", "MetricsModel", httpClient, nioSSL, nioCore, nioHTTP1, nioPosix]
+    )
+    tests(
+        "ClusterTransportTests",
+        [
+            "ChunkCoding", "ClusterInterface", "ClusterTransport", "MetricsModel", logging, nioCore,
+            nioEmbedded, nioHPACK, nioHTTP2, nioPosix,
+        ],
+        exclude: ["Recorded"]
+    )
+    tests(
+        "PrometheusAPITests",
+        [
+            "AccessControl", "CZlib", "CZstd", "ChunkCoding", "ClusterInterface",
+            "ClusterTransport", "Compaction", "Distribution", "EmbeddedStorage", "HashRing",
+            "Ingestion", "MetricsModel", "PromQL", "PrometheusAPI", "QueryClient", "Querying",
+            "RemoteWrite", "RuleScripts", "Ruling", "StorageSchema", httpTypes, hummingbird,
+            hummingbirdCore, hummingbirdHTTP2, hummingbirdTesting, logging, nioCore, nioEmbedded,
+            nioPosix, yams,
+        ]
+    )
+    tests("QueryClientTests", ["MetricsModel", "QueryClient", httpClient, nioCore, nioPosix])
+}
+
+let process = layer("Process") {
+    plain(
+        "ServiceSupport",
+        [
+            "AccessControl", "ClusterInterface", "Compaction", "Distribution", "Ingestion",
+            "MetricsModel", "PromQL", "Querying", "RemoteWrite", "YAMLCoding", configuration,
+            metrics, logging, lifecycle, unixSignals,
+        ]
+    )
+    plain(
+        "Services",
+        [
+            "AccessControl", "CResolver", "ClusterInterface", "ClusterMembership",
+            "ClusterTransport", "Compaction", "Distribution", "EmbeddedStorage", "HashRing",
+            "Ingestion", "LocalFiles", "MetricsModel", "PostgresStorage", "PromQL", "PrometheusAPI",
+            "QueryClient", "Querying", "RemoteWrite", "Ruling", "ServiceSupport", "StorageSchema",
+            httpClient, metrics, logging, nioCore, nioHTTP1, nioPosix, nioSSL, lifecycle,
+        ]
+    )
+    tests(
+        "ServiceSupportTests",
+        [
+            "ClusterInterface", "Ingestion", "MetricsModel", "ServiceSupport", metrics, logging,
+            lifecycle,
+        ],
+        exclude: ["Cortex"]
+    )
+    tests(
+        "ServicesTests",
+        [
+            "AccessControl", "ClusterInterface", "EmbeddedStorage", "Ingestion", "MetricsModel",
+            "PrometheusAPI", "RuleScripts", "Ruling", "ServiceSupport", "Services", "StorageSchema",
+            logging, lifecycle,
+        ]
+    )
+}
+
+let tools = layer("Tools") {
+    fast(
+        "QueryScripts",
+        [
+            "BlockFormat", "ChunkCoding", "ClusterInterface", "HeadStorage", "MetricsModel",
+            "PromQL", "Querying",
+        ]
+    )
+    plain(
+        "RuleScripts",
+        [
+            "ClusterInterface", "MetricsModel", "PromQL", "QueryScripts", "Querying", "Ruling",
+            "YAMLCoding",
+        ]
+    )
+    plain("BlockInspection", ["BlockFormat", "ClusterInterface", "MetricsModel"])
+    plain("CapacityPlanning", ["HashRing"])
+    plain(
+        "Diagnosis",
+        [
+            "ClusterInterface", "HashRing", "MetricsModel", "QueryClient", "Querying",
+            "ServiceSupport", "StorageSchema",
+        ]
+    )
+    plain(
+        "Commands",
+        [
+            "AccessControl", "BlockInspection", "CapacityPlanning", "ClusterInterface",
+            "Compaction", "Diagnosis", "HashRing", "MetricsModel", "PromQL", "PrometheusAPI",
+            "QueryClient", "QueryScripts", "RemoteWrite", "RuleScripts", "Ruling", "ServiceSupport",
+            "Services", argumentParser,
+        ]
+    )
+    tests(
+        "QueryScriptsTests",
+        ["MetricsModel", "PromQL", "QueryScripts", "Querying"],
+        exclude: ["Scripts"]
+    )
+    tests(
+        "BlockInspectionTests",
+        ["BlockFormat", "BlockInspection", "ClusterInterface", "MetricsModel"]
+    )
+    tests("CapacityPlanningTests", ["CapacityPlanning"])
+    tests(
+        "DiagnosisTests",
+        ["ClusterInterface", "Diagnosis", "HashRing", "MetricsModel", "StorageSchema"]
+    )
+    tests(
+        "CommandsTests",
+        [
+            "BlockInspection", "CapacityPlanning", "Commands", "MetricsModel", "QueryClient",
+            argumentParser,
+        ]
+    )
+}
+
+let executables = layer("Executables") {
+    executable("engram", ["CJemalloc", "Commands"])
+    executable("engram-distributor", ["CJemalloc", "Services"])
+    executable("engram-ingester", ["CJemalloc", "Services"])
+    executable("engram-querier", ["CJemalloc", "Services"])
+}
+
+let support = layer("Support", in: "Tests") {
+    plain("TestSupport", ["CSnappy"])
+    plain("QueryFuzzing", ["MetricsModel", "PromQL"])
+    plain(
+        "ClusterSimulation",
+        [
+            "ChunkCoding", "ClusterInterface", "ClusterMembership", "Compaction", "Distribution",
+            "HashRing", "Ingestion", "MetricsModel", "PromQL", "Querying", "TestSupport",
+            "WriteAheadLog",
+        ]
+    )
+    executable("engram-simulation", ["ClusterSimulation", argumentParser])
+}
+
+let system = layer("System") {
+    tests("ArchitectureTests", [])
+    tests("ClusterSimulationTests", ["ClusterSimulation"])
+    tests("DifferentialTests", ["MetricsModel", "PromQL", "QueryFuzzing", "RemoteWrite"])
+    tests(
+        "FuzzTests",
+        [
+            "AccessControl", "BlockFormat", "ChunkCoding", "ClusterInterface", "ClusterTransport",
+            "HeadStorage", "MetricsModel", "PromQL", "RemoteWrite", "Ruling", "WriteAheadLog",
+            nioCore,
+        ]
+    )
+    tests(
+        "IntegrationTests",
+        [
+            "MetricsModel", "RemoteWrite", "engram", "engram-distributor", "engram-ingester",
+            "engram-querier",
+        ]
+    )
+    tests("QueryFuzzingTests", ["MetricsModel", "PromQL", "QueryFuzzing"])
+    tests("TestRunnerTests", [])
+}
 
 let package = Package(
     name: "engram",
@@ -31,611 +370,107 @@ let package = Package(
         .executable(name: "engram-querier", targets: ["engram-querier"]),
     ],
     dependencies: [
-        .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
+        .package(
+            url: "https://github.com/apple/swift-argument-parser",
+            .upToNextMinor(from: "1.8.2")
+        ),
         .package(
             url: "https://github.com/apple/swift-configuration",
-            from: "1.4.0",
+            .upToNextMinor(from: "1.4.0"),
             traits: ["YAML", "CommandLineArguments"]
         ),
-        .package(url: "https://github.com/apple/swift-http-types", from: "1.8.0"),
-        .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
-        .package(url: "https://github.com/apple/swift-metrics", from: "2.13.0"),
-        .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
-        .package(url: "https://github.com/apple/swift-nio-http2", from: "1.46.0"),
-        .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.6"),
-        .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1"),
-        .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
-        .package(url: "https://github.com/swift-server/async-http-client", from: "1.37.0"),
-        .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
+        .package(url: "https://github.com/apple/swift-http-types", .upToNextMinor(from: "1.8.0")),
+        .package(url: "https://github.com/apple/swift-log", .upToNextMinor(from: "1.16.2")),
+        .package(url: "https://github.com/apple/swift-metrics", .upToNextMinor(from: "2.13.0")),
+        .package(url: "https://github.com/apple/swift-nio", .upToNextMinor(from: "2.101.2")),
+        .package(url: "https://github.com/apple/swift-nio-http2", .upToNextMinor(from: "1.46.0")),
+        .package(url: "https://github.com/apple/swift-nio-ssl", .upToNextMinor(from: "2.37.6")),
+        .package(
+            url: "https://github.com/hummingbird-project/hummingbird",
+            .upToNextMinor(from: "2.28.1")
+        ),
+        .package(url: "https://github.com/jpsim/Yams", .upToNextMinor(from: "6.2.2")),
+        .package(
+            url: "https://github.com/swift-server/async-http-client",
+            .upToNextMinor(from: "1.37.0")
+        ),
+        .package(
+            url: "https://github.com/swift-server/swift-service-lifecycle",
+            .upToNextMinor(from: "2.13.0")
+        ),
     ],
     targets: [
-        // C libraries
-        .systemLibrary(name: "CCrypto", pkgConfig: "libcrypto", providers: [.apt(["libssl-dev"])]),
-        .target(name: "CHashing"),
-        .target(name: "CRE2", linkerSettings: [.linkedLibrary("re2")]),
-        .target(name: "CJemalloc", linkerSettings: [.linkedLibrary("jemalloc")]),
-        .systemLibrary(name: "CLibpq", pkgConfig: "libpq", providers: [.apt(["libpq-dev"])]),
-        .target(name: "CResolver", linkerSettings: [.linkedLibrary("resolv")]),
-        .systemLibrary(name: "CSnappy", providers: [.apt(["libsnappy-dev"])]),
-        .systemLibrary(
-            name: "CSQLite",
-            pkgConfig: "sqlite3",
-            providers: [.apt(["libsqlite3-dev"])]
-        ),
-        .systemLibrary(name: "CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
-        .systemLibrary(name: "CZstd", pkgConfig: "libzstd", providers: [.apt(["libzstd-dev"])]),
-
-        // Pure core
-        .target(name: "MetricsModel", dependencies: ["CHashing", "CRE2"], swiftSettings: fast),
-        .target(name: "ChunkCoding", dependencies: ["MetricsModel"], swiftSettings: fast),
-        .target(
-            name: "BlockFormat",
-            dependencies: ["CHashing", "CZstd", "ChunkCoding", "MetricsModel"],
-            swiftSettings: fast
-        ),
-        .target(
-            name: "HeadStorage",
-            dependencies: ["CHashing", "ChunkCoding", "MetricsModel"],
-            swiftSettings: fast
-        ),
-        .target(
-            name: "WriteAheadLog",
-            dependencies: ["CHashing", "MetricsModel"],
-            swiftSettings: fast
-        ),
-        .target(name: "HashRing", dependencies: ["MetricsModel"], swiftSettings: fast),
-        .target(
-            name: "RemoteWrite",
-            dependencies: ["CHashing", "CSnappy", "MetricsModel"],
-            swiftSettings: fast
-        ),
-        .target(name: "PromQL", dependencies: ["CHashing", "MetricsModel"], swiftSettings: fast),
-
-        .target(
-            name: "YAMLCoding",
-            dependencies: ["MetricsModel", .product(name: "Yams", package: "Yams")],
-            swiftSettings: strict
-        ),
-        .target(
-            name: "AccessControl",
-            dependencies: ["CCrypto", "MetricsModel"],
-            swiftSettings: strict
-        ),
-
-        // Seam
-        .target(
-            name: "ClusterInterface",
-            dependencies: ["BlockFormat", "ChunkCoding", "HashRing", "MetricsModel"],
-            swiftSettings: fast
-        ),
-
-        // Roles
-        .target(
-            name: "ClusterMembership",
-            dependencies: ["ClusterInterface", "HashRing", "MetricsModel"],
-            swiftSettings: fast
-        ),
-        .target(
-            name: "Distribution",
-            dependencies: [
-                "CHashing", "ClusterInterface", "HashRing", "MetricsModel", "RemoteWrite",
-                .product(name: "CoreMetrics", package: "swift-metrics"),
-            ],
-            swiftSettings: fast
-        ),
-        .target(
-            name: "Ingestion",
-            dependencies: [
-                "BlockFormat", "ChunkCoding", "ClusterInterface", "HashRing", "HeadStorage",
-                "MetricsModel", "WriteAheadLog",
-                .product(name: "CoreMetrics", package: "swift-metrics"),
-            ],
-            swiftSettings: fast
-        ),
-        .target(
-            name: "Compaction",
-            dependencies: [
-                "BlockFormat", "ClusterInterface", "MetricsModel",
-                .product(name: "CoreMetrics", package: "swift-metrics"),
-            ],
-            swiftSettings: fast
-        ),
-        .target(
-            name: "Querying",
-            dependencies: [
-                "BlockFormat", "ChunkCoding", "ClusterInterface", "MetricsModel", "PromQL",
-                .product(name: "CoreMetrics", package: "swift-metrics"),
-            ],
-            swiftSettings: fast
-        ),
-        .target(
-            name: "Ruling",
-            dependencies: ["CHashing", "ClusterInterface", "MetricsModel", "PromQL", "YAMLCoding"],
-            swiftSettings: fast
-        ),
-        .target(
-            name: "RuleScripts",
-            dependencies: [
-                "ClusterInterface", "MetricsModel", "PromQL", "QueryScripts", "Querying", "Ruling",
-                "YAMLCoding",
-            ],
-            swiftSettings: strict
-        ),
-        .target(
-            name: "QueryScripts",
-            dependencies: [
-                "BlockFormat", "ChunkCoding", "ClusterInterface", "HeadStorage", "MetricsModel",
-                "PromQL", "Querying",
-            ],
-            swiftSettings: fast
-        ),
-
-        // Edges
-        .target(
-            name: "PrometheusAPI",
-            dependencies: [
-                "AccessControl", "CZlib", "CZstd", "ChunkCoding", "ClusterInterface", "Compaction",
-                "Distribution", "HashRing", "Ingestion", "MetricsModel", "PromQL", "Querying",
-                "RemoteWrite", "Ruling", "WebInterface",
-                .product(name: "CoreMetrics", package: "swift-metrics"),
-                .product(name: "HTTPTypes", package: "swift-http-types"),
-                .product(name: "Hummingbird", package: "hummingbird"),
-                .product(name: "HummingbirdCore", package: "hummingbird"),
-                .product(name: "HummingbirdHTTP2", package: "hummingbird"),
-                .product(name: "Logging", package: "swift-log"),
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOHTTP1", package: "swift-nio"),
-                .product(name: "NIOHTTP2", package: "swift-nio-http2"),
-                .product(name: "NIOTLS", package: "swift-nio"),
-                .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
-            ],
-            swiftSettings: fast
-        ),
-        // The files are text in the executable; `files.c` names them.
-        .target(name: "WebInterface", exclude: ["page"]),
-        .target(
-            name: "BlockInspection",
-            dependencies: ["BlockFormat", "ClusterInterface", "MetricsModel"],
-            swiftSettings: strict
-        ),
-        .target(name: "CapacityPlanning", dependencies: ["HashRing"], swiftSettings: strict),
-        .target(
-            name: "Diagnosis",
-            dependencies: [
-                "ClusterInterface", "HashRing", "MetricsModel", "QueryClient", "Querying",
-                "ServiceSupport", "StorageSchema",
-            ],
-            swiftSettings: strict
-        ),
-        .target(
-            name: "QueryClient",
-            dependencies: [
-                "AccessControl", "MetricsModel",
-                .product(name: "AsyncHTTPClient", package: "async-http-client"),
-                .product(name: "NIOSSL", package: "swift-nio-ssl"),
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOHTTP1", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-            ],
-            swiftSettings: strict
-        ),
-        .target(
-            name: "ClusterTransport",
-            dependencies: [
-                "ChunkCoding", "ClusterInterface", "MetricsModel", "PromQL",
-                .product(name: "Logging", package: "swift-log"),
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOHPACK", package: "swift-nio-http2"),
-                .product(name: "NIOHTTP2", package: "swift-nio-http2"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-                .product(name: "NIOSSL", package: "swift-nio-ssl"),
-                .product(name: "NIOTLS", package: "swift-nio"),
-            ],
-            swiftSettings: fast
-        ),
-        .target(
-            name: "SchemaMigrations",
-            path: "migrations",
-            resources: [.embedInCode("sql")],
-            swiftSettings: strict
-        ),
-        .target(
-            name: "StorageSchema",
-            dependencies: ["ClusterInterface", "HashRing", "MetricsModel", "SchemaMigrations"],
-            swiftSettings: strict
-        ),
-        .target(
-            name: "PostgresStorage",
-            dependencies: [
-                "CLibpq", "ClusterInterface", "MetricsModel", "SchemaMigrations", "StorageSchema",
-            ],
-            swiftSettings: strict
-        ),
-        .target(
-            name: "EmbeddedStorage",
-            dependencies: [
-                "CSQLite", "ClusterInterface", "LocalFiles", "MetricsModel", "SchemaMigrations",
-                "StorageSchema",
-            ],
-            swiftSettings: strict
-        ),
-        .target(
-            name: "LocalFiles",
-            dependencies: [
-                "CHashing", "ClusterInterface", "MetricsModel", "WriteAheadLog",
-                .product(name: "CoreMetrics", package: "swift-metrics"),
-            ],
-            swiftSettings: strict
-        ),
-        .target(
-            name: "ServiceSupport",
-            dependencies: [
-                "AccessControl", "ClusterInterface", "Compaction", "Distribution", "Ingestion",
-                "MetricsModel", "PromQL", "Querying", "RemoteWrite", "YAMLCoding",
-                .product(name: "Configuration", package: "swift-configuration"),
-                .product(name: "CoreMetrics", package: "swift-metrics"),
-                .product(name: "Logging", package: "swift-log"),
-                .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
-                .product(name: "UnixSignals", package: "swift-service-lifecycle"),
-            ],
-            swiftSettings: strict
-        ),
-
-        // Wiring
-        .target(
-            name: "Services",
-            dependencies: [
-                "AccessControl", "CResolver", "ClusterInterface", "ClusterMembership",
-                "ClusterTransport",
-                "Compaction", "Distribution", "EmbeddedStorage", "HashRing", "Ingestion",
-                "LocalFiles", "MetricsModel", "PostgresStorage", "PromQL", "PrometheusAPI",
-                "QueryClient", "Querying", "RemoteWrite", "Ruling", "ServiceSupport",
-                "StorageSchema",
-                .product(name: "AsyncHTTPClient", package: "async-http-client"),
-                .product(name: "CoreMetrics", package: "swift-metrics"),
-                .product(name: "Logging", package: "swift-log"),
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOHTTP1", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-                .product(name: "NIOSSL", package: "swift-nio-ssl"),
-                .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
-            ],
-            swiftSettings: strict
-        ),
-        .target(
-            name: "Commands",
-            dependencies: [
-                "AccessControl", "BlockInspection", "CapacityPlanning", "ClusterInterface",
-                "Compaction", "Diagnosis", "HashRing", "MetricsModel", "PromQL", "PrometheusAPI",
-                "QueryClient", "QueryScripts", "RemoteWrite", "RuleScripts", "Ruling",
-                "ServiceSupport", "Services",
-                .product(name: "ArgumentParser", package: "swift-argument-parser"),
-            ],
-            swiftSettings: strict
-        ),
-        .executableTarget(
-            name: "engram",
-            dependencies: ["CJemalloc", "Commands"],
-            swiftSettings: strict
-        ),
-        .executableTarget(
-            name: "engram-distributor",
-            dependencies: ["CJemalloc", "Services"],
-            swiftSettings: strict
-        ),
-        .executableTarget(
-            name: "engram-ingester",
-            dependencies: ["CJemalloc", "Services"],
-            swiftSettings: strict
-        ),
-        .executableTarget(
-            name: "engram-querier",
-            dependencies: ["CJemalloc", "Services"],
-            swiftSettings: strict
-        ),
-
-        // Tests
-        .target(name: "TestSupport", dependencies: ["CSnappy"], swiftSettings: strict),
-        .target(
-            name: "QueryFuzzing",
-            dependencies: ["MetricsModel", "PromQL"],
-            swiftSettings: strict
-        ),
-        .target(
-            name: "ClusterSimulation",
-            dependencies: [
-                "ChunkCoding", "ClusterInterface", "ClusterMembership", "Compaction",
-                "Distribution", "HashRing", "Ingestion", "MetricsModel", "PromQL", "Querying",
-                "TestSupport",
-                "WriteAheadLog",
-            ],
-            swiftSettings: strict
-        ),
-        .executableTarget(
-            name: "engram-simulation",
-            dependencies: [
-                "ClusterSimulation",
-                .product(name: "ArgumentParser", package: "swift-argument-parser"),
-            ],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "ClusterSimulationTests",
-            dependencies: ["ClusterSimulation"],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "QueryFuzzingTests",
-            dependencies: ["MetricsModel", "PromQL", "QueryFuzzing", "TestSupport"],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "DifferentialTests",
-            dependencies: ["MetricsModel", "PromQL", "QueryFuzzing", "RemoteWrite", "TestSupport"],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "FuzzTests",
-            dependencies: [
-                "AccessControl", "BlockFormat", "ChunkCoding", "ClusterInterface",
-                "ClusterTransport", "HeadStorage", "MetricsModel", "PromQL", "RemoteWrite",
-                "Ruling", "TestSupport", "WriteAheadLog",
-                .product(name: "NIOCore", package: "swift-nio"),
-            ],
-            swiftSettings: strict
-        ),
-        .testTarget(name: "ArchitectureTests", swiftSettings: strict),
-        .testTarget(name: "TestRunnerTests", dependencies: ["TestSupport"], swiftSettings: strict),
-        .testTarget(
-            name: "RulingTests",
-            dependencies: [
-                "ClusterInterface", "MetricsModel", "PromQL", "QueryScripts", "RuleScripts",
-                "Ruling",
-            ],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "YAMLCodingTests",
-            dependencies: ["MetricsModel", "TestSupport", "YAMLCoding"],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "AccessControlTests",
-            dependencies: ["AccessControl", "MetricsModel", "TestSupport"],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "ClusterMembershipTests",
-            dependencies: ["ClusterInterface", "ClusterMembership", "HashRing", "MetricsModel"],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "MetricsModelTests",
-            dependencies: ["MetricsModel", "TestSupport"],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "ClusterInterfaceTests",
-            dependencies: [
-                "ClusterInterface", "ClusterTransport", "Distribution", "EmbeddedStorage",
-                "HashRing", "Ingestion", "LocalFiles", "MetricsModel", "Querying", "StorageSchema",
-                "TestSupport",
-                .product(name: "Logging", package: "swift-log"),
-            ],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "ChunkCodingTests",
-            dependencies: ["ChunkCoding", "MetricsModel", "TestSupport"],
-            exclude: ["Golden"],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "BlockFormatTests",
-            dependencies: ["BlockFormat", "CZstd", "MetricsModel", "TestSupport"],
-            exclude: ["Golden"],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "BlockInspectionTests",
-            dependencies: [
-                "BlockFormat", "BlockInspection", "ClusterInterface", "MetricsModel",
-            ],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "HeadStorageTests",
-            dependencies: [
-                "ChunkCoding", "ClusterInterface", "HeadStorage", "MetricsModel", "TestSupport",
-            ],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "WriteAheadLogTests",
-            dependencies: ["MetricsModel", "TestSupport", "WriteAheadLog"],
-            exclude: ["Golden"],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "HashRingTests",
-            dependencies: ["HashRing", "TestSupport"],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "CapacityPlanningTests",
-            dependencies: ["CapacityPlanning", "TestSupport"],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "DiagnosisTests",
-            dependencies: [
-                "ClusterInterface", "Diagnosis", "HashRing", "MetricsModel", "StorageSchema",
-            ],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "QueryClientTests",
-            dependencies: [
-                "MetricsModel", "QueryClient",
-                .product(name: "AsyncHTTPClient", package: "async-http-client"),
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-            ],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "CommandsTests",
-            dependencies: [
-                "BlockInspection", "CapacityPlanning", "Commands", "MetricsModel", "QueryClient",
-                .product(name: "ArgumentParser", package: "swift-argument-parser"),
-            ],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "RemoteWriteTests",
-            dependencies: ["MetricsModel", "RemoteWrite", "TestSupport"],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "PromQLTests",
-            dependencies: ["MetricsModel", "PromQL", "TestSupport"],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "DistributionTests",
-            dependencies: [
-                "ClusterInterface", "Distribution", "HashRing", "MetricsModel", "RemoteWrite",
-                "TestSupport",
-                .product(name: "CoreMetrics", package: "swift-metrics"),
-            ],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "IngestionTests",
-            dependencies: [
-                "BlockFormat", "ChunkCoding", "ClusterInterface", "HeadStorage", "Ingestion",
-                "MetricsModel", "TestSupport", "WriteAheadLog",
-            ],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "CompactionTests",
-            dependencies: [
-                "BlockFormat", "ClusterInterface", "Compaction", "EmbeddedStorage", "Ingestion",
-                "LocalFiles", "MetricsModel", "PromQL", "Querying", "StorageSchema", "TestSupport",
-            ],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "QueryingTests",
-            dependencies: [
-                "BlockFormat", "ChunkCoding", "ClusterInterface", "MetricsModel", "PromQL",
-                "Querying", "TestSupport",
-            ],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "QueryScriptsTests",
-            dependencies: ["MetricsModel", "PromQL", "QueryScripts", "Querying"],
-            exclude: ["Scripts"],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "PrometheusAPITests",
-            dependencies: [
-                "AccessControl", "CZlib", "CZstd", "ChunkCoding", "ClusterInterface",
-                "ClusterTransport", "Compaction", "Distribution", "EmbeddedStorage", "HashRing",
-                "Ingestion", "MetricsModel", "PromQL", "PrometheusAPI", "QueryClient", "Querying",
-                "RemoteWrite", "RuleScripts", "Ruling", "StorageSchema", "TestSupport",
-                .product(name: "HTTPTypes", package: "swift-http-types"),
-                .product(name: "Hummingbird", package: "hummingbird"),
-                .product(name: "HummingbirdCore", package: "hummingbird"),
-                .product(name: "HummingbirdHTTP2", package: "hummingbird"),
-                .product(name: "HummingbirdTesting", package: "hummingbird"),
-                .product(name: "Logging", package: "swift-log"),
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOEmbedded", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-                .product(name: "Yams", package: "Yams"),
-            ],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "ClusterTransportTests",
-            dependencies: [
-                "ChunkCoding", "ClusterInterface", "ClusterTransport", "MetricsModel",
-                "TestSupport",
-                .product(name: "Logging", package: "swift-log"),
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOEmbedded", package: "swift-nio"),
-                .product(name: "NIOHPACK", package: "swift-nio-http2"),
-                .product(name: "NIOHTTP2", package: "swift-nio-http2"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-            ],
-            exclude: ["Recorded"],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "StorageSchemaTests",
-            dependencies: [
-                "ClusterInterface", "MetricsModel", "SchemaMigrations", "StorageSchema",
-            ],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "StorageTests",
-            dependencies: [
-                "ClusterInterface", "EmbeddedStorage", "HashRing", "MetricsModel",
-                "PostgresStorage", "SchemaMigrations", "StorageSchema", "TestSupport",
-            ],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "PostgresStorageTests",
-            dependencies: [
-                "ClusterInterface", "HashRing", "MetricsModel", "PostgresStorage",
-                "SchemaMigrations", "StorageSchema", "TestSupport",
-            ],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "LocalFilesTests",
-            dependencies: [
-                "ClusterInterface", "LocalFiles", "MetricsModel", "TestSupport", "WriteAheadLog",
-            ],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "ServiceSupportTests",
-            dependencies: [
-                "ClusterInterface", "Ingestion", "MetricsModel", "ServiceSupport", "TestSupport",
-                .product(name: "CoreMetrics", package: "swift-metrics"),
-                .product(name: "Logging", package: "swift-log"),
-                .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
-            ],
-            exclude: ["Cortex"],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "ServicesTests",
-            dependencies: [
-                "AccessControl", "ClusterInterface", "EmbeddedStorage", "Ingestion", "MetricsModel",
-                "PrometheusAPI", "RuleScripts", "Ruling", "ServiceSupport", "Services",
-                "StorageSchema", "TestSupport",
-                .product(name: "Logging", package: "swift-log"),
-                .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
-            ],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "IntegrationTests",
-            dependencies: [
-                "MetricsModel", "RemoteWrite", "TestSupport", "engram", "engram-distributor",
-                "engram-ingester", "engram-querier",
-            ],
-            swiftSettings: strict
-        ),
-    ],
+        cLibraries, core, formats, cluster, roles, storage, network, process, tools, executables,
+        support, system,
+    ].flatMap { $0 },
     swiftLanguageModes: [.v6],
     cxxLanguageStandard: .cxx17
 )
+
+// MARK: Kinds of targets
+
+@resultBuilder enum TargetList {
+    static func buildBlock(_ targets: Target...) -> [Target] { targets }
+}
+
+/// Puts targets into the folder of their layer, and tests into the folder of that name in `Tests`.
+func layer(
+    _ name: String,
+    in root: String = "Sources",
+    @TargetList _ list: () -> [Target]
+) -> [Target] {
+    let targets = list()
+    for target in targets where target.path == nil {
+        target.path = "\(target.isTest ? "Tests" : root)/\(name)/\(target.name)"
+    }
+    return targets
+}
+
+/// The settings of every Swift target.
+func strict() -> [SwiftSetting] {
+    [
+        .enableUpcomingFeature("ExistentialAny"),
+        .enableUpcomingFeature("InternalImportsByDefault"),
+        .enableUpcomingFeature("MemberImportVisibility"),
+        .treatAllWarnings(as: .error),
+    ]
+}
+
+func plain(_ name: String, _ uses: [Target.Dependency]) -> Target {
+    .target(name: name, dependencies: uses, swiftSettings: strict())
+}
+
+/// A target that is called for each series: generic code is specialised across its border.
+func fast(_ name: String, _ uses: [Target.Dependency]) -> Target {
+    let across = SwiftSetting.unsafeFlags(
+        ["-cross-module-optimization"],
+        .when(configuration: .release)
+    )
+    return .target(name: name, dependencies: uses, swiftSettings: strict() + [across])
+}
+
+func executable(_ name: String, _ uses: [Target.Dependency]) -> Target {
+    .executableTarget(name: name, dependencies: uses, swiftSettings: strict())
+}
+
+func tests(_ name: String, _ uses: [Target.Dependency], exclude: [String] = []) -> Target {
+    .testTarget(
+        name: name,
+        dependencies: uses + ["TestSupport"],
+        exclude: exclude,
+        swiftSettings: strict()
+    )
+}
+
+func systemLibrary(_ name: String, pkgConfig: String?, apt: String) -> Target {
+    .systemLibrary(name: name, pkgConfig: pkgConfig, providers: [.apt([apt])])
+}
+
+/// C or C++ code of ours in front of a library.
+func shim(_ name: String, linking libraries: [String]) -> Target {
+    .target(name: name, linkerSettings: libraries.map { .linkedLibrary($0) })
+}
+
+func product(_ name: String, _ package: String) -> Target.Dependency {
+    .product(name: name, package: package)
+}

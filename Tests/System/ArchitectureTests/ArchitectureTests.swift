@@ -1,0 +1,91 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// Checks that each target keeps the rules of its ``Layer``.
+@Suite struct ArchitectureTests {
+    /// Read once for all tests.
+    private static let sources = Result { try SourceTree.read() }
+
+    @Test func `every folder of Sources is a layer`() throws {
+        let names = try FileManager.default.contentsOfDirectory(
+            atPath: Checkout.file("Sources").path
+        )
+        #expect(names.filter { Layer(rawValue: $0) == nil } == [])
+    }
+
+    @Test func `targets import only what their layer allows`() throws {
+        let tree = try Self.sources.get()
+        for (target, files) in tree.files {
+            let layer = try #require(tree.layers[target])
+            for file in files {
+                for module in file.imports where module != target {
+                    guard let other = tree.layers[module] else { continue }
+                    #expect(layer.mayImport(other), "\(file.path) imports \(module)")
+                }
+            }
+        }
+    }
+
+    @Test func `no folder has too many files to take in`() throws {
+        let folders = try Self.sources.get().files.values.joined()
+            .map { $0.path.split(separator: "/").dropLast().joined(separator: "/") }
+        for (folder, files) in Dictionary(grouping: folders, by: \.self) {
+            #expect(files.count <= 30, "\(folder) needs folders by topic")
+        }
+    }
+
+    @Test func `the core imports no Foundation`() throws {
+        for file in try coreFiles() {
+            for module in file.imports {
+                #expect(!module.hasPrefix("Foundation"), "\(file.path) imports \(module)")
+            }
+        }
+    }
+
+    @Test(arguments: [
+        "ContinuousClock", "SuspendingClock", "Date()", "clock_gettime", "gettimeofday",
+        "Task.sleep",
+        "SystemRandomNumberGenerator", ".random(in:", ".shuffled()", ".randomElement()", "open(",
+        "socket(",
+    ])
+    func `the core uses no clock, random numbers or files`(word: String) throws {
+        for file in try coreFiles() {
+            for (number, line) in file.code.enumerated() where line.contains(word) {
+                // A generator from the caller makes random numbers repeatable.
+                guard !line.contains("using:") else { continue }
+                guard !isPartOfLongerName(word, in: line) else { continue }
+                Issue.record("\(file.path), code line \(number + 1) has \(word): \(line)")
+            }
+        }
+    }
+
+    @Test func `the check finds what is forbidden`() {
+        let file = SourceTree.File(
+            path: "PromQL/X.swift",
+            lines: ["public import Querying", "import struct Foundation.Date", "// import Nothing"]
+        )
+        #expect(file.imports == ["Querying", "Foundation"])
+        #expect(!Layer.core.mayImport(.roles) && !Layer.roles.mayImport(.storage))
+    }
+
+    private func coreFiles() throws -> [SourceTree.File] {
+        let tree = try Self.sources.get()
+        // Of the roles, `Ruling` keeps these rules too.
+        let pure = tree.layers.filter { $0.value.isPure || $0.key == "Ruling" }
+        let files = pure.keys.flatMap { tree.files[$0] ?? [] }
+        #expect(!files.isEmpty)
+        return files
+    }
+
+    /// `reopen(` is not `open(`.
+    private func isPartOfLongerName(_ word: String, in line: Substring) -> Bool {
+        guard word.hasSuffix("("), let range = line.range(of: word),
+            range.lowerBound > line.startIndex
+        else {
+            return false
+        }
+        let before = line[line.index(before: range.lowerBound)]
+        return before.isLetter || before == "." || before == "_" || line.contains("func ")
+    }
+}

@@ -1,0 +1,60 @@
+/// The files and folders of targets that may use `String` as a key, because no key there is a tenant's text.
+///
+/// Before you add one, try `ByteString`: it takes the same literals.
+enum OwnNames {
+    static func include(_ path: String) -> Bool { paths.contains(where: path.hasPrefix) }
+
+    static let paths = [
+        // Names and addresses of instances, zones and leases; names of tenants, which are ASCII.
+        "ClusterInterface/Ingesters/IngesterDirectory.swift",
+        "ClusterInterface/Stores/LeaseStore.swift",
+        "ClusterMembership/", "ClusterTransport/", "HashRing/", "MetricsModel/TenantID.swift",
+        "PrometheusAPI/Admin/RingAPI.swift", "Querying/Fetch/Gatherer.swift",
+        "Services/TLS/IdentityWatch.swift", "StorageSchema/KnownTokens.swift",
+        "ClusterInterface/Ingesters/IngesterIdentity.swift", "Diagnosis/",
+        "Distribution/Refusals/RefusedWrites.swift",
+        "Ruling/Workers/WorkerShare.swift", "Services/Alerts/ServerLookup.swift",
+        "Services/Overrides/LimitsInForce.swift", "StorageSchema/KnownProcess.swift",
+        // The tenant of an alert; its labels and its rule compare by bytes.
+        "Ruling/Alerts/AlertQueue.swift", "Ruling/Alerts/WebhookQueue.swift",
+        // Names of the database's terms.
+        "ClusterInterface/Failover/StoreHistory.swift", "Ingestion/Flush/FlushJournal.swift",
+        "PostgresStorage/",
+        // Keywords of templates, names of elliptic curves.
+        "AccessControl/VerificationKey.swift", "Ruling/Templates/Parsing/TemplateParser.swift",
+        "Ruling/Templates/Parsing/TemplateToken.swift",
+        // Reads a stored object; names that look the same are stored as a list.
+        "Ruling/Alerts/TextMap.swift",
+        // Keys of the configuration and of limits, names of our own metrics and log fields.
+        "Commands/ConfigurationFlags.swift", "Commands/EngramCommand+Help.swift",
+        "Commands/Queries/ParseCommand.swift", "Services/Telemetry/MetricDescriptions.swift",
+        "ServiceSupport/",
+        "Distribution/DistributionMetrics.swift",
+        "Distribution/HighAvailability/ElectionMetrics.swift",
+        // Names of tables, statements, IDs of access tokens, scopes.
+        "ClusterInterface/Stores/AccessTokenStore.swift",
+        "ClusterInterface/Deletions/DeletionStore.swift",
+        "Commands/Store/TokensCommand.swift", "EmbeddedStorage/SQLiteConnection.swift",
+        "PrometheusAPI/Admin/DeletionAPI.swift", "Services/Access/AccessTokenRegister.swift",
+        "StorageSchema/Tables/SQLStore+AccessTokens.swift",
+        "StorageSchema/Tables/SQLStore+Deletions.swift",
+        // Words of HTTP, and the paths of our routes and files.
+        "PrometheusAPI/Coding/ContentCoding.swift",
+        "PrometheusAPI/Federation/ExpositionFormat.swift",
+        "PrometheusAPI/Coding/FormParameters+Body.swift", "PrometheusAPI/Web/ModuleBundle.swift",
+        "PrometheusAPI/Coding/MultipartForm.swift", "PrometheusAPI/Routing/OpenAPIDocument.swift",
+        "PrometheusAPI/Coding/ParameterizedValue.swift", "PrometheusAPI/Web/",
+        // Environment variables, reasons for refused samples, fields of a plan.
+        "Services/OutgoingRequests.swift", "Commands/Rules/RuleBackfill.swift",
+        "QueryClient/ClientConfiguration.swift",
+        "QueryClient/Comparison/ServerComparison.swift", "QueryClient/JSONText.swift",
+        "QueryClient/PageRequest.swift", "QueryClient/ProxyVariables.swift",
+        "QueryClient/Query.swift", "QueryClient/RuleServer.swift", "QueryClient/SeriesServer.swift",
+        // Errors that are `Hashable` in the public API, and never keys.
+        "PromQL/Evaluation/EvaluationError.swift",
+        "PromQL/Evaluation/Resources/MemoryAccount.swift",
+        "PromQL/Parsing/ParseError.swift",
+        // Only for tests.
+        "ClusterSimulation/", "QueryFuzzing/", "TestSupport/",
+    ]
+}

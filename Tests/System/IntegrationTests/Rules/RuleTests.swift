@@ -1,0 +1,112 @@
+import Foundation
+import TestSupport
+import Testing
+
+extension IntegrationTests {
+    @Suite struct RuleTests {}
+}
+
+extension IntegrationTests.RuleTests {
+    private static let rules = """
+        groups:
+        - name: g
+          interval: 1s
+          rules:
+          - {record: "one", expr: "vector(1)"}
+          - alert: Fires
+            expr: one > 0
+            annotations: {summary: "is {{ $value }}"}
+        """
+
+    /// When the alert began, as the API says; nil if it does not fire.
+    private static func start(of alert: String, in engram: EngramProcess) throws -> String? {
+        let body = try engram.send(.get("/prometheus/api/v1/alerts")).text
+        guard body.contains("\"alertname\":\"\(alert)\""),
+            let match = body.firstMatch(of: /"state":"firing","activeAt":"([^"]+)"/)
+        else { return nil }
+        return String(match.output.1)
+    }
+
+    @Test(.timeLimit(.minutes(2)))
+    func `rules of a folder go on after a kill, without a gap`() throws {
+        let folder = try ScratchFolder("rules")
+        try folder.write(Self.rules, to: "a.yml")
+        let alertmanager = try DocumentServer("")
+        let engram = try EngramProcess.single([
+            "--rules-directory", folder.path, "--rules-alertmanagers",
+            "http://127.0.0.1:\(alertmanager.port)",
+        ])
+        try eventually(within: 60, "alert") { try Self.start(of: "Fires", in: engram) != nil }
+        let start = try Self.start(of: "Fires", in: engram)
+        try eventually(within: 60, "notification") { alertmanager.requests > 0 }
+        #expect(alertmanager.lastBody.contains(#""summary":"is 1""#))
+
+        engram.killNow()
+        try engram.start()
+        let evaluations = "engram_rules_evaluations_total"
+        try eventually(within: 60, "evaluations") { (try? engram.metric(evaluations)) ?? 0 > 1 }
+        #expect(try Self.start(of: "Fires", in: engram) == start)
+        let answer = try engram.send(
+            .get("/prometheus/api/v1/query", [("query", "one[10m]")])
+        ).text
+        let times = answer.matches(of: /\[([0-9.]+),"1"\]/).compactMap { Double($0.output.1) }
+        #expect(times.count > 2)
+        for (time, next) in zip(times, times.dropFirst()) {
+            #expect(abs(next - time - 1) < 0.001, "\(time), \(next)")
+        }
+        #expect(try engram.stop() == 0)
+    }
+
+    @Test(.timeLimit(.minutes(2)))
+    func `rules are pushed to a server, evaluated there, and pulled again`() throws {
+        let engram = try EngramProcess.single()
+        let folder = try ScratchFolder("rules")
+        let url = ["--url", "http://127.0.0.1:\(engram.port)"]
+        try folder.write(Self.rules, to: "mine.yml")
+        let file = folder.file("mine.yml")
+        let difference = try CommandRun(["rules", "diff", file] + url)
+        #expect(difference == CommandRun(status: 1, text: "+ mine/g\n"))
+        #expect(try CommandRun(["rules", "push", file] + url).status == 0)
+        #expect(try CommandRun(["rules", "diff", file] + url) == CommandRun(status: 0, text: ""))
+        try eventually(within: 60, "alert") { try Self.start(of: "Fires", in: engram) != nil }
+
+        #expect(try CommandRun(["rules", "pull", folder.file("pulled")] + url).status == 0)
+        let pulled = folder.file("pulled/mine.yml")
+        #expect(try CommandRun(["rules", "diff", pulled] + url).status == 0)
+        try folder.write("groups: []", to: "mine.yml")
+        #expect(try CommandRun(["rules", "push", file] + url).text == "- mine/g\n")
+        try eventually(within: 60, "end") { try Self.start(of: "Fires", in: engram) == nil }
+        #expect(try engram.stop() == 0)
+    }
+
+    private static let deployment = Checkout.file("deploy").path
+
+    @Test func `the tests of the rules for Istio pass`() throws {
+        let run = try CommandRun(["rules", "test", Self.deployment + "/rules/tests/istio.yml"])
+        #expect(run.status == 0 && run.text.contains(" checks passed"), "\(run.text)")
+    }
+
+    @Test func `mistakes in rules and failed tests have their place`() throws {
+        let folder = try ScratchFolder("rules")
+        try folder.write("groups:\n- name: g\n  rules:\n  - {alert: A, expr: up ==}", to: "bad.yml")
+        let check = try CommandRun(["rules", "check", folder.file("bad.yml")])
+        #expect(
+            check.status == 1 && check.text.contains("bad.yml:4:22: group \"g\", rule 1, \"A\"")
+        )
+        try folder.write(Self.rules, to: "good.yml")
+        try folder.write(
+            """
+            rule_files: ["go*.yml"]
+            tests:
+            - promql_expr_test:
+              - {expr: one, eval_time: 1m, exp_samples: [{labels: one, value: 2}]}
+              alert_rule_test:
+              - {alertname: Fires, eval_time: 1m, exp_alerts: [{exp_annotations: {summary: is 1}}]}
+            """,
+            to: "test.yml"
+        )
+        let test = try CommandRun(["rules", "test", folder.file("test.yml")])
+        #expect(test.status == 1 && test.text.contains("test 1: one at 1m"), "\(test.text)")
+        #expect(!test.text.contains("Fires"))
+    }
+}
