@@ -6,7 +6,7 @@ extension Querier {
     /// Samples before a day that each day may need; more would be read too often.
     private static let maximumReach: Int64 = 7_200_000
     /// Days that are in memory at the same time: one is evaluated while others wait for the store.
-    private var concurrentDays: Int { min(turns.cores, 4) }
+    private var concurrentDays: Int { min(scheduler.cores, 4) }
 
     func runByDay(
         _ request: QueryRequest,

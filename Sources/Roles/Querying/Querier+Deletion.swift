@@ -31,7 +31,7 @@ extension Querier {
             var preview = DeletionPreview()
             var seen: Set<Labels> = []
             for matchers in selectors {
-                let series = try await self.gatherer.samples(
+                let series = try await self.fetcher.samples(
                     SelectRequest(tenant: tenant, matchers: matchers, range: range),
                     memory: running.memory,
                     rename: nil,
@@ -58,7 +58,7 @@ extension DeletionPreview {
     }
 }
 
-extension GatheredSeries {
+extension FetchedSeries {
     /// Counts the samples in the range, except those of known series.
     fileprivate func count(
         in range: TimeRange,

@@ -18,7 +18,7 @@ extension Querier {
         let found = try await collect((.exemplars, nil), tenants, selectors, range) {
             tenant,
             request in
-            let series = try await self.gatherer.exemplars(request, limit: limit)
+            let series = try await self.fetcher.exemplars(request, limit: limit)
             guard tenants.isFederated else { return series }
             return series.map {
                 SelectedExemplars(
@@ -27,7 +27,7 @@ extension Querier {
                 )
             }
         }
-        let merged = Gatherer.merge(found.flatMap(\.self))
+        let merged = Fetcher.merge(found.flatMap(\.self))
         guard merged.reduce(0, { $0 + $1.exemplars.count }) <= limit else {
             throw QueryError.tooManyExemplars(limit: limit)
         }
@@ -52,7 +52,7 @@ extension Querier {
             var metrics: [ByteString: [MetricMetadata]] = [:]
             for tenant in tenants.tenants {
                 let request = MetadataRequest(tenant: tenant, metric: metric)
-                for (name, entries) in try await self.gatherer.metadata(request, in: range) {
+                for (name, entries) in try await self.fetcher.metadata(request, in: range) {
                     for entry in entries { metrics[name].add(entry) }
                 }
             }

@@ -36,7 +36,7 @@ extension Querier {
                 let request = kept(
                     SelectRequest(tenant: tenant, matchers: matchers, range: selector.range)
                 )
-                estimate = try await estimate + gatherer.estimate(request)
+                estimate = try await estimate + fetcher.estimate(request)
             }
             estimates.append(estimate)
         }

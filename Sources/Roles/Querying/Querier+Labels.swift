@@ -13,11 +13,11 @@ extension Querier {
         in range: TimeRange,
         partial: PartialAnswer? = nil
     ) async throws -> [Labels] {
-        let gatherer = gatherer.allowing(partial)
+        let fetcher = fetcher.allowing(partial)
         let found = try await collect((.series, .series), tenants, selectors, range) {
             tenant,
             request in
-            let series = try await gatherer.series(request)
+            let series = try await fetcher.series(request)
             return tenants.isFederated
                 ? series.map { TenantSet.labels($0, of: tenant) } : series
         }
@@ -31,9 +31,9 @@ extension Querier {
         in range: TimeRange,
         partial: PartialAnswer? = nil
     ) async throws -> [String] {
-        let gatherer = gatherer.allowing(partial)
+        let fetcher = fetcher.allowing(partial)
         let found = try await collect((.labels, .labels), tenants, selectors, range) { _, request in
-            try await gatherer.labelNames(request)
+            try await fetcher.labelNames(request)
         }
         let names = Self.united(found)
         guard tenants.isFederated, !names.isEmpty else { return names }
@@ -51,15 +51,15 @@ extension Querier {
         in range: TimeRange,
         partial: PartialAnswer? = nil
     ) async throws -> [String] {
-        let gatherer = gatherer.allowing(partial)
+        let fetcher = fetcher.allowing(partial)
         let found = try await collect((.labels, .labelValues), tenants, selectors, range) {
             tenant,
             request in
             guard tenants.isFederated, name == TenantSet.label else {
                 let stored = tenants.isFederated ? TenantSet.storedName(name) : name
-                return try await gatherer.labelValues(stored, request)
+                return try await fetcher.labelValues(stored, request)
             }
-            return try await gatherer.series(request).isEmpty ? [] : [tenant.name]
+            return try await fetcher.series(request).isEmpty ? [] : [tenant.name]
         }
         return Self.united(found)
     }

@@ -35,11 +35,11 @@ extension Querier {
         let matchers = [LabelMatcher(name: Labels.metricName, equals: metric)]
         let subject = QuerySubject(.series, tenants, Self.text([matchers]), in: range)
         return try await timed(subject) { running in
-            let series = try await self.gather(
+            let series = try await self.fetch(
                 matchers,
                 in: range,
                 of: tenants,
-                self.gatherer,
+                self.fetcher,
                 running.memory,
                 running.check
             )

@@ -6,21 +6,21 @@ public import PromQL
 /// Answers queries: parses, plans, fetches samples and evaluates.
 public final class Querier: Sendable {
     package let settings: QueryingSettings
-    let gatherer: Gatherer
+    let fetcher: Fetcher
     let workers: any WorkerPool
     let evaluationWorkers: any EvaluationWorkers
     let executor: (any TaskExecutor)?
     /// Memory of all queries together.
     let memory: MemoryAccount
-    let places: QueryPlaces
+    let queryLimiter: ConcurrencyLimiter
     /// Limits how many queries of rules run at the same time, apart from those of clients, so that neither wait for the
     /// others.
-    let rulePlaces: QueryPlaces
+    let ruleLimiter: ConcurrencyLimiter
     /// Limits how many queries fetch series at the same time; more would only make each other wait.
-    let fetchPlaces: QueryPlaces
-    let turns: ComputingTurns
+    let fetchLimiter: ConcurrencyLimiter
+    let scheduler: Scheduler
     let deadlines = DeadlineWatch()
-    let keptResults: KeptResults
+    let resultsCache: ResultsCache
     let register = QueryRegister()
     let metricUse: MetricUse
     let metrics = QueryingMetrics()
@@ -48,7 +48,7 @@ public final class Querier: Sendable {
         self.evaluationWorkers = evaluationWorkers
         self.executor = executor
         memory = MemoryAccount(name: "querier.maxMemory", limit: settings.maximumMemory)
-        gatherer = Gatherer(
+        fetcher = Fetcher(
             directory: directory,
             blocks: BlockReader(
                 store: store,
@@ -63,24 +63,24 @@ public final class Querier: Sendable {
             onWithoutStore: { [metrics] in metrics.countAnswerWithoutStore() }
         )
         metricUse = MetricUse(since: settings.now())
-        keptResults = KeptResults(size: settings.cacheSize / 4)
+        resultsCache = ResultsCache(size: settings.cacheSize / 4)
         let use = TenantUse(limits: settings.limits)
-        places = QueryPlaces(
+        queryLimiter = ConcurrencyLimiter(
             count: settings.maximumConcurrent,
             maximumWaiting: settings.maximumWaiting,
             limits: settings.limits,
             use: use,
             waiting: metrics.waiting
         )
-        rulePlaces = QueryPlaces(
+        ruleLimiter = ConcurrencyLimiter(
             count: max(4, 2 * evaluationWorkers.count),
             use: use
         )
-        fetchPlaces = QueryPlaces(
+        fetchLimiter = ConcurrencyLimiter(
             count: max(4, 2 * evaluationWorkers.count),
             use: use
         )
-        turns = ComputingTurns(
+        scheduler = Scheduler(
             cores: evaluationWorkers.count,
             maximumParked: settings.maximumParked,
             use: use
@@ -122,15 +122,15 @@ public final class Querier: Sendable {
         }
         let partial = request.allowsPartial ? PartialAnswer() : nil
         let notes = AnswerNotes()
-        let gatherer = gatherer.allowing(partial, notes: notes)
+        let fetcher = fetcher.allowing(partial, notes: notes)
         let fetch = {
-            try await self.gather(plan.selectors, request, gatherer, memory, running.check)
+            try await self.fetch(plan.selectors, request, fetcher, memory, running.check)
         }
         // Only few queries of rules run, so all of them may fetch.
         let sources =
             request.isForRule
             ? try await fetch()
-            : try await fetchPlaces.withPlace(for: running.turn.tenant, fetch)
+            : try await fetchLimiter.withPlace(for: running.turn.tenant, fetch)
         if notes.lacksIngester { running.noteMissingIngester() }
         running.willRead(sources.reduce(0) { $0 + $1.size })
         try checkSize(

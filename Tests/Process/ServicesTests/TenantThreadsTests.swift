@@ -32,12 +32,12 @@ import Testing
     }
 
     @Test func `a tenant is alone until another one sends something, and some time later again`() {
-        var company = TenantCompany()
+        var company = ActiveTenants()
         let start = ContinuousClock.now
-        let later = start + TenantCompany.quietTime + .seconds(1)
+        let later = start + ActiveTenants.quietTime + .seconds(1)
         let requests = [
             (flood, start), (flood, start), (small, start), (flood, start),
-            (flood, start + TenantCompany.quietTime), (flood, later),
+            (flood, start + ActiveTenants.quietTime), (flood, later),
         ]
         var answers: [Bool] = []
         for (tenant, time) in requests { answers.append(company.isAlone(tenant, at: time)) }

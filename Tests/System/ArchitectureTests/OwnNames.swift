@@ -9,7 +9,7 @@ enum OwnNames {
         "ClusterInterface/Ingesters/IngesterDirectory.swift",
         "ClusterInterface/Stores/LeaseStore.swift",
         "ClusterMembership/", "ClusterTransport/", "HashRing/", "MetricsModel/TenantID.swift",
-        "PrometheusAPI/Admin/RingAPI.swift", "Querying/Fetch/Gatherer.swift",
+        "PrometheusAPI/Admin/RingAPI.swift", "Querying/Fetch/Fetcher.swift",
         "Services/TLS/IdentityWatch.swift", "StorageSchema/KnownTokens.swift",
         "ClusterInterface/Ingesters/IngesterIdentity.swift", "Diagnosis/",
         "Distribution/Refusals/RefusedWrites.swift",

@@ -17,7 +17,7 @@ final class TenantThreads: Sendable {
     private let threads: WorkerThreads
     private let use: TenantUse
     private let queue: Mutex<TenantQueue<Part>>
-    private let company = Mutex(TenantCompany())
+    private let active = Mutex(ActiveTenants())
 
     /// Tenants that can compute at the same time, beyond one for each core.
     private static let spareCount = 14
@@ -33,7 +33,7 @@ final class TenantThreads: Sendable {
 
     /// The same; nil while no other tenant sends requests, as changing threads costs a tenth of a write.
     @Sendable func executorBesideOthers(of tenant: TenantID) -> (any TaskExecutor)? {
-        let isAlone = company.withLock { $0.isAlone(tenant, at: .now) }
+        let isAlone = active.withLock { $0.isAlone(tenant, at: .now) }
         return isAlone ? nil : executor(of: tenant)
     }
 
@@ -85,7 +85,7 @@ private final class TenantExecutor: TaskExecutor {
 }
 
 /// Knows whether several tenants send requests.
-struct TenantCompany {
+struct ActiveTenants {
     private var latest: TenantID?
     /// When requests last changed from one tenant to another.
     private var changed: ContinuousClock.Instant?

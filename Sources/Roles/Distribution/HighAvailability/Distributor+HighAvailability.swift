@@ -187,7 +187,7 @@ extension Distributor {
     }
 
     private func replay(
-        _ request: KeptRequests.Request,
+        _ request: FailoverBuffer.Request,
         of cluster: HAClusterID,
         after time: Int64
     ) async throws(PushError) {

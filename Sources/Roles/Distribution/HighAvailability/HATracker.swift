@@ -41,7 +41,7 @@ public final class HATracker: Sendable {
     private struct State {
         var clusters: [HAClusterID: Cluster] = [:]
         var countByTenant: [TenantID: Int] = [:]
-        var kept: KeptRequests
+        var kept: FailoverBuffer
     }
 
     let store: any HATrackerStore
@@ -51,7 +51,7 @@ public final class HATracker: Sendable {
     public init(store: any HATrackerStore, settings: HATrackerSettings = HATrackerSettings()) {
         self.store = store
         self.settings = settings
-        state = Mutex(State(kept: KeptRequests(limit: settings.maximumKeptBytes)))
+        state = Mutex(State(kept: FailoverBuffer(limit: settings.maximumKeptBytes)))
     }
 
     // MARK: Requests
@@ -110,8 +110,10 @@ public final class HATracker: Sendable {
     /// Puts a request into the failover buffer if its replica may still be elected.
     ///
     /// - Returns: How many requests were dropped for want of room, and the size of the buffer.
-    func keep(_ request: KeptRequests.Request, of cluster: HAClusterID) -> (dropped: Int, size: Int)
-    {
+    func keep(
+        _ request: FailoverBuffer.Request,
+        of cluster: HAClusterID
+    ) -> (dropped: Int, size: Int) {
         state.withLock { state in
             prune(cluster, at: request.receivedAt, in: &state)
             let newest = state.clusters[cluster]?.election.elected?.newestSample ?? .min
@@ -255,7 +257,7 @@ public final class HATracker: Sendable {
     // MARK: Replay
 
     /// The next request to be replayed, and the time up to which its samples are left out; nil if there is none.
-    func nextReplay(of id: HAClusterID) -> (request: KeptRequests.Request, after: Int64)? {
+    func nextReplay(of id: HAClusterID) -> (request: FailoverBuffer.Request, after: Int64)? {
         state.withLock { state in
             guard let elected = state.clusters[id]?.election.elected else { return nil }
             state.kept.prune(id, receivedBefore: .min, upTo: elected.startTime)

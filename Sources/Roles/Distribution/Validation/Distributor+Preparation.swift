@@ -190,9 +190,9 @@ extension Distributor {
             let room = tracker.roomForDecoded(upTo: newestSample, of: claim.cluster)
         else { return }
         let (dropped, size) = tracker.keep(
-            KeptRequests.Request(
+            FailoverBuffer.Request(
                 replica: claim.replica,
-                series: KeptSeries(request.decoded, room: room),
+                series: BufferedSeries(request.decoded, room: room),
                 newestSample: newestSample,
                 receivedAt: now,
                 limits: limits

@@ -129,7 +129,7 @@ extension Querier {
             do {
                 let (names, left) = tenants.pruned(matchers)
                 for tenant in names {
-                    try await self.gatherer.countedSeries(
+                    try await self.fetcher.countedSeries(
                         SelectRequest(tenant: tenant, matchers: left, range: range),
                         memory: memory,
                         check: running.check

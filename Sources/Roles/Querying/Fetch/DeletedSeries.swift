@@ -7,7 +7,7 @@ internal import PromQL
 ///
 /// A deletion ends at the time of its request, and most label queries reach beyond that. So the ranges alone do not
 /// decide: the series has to be looked for in the times that the deletions leave.
-extension Gatherer {
+extension Fetcher {
     /// Most time ranges that ingesters are asked about; series that need further ones are returned unchecked.
     private static let maximumCheckedRanges = 16
 

@@ -3,11 +3,11 @@ internal import PromQL
 
 /// The series of one selector for several tenants, one tenant after the other.
 struct FederatedSeries: SizedSource {
-    private let tenants: [GatheredSeries]
+    private let tenants: [FetchedSeries]
     /// The index one past the last series of each tenant.
     private let ends: [Int]
 
-    init(_ tenants: [GatheredSeries]) {
+    init(_ tenants: [FetchedSeries]) {
         self.tenants = tenants
         var ends: [Int] = []
         for tenant in tenants { ends.append((ends.last ?? 0) + tenant.count) }

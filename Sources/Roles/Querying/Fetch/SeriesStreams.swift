@@ -57,7 +57,7 @@ final class SeriesStreams: Sendable {
         self.sorter = sorter
         self.memory = memory
         self.clock = clock
-        elapsed = Gatherer.stopwatch(clock)
+        elapsed = Fetcher.stopwatch(clock)
     }
 
     /// Reads the whole answer of one ingester.
@@ -239,6 +239,6 @@ final class SeriesStreams: Sendable {
     /// The longest total of all waits: as long as for an answer that is not needed, or half of the time without
     /// waits.
     static func allowance(after duration: Duration) -> Duration {
-        max(Gatherer.lastWait(after: duration), duration / 2)
+        max(Fetcher.lastWait(after: duration), duration / 2)
     }
 }

@@ -80,8 +80,8 @@ extension Querier {
         let tenant = request.tenant
         var rename: (@Sendable (Labels) -> Labels)?
         if read.tenants.isFederated { rename = { TenantSet.labels($0, of: tenant) } }
-        return try await fetchPlaces.withPlace(for: read.running.turn.tenant) {
-            try await gatherer.pass(
+        return try await fetchLimiter.withPlace(for: read.running.turn.tenant) {
+            try await fetcher.pass(
                 kept(request),
                 size: settings.readPartSize,
                 oldest: settings.retention.oldestTime(of: tenant),
@@ -141,7 +141,7 @@ extension Querier {
 
     /// Reads series in the order of their labels, some of them at a time.
     private func read(
-        _ series: GatheredSeries,
+        _ series: FetchedSeries,
         _ read: SeriesRead,
         _ memory: MemoryAccount,
         _ take: @escaping TakeSamples
@@ -156,7 +156,7 @@ extension Querier {
             let memory = memory.child
             let loaded = try await series.loading(
                 part.map(\.index),
-                from: gatherer.blocks,
+                from: fetcher.blocks,
                 memory: memory,
                 check: read.running.check
             )
@@ -177,7 +177,7 @@ extension Querier {
     /// bytes.
     private func part(
         of places: ArraySlice<(labels: Labels, index: Int)>,
-        _ series: GatheredSeries
+        _ series: FetchedSeries
     ) -> ArraySlice<(labels: Labels, index: Int)> {
         var size = 0
         let end = places.firstIndex { place in

@@ -30,7 +30,7 @@ struct SeriesPass {
         size: Int,
         _ memory: MemoryAccount,
         _ check: @escaping @Sendable () throws -> Void
-    ) async throws -> GatheredSeries? {
+    ) async throws -> FetchedSeries? {
         try await stored?.fill(check)
         var end = recent?.labels == nil && stored?.blocks.count == 1 ? nil : stored?.end
         var found: [SelectedSeries] = []
@@ -47,7 +47,7 @@ struct SeriesPass {
         try memory.charge(sum)
         let blocks = stored?.take(through: end) ?? []
         guard !found.isEmpty || !blocks.isEmpty else { return nil }
-        return GatheredSeries(
+        return FetchedSeries(
             stored: blocks,
             recent: SeriesPages(found, seed: TenantSeed(frame.tenant)),
             range: frame.range,
@@ -62,7 +62,7 @@ struct SeriesPass {
     }
 }
 
-extension Gatherer {
+extension Fetcher {
     /// Begins to read all samples of the series that match.
     ///
     /// - Parameters:
@@ -76,12 +76,12 @@ extension Gatherer {
         rename: (@Sendable (Labels) -> Labels)?,
         newSorter: () -> SeriesSorter
     ) async throws -> SeriesPass {
-        try await orFromMemory(request) { gatherer in
-            let known = try await gatherer.deletions(request)
-            let recent = try await gatherer.sortedRecent(request, memory, newSorter)
+        try await orFromMemory(request) { fetcher in
+            let known = try await fetcher.deletions(request)
+            let recent = try await fetcher.sortedRecent(request, memory, newSorter)
             let stored = try await LabelPages(
                 request,
-                in: gatherer.blocks,
+                in: fetcher.blocks,
                 size: size,
                 memory: memory
             )
@@ -89,7 +89,7 @@ extension Gatherer {
                 tenant: request.tenant,
                 range: request.range,
                 oldest: oldest,
-                rules: try await gatherer.rules(request, known, stored.blocks),
+                rules: try await fetcher.rules(request, known, stored.blocks),
                 rename: rename
             )
             return SeriesPass(frame: frame, recent: recent, stored: stored)

@@ -30,7 +30,7 @@ extension Querier {
         guard let pieces = pieces?.pieces, let keys = try await keys(of: pieces, request, plan)
         else { return nil }
         let known = zip(pieces, keys).map { piece, key in
-            key.flatMap { keptResults.result(for: $0, piece) }
+            key.flatMap { resultsCache.result(for: $0, piece) }
         }
         let newKeys = zip(known, keys).map { $0 == nil ? $1 : nil }
         let missingEnd = (known.lastIndex { $0 == nil } ?? -1) + 1
@@ -62,7 +62,7 @@ extension Querier {
                     let keys = newKeys[number..<next].map { key in
                         key.flatMap { isRetained($0.samples, of: $0.tenant) ? $0 : nil }
                     }
-                    keptResults.insert(part, pieces[number..<next], keys)
+                    resultsCache.insert(part, pieces[number..<next], keys)
                 }
                 guard next - number < pieces.count else { return result }
                 joined.add(result)
@@ -99,7 +99,7 @@ extension Querier {
         of pieces: [StepPieces.Piece],
         _ request: QueryRequest,
         _ whole: QueryPlan
-    ) async throws -> [KeptResults.Key?]? {
+    ) async throws -> [ResultsCache.Key?]? {
         // Without a name, `rate` fails if two series become equal, even if they have no step in common.
         guard !request.tenants.isFederated, request.tenants.visible.isEmpty,
             whole.selectors.allSatisfy({ $0.matchers.contains(where: \.isName) }),
@@ -110,10 +110,10 @@ extension Querier {
             plan.selectors.reduce(plan.selectors[0].range) { $0.union($1.range) }
         }
         let range = ranges.reduce(ranges[0]) { $0.union($1) }
-        guard let version = await gatherer.version(of: tenant, range) else { return nil }
-        let keys = zip(pieces, ranges).map { piece, range -> KeptResults.Key? in
+        guard let version = await fetcher.version(of: tenant, range) else { return nil }
+        let keys = zip(pieces, ranges).map { piece, range -> ResultsCache.Key? in
             guard isRetained(range, of: tenant), let part = version.part(range) else { return nil }
-            return KeptResults.Key(
+            return ResultsCache.Key(
                 tenant: tenant,
                 text: ByteString(request.text),
                 features: request.features,

@@ -40,7 +40,7 @@ struct SampleVersion {
     }
 }
 
-extension Gatherer {
+extension Fetcher {
     /// The version of a tenant's samples; nil if it is not known.
     ///
     /// If samples change after the call, results get a version that never comes back. So they are not used, and never

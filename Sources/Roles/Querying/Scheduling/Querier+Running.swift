@@ -36,7 +36,7 @@ extension Querier {
         isForRule: Bool,
         _ work: @escaping @Sendable (_ check: () throws -> Void) throws -> Value
     ) async throws -> Value {
-        let turn = turns.turn(of: tenant, isForRule: isForRule, helpers: SerialWorkers())
+        let turn = scheduler.turn(of: tenant, isForRule: isForRule, helpers: SerialWorkers())
         let deadline = QueryDeadline(timeout: .milliseconds(settings.timeout))
         return try await withTaskCancellationHandler {
             try await turn.run(on: workers) {
@@ -65,7 +65,7 @@ extension Querier {
         let running = RunningQuery(
             subject,
             deadline,
-            turns.turn(of: tenant, isForRule: subject.isForRule, helpers: evaluationWorkers),
+            scheduler.turn(of: tenant, isForRule: subject.isForRule, helpers: evaluationWorkers),
             MemoryAccount(
                 name: "querier.maxQueryMemory",
                 limit: settings.maximumQueryMemory,
@@ -83,9 +83,9 @@ extension Querier {
         // A separate task, which the deadline can cancel without cancelling the caller.
         // It does not start immediately: a client that sends one small query after the other would never leave its thread
         // to other clients.
-        let places = subject.isForRule ? rulePlaces : places
+        let limiter = subject.isForRule ? ruleLimiter : queryLimiter
         let task = Task(executorPreference: executor ?? settings.executors(tenant)) {
-            try await places.withPlace(for: tenant) {
+            try await limiter.withPlace(for: tenant) {
                 running.start()
                 self.metrics.running.increment()
                 defer { self.metrics.running.decrement() }

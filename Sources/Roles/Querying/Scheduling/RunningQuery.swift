@@ -86,7 +86,7 @@ final class RunningQuery: Sendable {
     let subject: QuerySubject
     let deadline: QueryDeadline
     /// Counts the time that the query computes.
-    let turn: Turn
+    let turn: ScheduledQuery
     let memory: MemoryAccount
     private let asked = ContinuousClock.now
     private let begin = Mutex<Duration?>(nil)
@@ -96,7 +96,7 @@ final class RunningQuery: Sendable {
     init(
         _ subject: QuerySubject,
         _ deadline: QueryDeadline,
-        _ turn: Turn,
+        _ turn: ScheduledQuery,
         _ memory: MemoryAccount
     ) {
         self.subject = subject

@@ -26,7 +26,7 @@ import Testing
         )
         let reader = BlockReader(store: store, cacheSize: 1 << 20, workers: SerialWorkers())
         let asked = Atomic(0)
-        let gathered = GatheredSeries(
+        let fetched = FetchedSeries(
             stored: try await reader.select(Self.all, memory: .unbounded(), check: {}),
             recent: SeriesPages(),
             range: .all,
@@ -34,13 +34,13 @@ import Testing
         )
         var columns = SampleColumns()
         do {
-            try gathered.read(0, into: &columns)
+            try fetched.read(0, into: &columns)
             Issue.record("it was read to its end")
         } catch QueryError.cancelled {
             #expect(asked.load(ordering: .relaxed) == 3)
         }
         // A query that was not cancelled gets all samples from the same pages.
-        try gathered.read(0, into: &columns)
+        try fetched.read(0, into: &columns)
         #expect(columns.timestamps == times)
     }
 

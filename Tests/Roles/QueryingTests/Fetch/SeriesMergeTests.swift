@@ -60,12 +60,12 @@ import Testing
             merge.advance()
         }
         #expect(merge.damage.isEmpty)
-        let merged = GatheredSeries(
+        let merged = FetchedSeries(
             stored: [],
             recent: SeriesPages(merge.merged),
             range: .all
         )
-        let naive = GatheredSeries(
+        let naive = FetchedSeries(
             stored: [],
             recent: SeriesPages([expected.values.flatMap(\.self)], seed: Self.seed),
             range: .all

@@ -20,10 +20,10 @@ import Testing
         async throws
     {
         let memory = MemoryAccount(name: "query", limit: .max)
-        var gatherer = gatherer([.init("a", pieces), .init("b", pieces), .init("c", pieces)])
+        var fetcher = fetcher([.init("a", pieces), .init("b", pieces), .init("c", pieces)])
         // No ingester is given up, however slow this machine is.
-        gatherer.clock = StoppedClock()
-        let found = try await gatherer.samples(request, memory: memory, rename: nil, check: {})
+        fetcher.clock = StoppedClock()
+        let found = try await fetcher.samples(request, memory: memory, rename: nil, check: {})
         #expect(found.count == 2000)
         let copy = pieces.reduce(0) { $0 + $1.size }
         #expect(memory.current == copy)
@@ -36,10 +36,10 @@ import Testing
     {
         let broken = StreamingIngester("a", Array(pieces.prefix(3)), end: .broken)
         let others = [StreamingIngester("b", pieces), StreamingIngester("c", pieces)]
-        let found = try await gatherer([broken] + others, tolerated: 1).samples(request)
+        let found = try await fetcher([broken] + others, tolerated: 1).samples(request)
         #expect(found.count == 2000)
         let error = await #expect(throws: QueryError.self) {
-            _ = try await gatherer([broken] + others, tolerated: 0).samples(request)
+            _ = try await fetcher([broken] + others, tolerated: 0).samples(request)
         }
         guard case .unavailable(let text) = error else {
             Issue.record("\(String(describing: error))")
@@ -48,7 +48,7 @@ import Testing
         #expect(text.contains("1 ingesters did not answer"), "\(text)")
         #expect(text.contains("a: "), "\(text)")
         let partial = PartialAnswer()
-        let half = try await gatherer([broken], plus: [.init("b", [], end: .broken)], tolerated: 0)
+        let half = try await fetcher([broken], plus: [.init("b", [], end: .broken)], tolerated: 0)
             .allowing(partial).samples(request)
         #expect(half.count == pieces.prefix(3).reduce(0) { $0 + $1.count })
         #expect(partial.warnings.count == 1)
@@ -59,16 +59,16 @@ import Testing
         async throws
     {
         let givenUp = CallList()
-        var gatherer = gatherer(
+        var fetcher = fetcher(
             [
                 .init("a", pieces), .init("b", Array(pieces.prefix(2)), end: .hanging),
                 .init("c", pieces),
             ],
             tolerated: 1
         )
-        gatherer.onGivenUp = { for name in $0 { givenUp.add(name) } }
+        fetcher.onGivenUp = { for name in $0 { givenUp.add(name) } }
         let begun = ContinuousClock.now
-        let found = try await gatherer.samples(request)
+        let found = try await fetcher.samples(request)
         #expect(found.count == 2000)
         #expect(givenUp.all == ["b"])
         #expect(ContinuousClock.now - begun < .seconds(50))
@@ -77,8 +77,8 @@ import Testing
     @Test func `a query waits for a stream that stalls if it is needed`() async throws {
         let gate = CallList()
         let slow = StreamingIngester("b", pieces, waitsAfter: 2, gate: gate)
-        let gatherer = gatherer([.init("a", pieces), slow], tolerated: 0)
-        let found = Task { try await gatherer.samples(request) }
+        let fetcher = fetcher([.init("a", pieces), slow], tolerated: 0)
+        let found = Task { try await fetcher.samples(request) }
         await eventually { gate.all.contains("waits") }
         gate.add("open")
         #expect(try await found.value.count == 2000)
@@ -162,10 +162,10 @@ import Testing
         let copy = pieces.reduce(0) { $0 + $1.size }
         for partial in [nil, PartialAnswer()] {
             let memory = MemoryAccount(name: "query", limit: copy / 2)
-            let gatherer = gatherer([.init("a", pieces), .init("b", pieces)], tolerated: 1)
+            let fetcher = fetcher([.init("a", pieces), .init("b", pieces)], tolerated: 1)
                 .allowing(partial)
             await #expect(throws: MemoryLimitExceeded.self) {
-                _ = try await gatherer.samples(request, memory: memory, rename: nil, check: {})
+                _ = try await fetcher.samples(request, memory: memory, rename: nil, check: {})
             }
             #expect(partial?.warnings.isEmpty != false)
         }
@@ -181,9 +181,9 @@ import Testing
             bytes: bytes
         )
         let list = [StreamingIngester("a", [bad]), .init("b", pieces), .init("c", pieces)]
-        #expect(try await gatherer(list, tolerated: 1).samples(request).count == 2000)
+        #expect(try await fetcher(list, tolerated: 1).samples(request).count == 2000)
         let error = await #expect(throws: QueryError.self) {
-            _ = try await gatherer(list, tolerated: 0).samples(request)
+            _ = try await fetcher(list, tolerated: 0).samples(request)
         }
         #expect("\(String(describing: error))".contains("a: "))
     }
@@ -196,12 +196,12 @@ import Testing
         #expect(SeriesStreams.allowance(after: .milliseconds(taken)) == .milliseconds(allowed))
     }
 
-    private func gatherer(
+    private func fetcher(
         _ ingesters: [StreamingIngester],
         plus others: [StreamingIngester] = [],
         tolerated: Int = 0
-    ) -> Gatherer {
-        Gatherer(
+    ) -> Fetcher {
+        Fetcher(
             directory: StreamingDirectory(ingesters: ingesters + others, tolerated: tolerated),
             blocks: BlockReader(store: MemoryStore(), cacheSize: 1 << 20, workers: SerialWorkers())
         )

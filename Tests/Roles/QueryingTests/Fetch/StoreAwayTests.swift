@@ -17,11 +17,11 @@ import Testing
 
     @Test func `without the store recent samples come from the ingesters`() async throws {
         let setup = try await setup(whole: [100_000, 100_000, 100_000])
-        let found = try await setup.gatherer.samples(recent).all
+        let found = try await setup.fetcher.samples(recent).all
         #expect(found.map(\.samples.timestamps) == [[150_000, 160_000]])
-        #expect(try await setup.gatherer.series(recent) == [series([]).labels])
-        #expect(try await setup.gatherer.labelNames(recent) == ["__name__", "pod"])
-        #expect(try await setup.gatherer.labelValues("pod", recent) == ["a"])
+        #expect(try await setup.fetcher.series(recent) == [series([]).labels])
+        #expect(try await setup.fetcher.labelNames(recent) == ["__name__", "pod"])
+        #expect(try await setup.fetcher.labelValues("pod", recent) == ["a"])
         let notes = setup.notes.all
         #expect(notes.count == 1)
         #expect(notes[0].hasPrefix("the store does not answer: connection refused; the answer is "))
@@ -45,7 +45,7 @@ import Testing
         answered: Bool
     ) async throws {
         let setup = try await setup(whole: whole, missing: missing)
-        let result = await Result { try await setup.gatherer.series(recent) }
+        let result = await Result { try await setup.fetcher.series(recent) }
         switch result {
         case .success: #expect(answered)
         case .failure(QueryError.unavailable(let text)):
@@ -61,7 +61,7 @@ import Testing
     {
         let setup = try await setup(whole: [150_000, 120_000, 130_000])
         await #expect {
-            try await setup.gatherer.samples(recent)
+            try await setup.fetcher.samples(recent)
         } throws: { error in
             String(describing: error)
                 == "the store does not answer: connection refused; without it only samples from 1970-01-01T00:02:10Z on "
@@ -70,19 +70,19 @@ import Testing
     }
 
     @Test func `the error names no time in the future`() async throws {
-        var gatherer = try await setup(whole: [150_000, 120_000, 130_000]).gatherer
-        gatherer.now = { 129_999 }
+        var fetcher = try await setup(whole: [150_000, 120_000, 130_000]).fetcher
+        fetcher.now = { 129_999 }
         await #expect {
-            try await gatherer.series(recent)
+            try await fetcher.series(recent)
         } throws: { String(describing: $0).contains("without it no samples can be answered yet") }
     }
 
     @Test func `a query fails if an ingester has left that had samples of the range`() async throws
     {
         let setup = try await setup(whole: [0, 0, 0], knownSince: 100_001)
-        await #expect(throws: QueryError.self) { try await setup.gatherer.series(recent) }
+        await #expect(throws: QueryError.self) { try await setup.fetcher.series(recent) }
         let other = try await self.setup(whole: [0, 0, 0], knownSince: 100_000)
-        #expect(try await other.gatherer.series(recent).count == 1)
+        #expect(try await other.fetcher.series(recent).count == 1)
     }
 
     @Test func `zones count once`() async throws {
@@ -90,9 +90,9 @@ import Testing
             whole: [.max, .max, 0],
             zones: [["i0", "i1"], ["i2"]]
         )
-        #expect(try await setup.gatherer.series(recent).count == 1)
+        #expect(try await setup.fetcher.series(recent).count == 1)
         let other = try await self.setup(whole: [.max, 0, .max], zones: [["i0", "i1"], ["i2"]])
-        await #expect(throws: QueryError.self) { try await other.gatherer.series(recent) }
+        await #expect(throws: QueryError.self) { try await other.fetcher.series(recent) }
     }
 
     @Test func `while the store answers ingesters are not asked for their earliest time`()
@@ -101,7 +101,7 @@ import Testing
         let setup = try await setup(whole: [.max, .max, .max])
         setup.store.fail(with: nil)
         setup.deletions.fail(with: nil)
-        let found = try await setup.gatherer.samples(recent).all
+        let found = try await setup.fetcher.samples(recent).all
         #expect(found.map(\.samples.timestamps) == [[150_000, 160_000, 170_000]])
         #expect(!setup.calls.all.contains { $0.hasSuffix("whole") })
         #expect(setup.notes.all.isEmpty)
@@ -115,19 +115,19 @@ import Testing
             range: TimeRange(start: 0, end: 155_000)
         )
         let setup = try await setup(whole: [0, 0, 0], deletions: [deletion])
-        let found = try await setup.gatherer.samples(recent).all
+        let found = try await setup.fetcher.samples(recent).all
         #expect(found.map(\.samples.timestamps) == [[160_000]])
     }
 
     @Test func `without a copy of the deletions queries fail`() async throws {
-        var gatherer = try await setup(whole: [0, 0, 0]).gatherer
-        gatherer.deletionCopy = DeletionCopy()
+        var fetcher = try await setup(whole: [0, 0, 0]).fetcher
+        fetcher.deletionCopy = DeletionCopy()
         await #expect {
-            try await gatherer.series(recent)
+            try await fetcher.series(recent)
         } throws: { String(describing: $0).hasSuffix("; deletions were never read before") }
-        gatherer.deletionCopy = nil
+        fetcher.deletionCopy = nil
         await #expect {
-            try await gatherer.series(recent)
+            try await fetcher.series(recent)
         } throws: { String(describing: $0) == "the store does not answer: connection refused" }
     }
 
@@ -167,7 +167,7 @@ import Testing
     }
 
     private struct Setup {
-        var gatherer: Gatherer
+        var fetcher: Fetcher
         var store: MemoryStore
         var deletions: MemoryDeletions
         var notes: AnswerNotes
@@ -201,7 +201,7 @@ import Testing
             knownSince: knownSince
         )
         let notes = AnswerNotes()
-        let gatherer = Gatherer(
+        let fetcher = Fetcher(
             directory: directory,
             blocks: BlockReader(store: store, cacheSize: 1 << 20, workers: SerialWorkers()),
             deletions: stored,
@@ -209,7 +209,7 @@ import Testing
             notes: notes
         )
         return Setup(
-            gatherer: gatherer,
+            fetcher: fetcher,
             store: store,
             deletions: stored,
             notes: notes,

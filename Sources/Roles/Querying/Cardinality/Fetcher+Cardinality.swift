@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
 
-extension Gatherer {
+extension Fetcher {
     /// Passes on the series of ingesters and blocks that have samples in the range.
     ///
     /// A series comes once from each ingester and block that has it.

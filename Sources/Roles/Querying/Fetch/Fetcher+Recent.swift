@@ -3,7 +3,7 @@ internal import MetricsModel
 internal import PromQL
 
 /// The samples that ingesters have.
-extension Gatherer {
+extension Fetcher {
     /// The series of an ingester in this process, or the merged series of others.
     func recent(_ request: SelectRequest, _ memory: MemoryAccount) async throws -> SeriesPages {
         try await withReaders(of: request.tenant) { readers -> Asked<SeriesPages> in

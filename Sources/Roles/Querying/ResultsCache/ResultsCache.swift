@@ -5,7 +5,7 @@ internal import PromQL
 /// Keeps the results of range queries for pieces of time.
 ///
 /// The version of the samples is part of the key, so a late sample, a merge or a processed deletion is seen at once.
-struct KeptResults: Sendable {
+struct ResultsCache: Sendable {
     /// Everything that the result of a piece depends on, apart from settings that are fixed while the process runs.
     struct Key: Hashable, Sendable {
         let tenant: TenantID

@@ -7,7 +7,7 @@ internal import PromQL
 /// read.
 ///
 /// Series are sorted by fingerprint, so their order does not depend on which block or ingester holds them.
-struct GatheredSeries: SizedSource {
+struct FetchedSeries: SizedSource {
     /// A series in one block or ingester.
     struct Part {
         let fingerprint: Fingerprint
@@ -106,7 +106,7 @@ struct GatheredSeries: SizedSource {
         from blocks: BlockReader,
         memory: MemoryAccount,
         check: @escaping @Sendable () throws -> Void
-    ) async throws -> GatheredSeries {
+    ) async throws -> FetchedSeries {
         var wanted = [[BlockSeries]](repeating: [], count: stored.count)
         for part in indices.flatMap({ parts[range(of: $0)] }) where Int(part.place) < stored.count {
             wanted[Int(part.place)].append(stored[Int(part.place)].series[Int(part.index)])
@@ -186,7 +186,7 @@ struct GatheredSeries: SizedSource {
     }
 
     func keys(_ projection: LabelProjection) -> any SeriesKeys {
-        GatheredKeys(
+        FetchedKeys(
             series: self,
             projection: projection,
             stored: rename == nil ? stored.map { $0.tables.keys(projection) } : []
@@ -215,8 +215,8 @@ struct GatheredSeries: SizedSource {
     }
 
     /// Writes the keys of series, without some of their labels.
-    private struct GatheredKeys: SeriesKeys {
-        let series: GatheredSeries
+    private struct FetchedKeys: SeriesKeys {
+        let series: FetchedSeries
         let projection: LabelProjection
         /// Writes the keys for each block; empty if labels are renamed.
         let stored: [BlockSeriesKeys?]

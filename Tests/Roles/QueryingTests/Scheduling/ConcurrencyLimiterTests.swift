@@ -5,49 +5,49 @@ import Testing
 
 @testable import Querying
 
-@Suite(.timeLimit(.minutes(1))) struct QueryPlacesTests {
+@Suite(.timeLimit(.minutes(1))) struct ConcurrencyLimiterTests {
     private let a = TenantID.known("a")
     private let b = TenantID.known("b")
 
     @Test func `no more queries run at the same time than allowed`() async throws {
-        let places = QueryPlaces(count: 3, maximumWaiting: 100, use: TenantUse())
-        let turns = Turns()
+        let places = ConcurrencyLimiter(count: 3, maximumWaiting: 100, use: TenantUse())
+        let scheduler = Turns()
         try await withThrowingTaskGroup(of: Void.self) { group in
             for number in 0..<40 {
                 group.addTask {
                     try await places.withPlace(for: a) {
-                        turns.enter(number)
+                        scheduler.enter(number)
                         for _ in 0..<5 { await Task.yield() }
-                        turns.leave()
+                        scheduler.leave()
                     }
                 }
             }
             try await group.waitForAll()
         }
-        #expect(turns.order.count == 40)
-        #expect((1...3).contains(turns.mostInside))
+        #expect(scheduler.order.count == 40)
+        #expect((1...3).contains(scheduler.mostInside))
         #expect(places.waitingCount == 0)
     }
 
     @Test func `waiting queries run in order`() async throws {
-        let places = QueryPlaces(count: 1, maximumWaiting: 10, use: TenantUse())
-        let turns = Turns()
+        let places = ConcurrencyLimiter(count: 1, maximumWaiting: 10, use: TenantUse())
+        let scheduler = Turns()
         let door = Door()
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await places.withPlace(for: a) { await door.pass() } }
             await eventually { door.isWaitedAt }
             for number in 0..<5 {
-                group.addTask { try await places.withPlace(for: a) { turns.enter(number) } }
+                group.addTask { try await places.withPlace(for: a) { scheduler.enter(number) } }
                 await eventually { places.waitingCount == number + 1 }
             }
             door.open()
             try await group.waitForAll()
         }
-        #expect(turns.order == [0, 1, 2, 3, 4])
+        #expect(scheduler.order == [0, 1, 2, 3, 4])
     }
 
     @Test func `the first query of a tenant does not wait for the places of others`() async throws {
-        let places = QueryPlaces(count: 1, maximumWaiting: 10, use: TenantUse())
+        let places = ConcurrencyLimiter(count: 1, maximumWaiting: 10, use: TenantUse())
         let door = Door()
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await places.withPlace(for: a) { await door.pass() } }
@@ -63,8 +63,8 @@ import Testing
 
     @Test func `a free place goes to the tenant that has computed the least`() async throws {
         let use = TenantUse()
-        let places = QueryPlaces(count: 2, maximumWaiting: 10, use: use)
-        let turns = Turns()
+        let places = ConcurrencyLimiter(count: 2, maximumWaiting: 10, use: use)
+        let scheduler = Turns()
         let doors = [Door(), Door()]
         try await withThrowingTaskGroup(of: Void.self) { group in
             for (tenant, door) in zip([a, b], doors) {
@@ -74,23 +74,23 @@ import Testing
             use.add(1000, to: a)
             for (number, tenant) in [a, a, b, b].enumerated() {
                 group.addTask {
-                    try await places.withPlace(for: tenant) { turns.enter(number) }
+                    try await places.withPlace(for: tenant) { scheduler.enter(number) }
                 }
                 await eventually { places.waitingCount == number + 1 }
             }
             doors[0].open()
-            await eventually { turns.order.count == 4 }
+            await eventually { scheduler.order.count == 4 }
             doors[1].open()
             try await group.waitForAll()
         }
-        #expect(turns.order == [2, 3, 0, 1])
+        #expect(scheduler.order == [2, 3, 0, 1])
     }
 
     @Test(arguments: [250, 300])
     func `a tenant's limit may be higher than the default`(limit: Int) async throws {
         var limits = TenantLimits()
         limits.maxOutstandingRequestsPerTenant = limit
-        let places = QueryPlaces(
+        let places = ConcurrencyLimiter(
             count: 1,
             maximumWaiting: QueryingSettings().maximumWaiting,
             limits: LimitsTable(overrides: [a: limits]),
@@ -112,7 +112,7 @@ import Testing
         var limits = TenantLimits()
         limits.maxConcurrentQueries = 1
         limits.maxOutstandingRequestsPerTenant = 1
-        let places = QueryPlaces(
+        let places = ConcurrencyLimiter(
             count: 10,
             maximumWaiting: 10,
             limits: LimitsTable(overrides: [a: limits]),
@@ -135,7 +135,7 @@ import Testing
     }
 
     @Test func `if too many queries wait, further ones are refused at once`() async throws {
-        let places = QueryPlaces(count: 1, maximumWaiting: 1, use: TenantUse())
+        let places = ConcurrencyLimiter(count: 1, maximumWaiting: 1, use: TenantUse())
         let door = Door()
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await places.withPlace(for: a) { await door.pass() } }
@@ -154,7 +154,7 @@ import Testing
     }
 
     @Test func `a query that is cancelled while it waits does not run`() async throws {
-        let places = QueryPlaces(count: 1, maximumWaiting: 5, use: TenantUse())
+        let places = ConcurrencyLimiter(count: 1, maximumWaiting: 5, use: TenantUse())
         let door = Door()
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await places.withPlace(for: a) { await door.pass() } }
@@ -176,7 +176,7 @@ import Testing
 
     @Test func `after a query that fails the next one can run`() async throws {
         struct Thrown: Error {}
-        let places = QueryPlaces(count: 1, maximumWaiting: 0, use: TenantUse())
+        let places = ConcurrencyLimiter(count: 1, maximumWaiting: 0, use: TenantUse())
         for _ in 0..<3 {
             await #expect(throws: Thrown.self) {
                 try await places.withPlace(for: a) { throw Thrown() }

@@ -6,8 +6,8 @@ internal import Synchronization
 
 /// The threads of one query that compute, or wait until they may.
 ///
-/// The methods that the turns call are called under their lock.
-final class Turn: EvaluationWorkers {
+/// The ``Scheduler`` calls its methods under its own lock.
+final class ScheduledQuery: EvaluationWorkers {
     private struct State {
         /// Threads that compute.
         var running = 0
@@ -34,7 +34,7 @@ final class Turn: EvaluationWorkers {
 
     let tenant: TenantID
     let isForRule: Bool
-    private let turns: ComputingTurns
+    private let scheduler: Scheduler
     private let helpers: any EvaluationWorkers
     private let state = Mutex(State())
     /// When to look whether somebody else waits; never while the query does not compute.
@@ -48,12 +48,12 @@ final class Turn: EvaluationWorkers {
     init(
         _ tenant: TenantID,
         isForRule: Bool,
-        _ turns: ComputingTurns,
+        _ scheduler: Scheduler,
         _ helpers: any EvaluationWorkers
     ) {
         self.tenant = tenant
         self.isForRule = isForRule
-        self.turns = turns
+        self.scheduler = scheduler
         self.helpers = helpers
     }
 
@@ -68,7 +68,7 @@ final class Turn: EvaluationWorkers {
         sizeOfWork.store(size, ordering: .relaxed)
         return try await withTaskCancellationHandler {
             try await withCheckedThrowingContinuation { continuation in
-                turns.enter(self) { [turns] mayCompute in
+                scheduler.enter(self) { [scheduler] mayCompute in
                     guard mayCompute else {
                         continuation.resume(throwing: QueryError.cancelled)
                         return
@@ -78,14 +78,14 @@ final class Turn: EvaluationWorkers {
                             guard mayRun else { throw CancellationError() }
                             return try body()
                         }
-                        turns.leave(self)
+                        scheduler.leave(self)
                         continuation.resume(with: result)
                     }
                 }
-                if Task.isCancelled { turns.abandon(self) }
+                if Task.isCancelled { scheduler.abandon(self) }
             }
         } onCancel: {
-            turns.abandon(self)
+            scheduler.abandon(self)
         }
     }
 
@@ -93,24 +93,24 @@ final class Turn: EvaluationWorkers {
     func giveWay() {
         let now = Self.now
         guard now >= nextLook.load(ordering: .relaxed) else { return }
-        nextLook.store(now + ComputingTurns.slice, ordering: .relaxed)
-        turns.giveWay(self)
+        nextLook.store(now + Scheduler.slice, ordering: .relaxed)
+        scheduler.giveWay(self)
     }
 
-    var count: Int { min(turns.cores, helpers.count) }
+    var count: Int { min(scheduler.cores, helpers.count) }
 
     /// Computes on the cores that are idle now, besides the one of the calling thread.
     func forEach(_ count: Int, _ body: @escaping @Sendable (Int) -> Void) {
-        let more = turns.takeIdle(max(0, min(self.count, count) - 1), self)
+        let more = scheduler.takeIdle(max(0, min(self.count, count) - 1), self)
         guard more > 0 else { return SerialWorkers().forEach(count, body) }
         let next = NextIndex()
         // Each call has a core and leaves it, so that no thread has one while it waits for others.
-        helpers.forEach(1 + more) { [turns] _ in
+        helpers.forEach(1 + more) { [scheduler] _ in
             while let index = next.take(below: count) { body(index) }
-            turns.leave(self)
+            scheduler.leave(self)
         }
         let own = Signal()
-        turns.enter(self, isParked: true, wake: own.send)
+        scheduler.enter(self, isParked: true, wake: own.send)
         own.wait()
     }
 
@@ -129,7 +129,7 @@ final class Turn: EvaluationWorkers {
         state.withLock { state in
             state.count(now)
             state.running += 1
-            nextLook.store(now + ComputingTurns.slice, ordering: .relaxed)
+            nextLook.store(now + Scheduler.slice, ordering: .relaxed)
         }
     }
 

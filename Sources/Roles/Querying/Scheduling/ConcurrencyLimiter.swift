@@ -7,7 +7,7 @@ internal import Synchronization
 ///
 /// Each tenant has its own queue. A free place goes to the tenant that has computed the least lately. A tenant without a
 /// running query does not wait for the places of others.
-final class QueryPlaces: Sendable {
+final class ConcurrencyLimiter: Sendable {
     private struct Waiting {
         let id: Int
         let continuation: CheckedContinuation<Bool, Never>

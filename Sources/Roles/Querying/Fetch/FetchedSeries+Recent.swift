@@ -3,7 +3,7 @@ internal import ClusterInterface
 internal import MetricsModel
 
 /// Reads series that ingesters have in memory.
-extension GatheredSeries {
+extension FetchedSeries {
     /// Reads only the values, if one ingester has the whole series in chunks in order of time.
     func readValues(
         _ index: Int,

@@ -7,7 +7,7 @@ internal import MetricsModel
 ///
 /// An acknowledged sample is in as many failure domains as a write needs. As long as fewer domains than that are
 /// missing, one of the others has the sample in memory; see `docs/decisions/catalog.md`.
-struct WholeIngesters: IngesterDirectory {
+struct CompleteIngesters: IngesterDirectory {
     let base: any IngesterDirectory
     let request: SelectRequest
     let clock: any Clock<Duration>
@@ -16,12 +16,12 @@ struct WholeIngesters: IngesterDirectory {
         var set = base.readers()
         for index in set.members.indices {
             let member = set.members[index]
-            set.members[index].client = WholeIngester(client: member.client) { [set, request] in
+            set.members[index].client = CompleteIngester(client: member.client) { [set, request] in
                 let since = try await member.client.wholeSince(
                     request.tenant,
                     departure: set.knownSince
                 )
-                guard since <= request.range.start else { throw NotWhole(since: since) }
+                guard since <= request.range.start else { throw IncompleteAnswer(since: since) }
             }
         }
         return set
@@ -75,7 +75,7 @@ struct WholeIngesters: IngesterDirectory {
 }
 
 /// The error of an ingester that lacks samples of the requested times.
-private struct NotWhole: Error, CustomStringConvertible {
+private struct IncompleteAnswer: Error, CustomStringConvertible {
     let since: Int64
 
     var description: String { "it has all samples from \(PartialAnswer.text(since)) on" }
@@ -84,7 +84,7 @@ private struct NotWhole: Error, CustomStringConvertible {
 /// Checks after each answer of an ingester whether the ingester has all samples.
 ///
 /// The check comes after the answer, because samples that leave memory in the meantime may be missing in it.
-private struct WholeIngester: IngesterClient {
+private struct CompleteIngester: IngesterClient {
     let client: any IngesterClient
     let check: @Sendable () async throws -> Void
 

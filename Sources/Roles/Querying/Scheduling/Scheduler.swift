@@ -5,12 +5,12 @@ internal import Synchronization
 
 /// Lets as many threads of queries compute at the same time as there are cores.
 ///
-/// The others wait. The next turn goes to the tenant that has computed the least lately; there to its rules or its clients,
-/// whichever have computed less, and among these to small queries. Queries that are slowed down come after all others. A long query gives way to those of others where it checks
-/// whether it has to stop.
-final class ComputingTurns: Sendable {
+/// The others wait. The next time slice goes to the tenant that has computed the least lately; there to its rules or its
+/// clients, whichever have computed less, and among these to small queries. Queries that are slowed down come after all
+/// others. A long query yields to those of others when it checks whether it has to stop.
+final class Scheduler: Sendable {
     private struct Waiting {
-        let turn: Turn
+        let turn: ScheduledQuery
         /// Whether a thread waits that has computed before.
         let isParked: Bool
         /// Called with false if the query was abandoned.
@@ -52,13 +52,13 @@ final class ComputingTurns: Sendable {
         of tenant: TenantID,
         isForRule: Bool = false,
         helpers: any EvaluationWorkers
-    ) -> Turn {
-        Turn(tenant, isForRule: isForRule, self, helpers)
+    ) -> ScheduledQuery {
+        ScheduledQuery(tenant, isForRule: isForRule, self, helpers)
     }
 
     /// Calls `wake` with true when the query may compute on another core.
     func enter(
-        _ turn: Turn,
+        _ turn: ScheduledQuery,
         isParked: Bool = false,
         wake: @escaping @Sendable (Bool) -> Void
     ) {
@@ -75,7 +75,7 @@ final class ComputingTurns: Sendable {
     }
 
     /// Ends the wait of a query that does not compute yet.
-    func abandon(_ turn: Turn) {
+    func abandon(_ turn: ScheduledQuery) {
         let abandoned = state.withLock { state -> Waiting? in
             let index = state.waiting.firstIndex { $0.turn === turn && !$0.isParked }
             return index.map { state.waiting.remove(at: $0) }
@@ -84,7 +84,7 @@ final class ComputingTurns: Sendable {
     }
 
     /// Takes up to `count` idle cores for more threads of a query.
-    func takeIdle(_ count: Int, _ turn: Turn) -> Int {
+    func takeIdle(_ count: Int, _ turn: ScheduledQuery) -> Int {
         state.withLock { state in
             let taken = min(count, state.idle)
             state.idle -= taken
@@ -93,7 +93,7 @@ final class ComputingTurns: Sendable {
         }
     }
 
-    func leave(_ turn: Turn) {
+    func leave(_ turn: ScheduledQuery) {
         let next = state.withLock { state -> Waiting? in
             count(turn.stop(), of: turn, &state)
             guard let index = best(state) else {
@@ -106,7 +106,7 @@ final class ComputingTurns: Sendable {
     }
 
     /// Lets another thread compute first if it comes before the query, and blocks until this one may go on.
-    func giveWay(_ turn: Turn) {
+    func giveWay(_ turn: ScheduledQuery) {
         let own = Signal()
         let next = state.withLock { state -> Waiting? in
             count(turn.take(), of: turn, &state)
@@ -131,7 +131,7 @@ final class ComputingTurns: Sendable {
     }
 
     /// Notes that a query has computed for some nanoseconds.
-    private func count(_ time: Int64, of turn: Turn, _ state: inout State) {
+    private func count(_ time: Int64, of turn: ScheduledQuery, _ state: inout State) {
         use.add(time, to: turn.tenant)
         state.balance.add(time, of: turn.tenant, byRule: turn.isForRule)
     }
@@ -143,7 +143,7 @@ final class ComputingTurns: Sendable {
     }
 
     private func rank(
-        _ turn: Turn,
+        _ turn: ScheduledQuery,
         _ state: State
     ) -> (slow: Int, tenant: Int64, side: Int, query: Int) {
         let isAhead = state.balance.areRulesAhead(of: turn.tenant) == turn.isForRule

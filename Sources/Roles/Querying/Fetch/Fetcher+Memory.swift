@@ -22,15 +22,15 @@ final class AnswerNotes: Sendable {
     }
 }
 
-extension Gatherer {
+extension Fetcher {
     /// Asks ingesters and blocks.
     ///
     /// If the store does not answer, only ingesters are asked, and only if they have all samples of the answer.
     ///
-    /// - Parameter ask: Fetches the answer through the given gatherer.
+    /// - Parameter ask: Fetches the answer through the given fetcher.
     func orFromMemory<Answer>(
         _ request: SelectRequest,
-        _ ask: (Gatherer) async throws -> Answer
+        _ ask: (Fetcher) async throws -> Answer
     ) async throws -> Answer {
         do {
             try await refresh()
@@ -42,8 +42,8 @@ extension Gatherer {
             else {
                 throw QueryError.unavailable("\(cause); deletions were never read before")
             }
-            let ingesters = WholeIngesters(base: directory, request: request, clock: clock)
-            let gatherer = Gatherer(
+            let ingesters = CompleteIngesters(base: directory, request: request, clock: clock)
+            let fetcher = Fetcher(
                 directory: ingesters,
                 blocks: Self.noBlocks,
                 knownDeletions: known.deletions,
@@ -51,7 +51,7 @@ extension Gatherer {
                 onGivenUp: onGivenUp
             )
             do {
-                let answer = try await ask(gatherer)
+                let answer = try await ask(fetcher)
                 onWithoutStore()
                 notes?.add(Self.note(cause, age: known.age), about: "store")
                 return answer

@@ -9,7 +9,7 @@ internal import func Glibc.time
 ///
 /// Ingesters are asked before the catalog. So a sample that moves from memory to a block in the meantime is found at
 /// least once.
-struct Gatherer: Sendable {
+struct Fetcher: Sendable {
     let directory: any IngesterDirectory
     let blocks: BlockReader
     /// The store of tenants' deletions; nil if there are none.
@@ -31,14 +31,14 @@ struct Gatherer: Sendable {
     /// Called for each answer that was given without the store.
     var onWithoutStore: @Sendable () -> Void = {}
 
-    /// A copy of this gatherer whose answers may lack samples of ingesters that do not answer.
+    /// A copy of this fetcher whose answers may lack samples of ingesters that do not answer.
     ///
     /// - Parameter notes: Collects notes on the answer.
-    func allowing(_ partial: PartialAnswer?, notes: AnswerNotes? = nil) -> Gatherer {
-        var gatherer = self
-        gatherer.partial = partial
-        gatherer.notes = notes
-        return gatherer
+    func allowing(_ partial: PartialAnswer?, notes: AnswerNotes? = nil) -> Fetcher {
+        var fetcher = self
+        fetcher.partial = partial
+        fetcher.notes = notes
+        return fetcher
     }
 
     /// Series that may have samples in the range, joined from ingesters and blocks.
@@ -53,7 +53,7 @@ struct Gatherer: Sendable {
         memory: MemoryAccount,
         rename: (@Sendable (Labels) -> Labels)?,
         check: @escaping @Sendable () throws -> Void
-    ) async throws -> GatheredSeries {
+    ) async throws -> FetchedSeries {
         try await orFromMemory(request) {
             try await $0.foundSamples(
                 request,
@@ -71,13 +71,13 @@ struct Gatherer: Sendable {
         memory: MemoryAccount,
         rename: (@Sendable (Labels) -> Labels)?,
         check: @escaping @Sendable () throws -> Void
-    ) async throws -> GatheredSeries {
+    ) async throws -> FetchedSeries {
         let known = try await deletions(request)
         let recent = try await recent(request, memory)
         try check()
         let stored = try await blocks.select(request, memory: memory, check: check)
         let rules = try await rules(request, known, stored.map(\.block))
-        return GatheredSeries(
+        return FetchedSeries(
             stored: stored,
             recent: recent,
             range: request.range,

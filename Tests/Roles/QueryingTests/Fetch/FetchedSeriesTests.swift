@@ -9,7 +9,7 @@ import Testing
 
 @testable import Querying
 
-@Suite struct GatheredSeriesTests {
+@Suite struct FetchedSeriesTests {
     private let seed = TenantSeed(.anonymous)
 
     @Test(arguments: 1...60 as ClosedRange<UInt64>)
@@ -35,14 +35,14 @@ import Testing
                 )
             }
         }
-        let gathered = GatheredSeries(
+        let fetched = FetchedSeries(
             stored: try await stored(store),
             recent: SeriesPages(recent, seed: seed),
             range: .all
         )
-        #expect(gathered.count == series.count)
-        for index in 0..<gathered.count {
-            let (found, samples) = try gathered.labelsAndSamples(index)
+        #expect(fetched.count == series.count)
+        for index in 0..<fetched.count {
+            let (found, samples) = try fetched.labelsAndSamples(index)
             let wanted = try #require(series.indices.first { labels($0) == found })
             #expect(SampleList(samples).text == series[wanted].text)
         }
@@ -55,20 +55,20 @@ import Testing
         let recent = [
             (10..<40).map { SelectedSeries(labels: labels($0), chunks: [.encode([2], [2])]) }
         ]
-        let gathered = GatheredSeries(
+        let fetched = FetchedSeries(
             stored: try await stored(store),
             recent: SeriesPages(recent, seed: seed),
             range: .all
         )
         let order = (0..<40).map { Fingerprint(seed: seed, labels: labels($0)) }.sorted()
-        let found = (0..<gathered.count).map { index in
-            Fingerprint(seed: seed, labels: gathered.labels(at: index))
+        let found = (0..<fetched.count).map { index in
+            Fingerprint(seed: seed, labels: fetched.labels(at: index))
         }
         #expect(found == order)
-        for index in 0..<gathered.count {
+        for index in 0..<fetched.count {
             var key: [UInt8] = []
-            gathered.withKey(at: index) { key = Array($0) }
-            #expect(key == gathered.labels(at: index).key)
+            fetched.withKey(at: index) { key = Array($0) }
+            #expect(key == fetched.labels(at: index).key)
         }
     }
 
@@ -91,7 +91,7 @@ import Testing
         let stored = try await stored(store)
         let rename: @Sendable (Labels) -> Labels = { $0.setting("tenant", to: "t") }
         for rename in [nil, rename] {
-            let gathered = GatheredSeries(
+            let fetched = FetchedSeries(
                 stored: stored,
                 recent: SeriesPages(recent, seed: seed),
                 range: .all,
@@ -103,23 +103,23 @@ import Testing
                     LabelProjection(keeping: set), LabelProjection(dropping: set),
                     LabelProjection(dropping: set).after(dropping: .metricName),
                 ] {
-                    let keys = gathered.keys(projection)
-                    for index in 0..<gathered.count {
+                    let keys = fetched.keys(projection)
+                    for index in 0..<fetched.count {
                         var expected: [UInt8] = []
                         var found: [UInt8] = [7]
-                        projection.project(gathered.labels(at: index), replacing: &expected)
+                        projection.project(fetched.labels(at: index), replacing: &expected)
                         keys.append(index, to: &found)
                         #expect(Array(found.dropFirst()) == expected)
                     }
                 }
             }
-            for index in 0..<gathered.count {
+            for index in 0..<fetched.count {
                 var name = "?"
-                gathered.withName(at: index) { name = String(decoding: $0, as: UTF8.self) }
-                #expect(name == gathered.labels(at: index).name)
+                fetched.withName(at: index) { name = String(decoding: $0, as: UTF8.self) }
+                #expect(name == fetched.labels(at: index).name)
             }
-            #expect(gathered.hasLabels(in: LabelNameSet(["A"])))
-            #expect(!gathered.hasLabels(in: LabelNameSet(["B"])))
+            #expect(fetched.hasLabels(in: LabelNameSet(["A"])))
+            #expect(!fetched.hasLabels(in: LabelNameSet(["B"])))
         }
     }
 
@@ -145,17 +145,17 @@ import Testing
                 SelectedSeries(labels: labels($0), chunks: [.encode(times, $1)])
             }
         ]
-        for gathered in [
-            GatheredSeries(stored: try await stored(store), recent: SeriesPages(), range: .all),
-            GatheredSeries(stored: [], recent: SeriesPages(recent, seed: seed), range: .all),
+        for fetched in [
+            FetchedSeries(stored: try await stored(store), recent: SeriesPages(), range: .all),
+            FetchedSeries(stored: [], recent: SeriesPages(recent, seed: seed), range: .all),
         ] {
-            #expect(gathered.count == all.count)
-            #expect(gathered.size == all.count * times.count)
-            for index in 0..<gathered.count {
+            #expect(fetched.count == all.count)
+            #expect(fetched.size == all.count * times.count)
+            for index in 0..<fetched.count {
                 var whole = SampleColumns()
                 var marked = SampleColumns()
-                try gathered.read(index, into: &whole)
-                try gathered.read(index, needed: .markers, into: &marked)
+                try fetched.read(index, into: &whole)
+                try fetched.read(index, needed: .markers, into: &marked)
                 #expect(marked.timestamps == whole.timestamps)
                 #expect(
                     marked.values.map(StaleMarker.isMarker)
@@ -181,16 +181,16 @@ import Testing
                 chunks: [.encode(samples.timestamps, samples.values)]
             )
         }
-        let gathered = GatheredSeries(
+        let fetched = FetchedSeries(
             stored: try await stored(store),
             recent: SeriesPages([recent], seed: seed),
             range: .all
         )
         let windows = SampleWindows(firstEnd: 60_000, step: 3_600_000, length: 300_000, count: 40)
-        for index in 0..<gathered.count {
+        for index in 0..<fetched.count {
             var (whole, parts) = (SampleColumns(), SampleColumns())
-            try gathered.read(index, into: &whole)
-            try gathered.read(index, in: try #require(windows), into: &parts)
+            try fetched.read(index, into: &whole)
+            try fetched.read(index, in: try #require(windows), into: &parts)
             let kept = whole.timestamps.indices.filter { index in
                 let time = whole.timestamps[index] - 60_000
                 return time <= 0
@@ -218,17 +218,17 @@ import Testing
             chunks: [chunk(0..<60, 1), chunk(40..<100, 1)]
         )
         func read(_ lists: [[SelectedSeries]], from start: Int64) throws -> [[UInt8]?] {
-            let gathered = GatheredSeries(
+            let fetched = FetchedSeries(
                 stored: [],
                 recent: SeriesPages(lists, seed: seed),
                 range: TimeRange(start: start, end: .max)
             )
-            return try (0..<gathered.count).map { index in
+            return try (0..<fetched.count).map { index in
                 var (values, times): ([Double], [UInt8]) = ([7], [7])
                 guard
-                    try gathered.readValues(index, into: &values, &times, accept: { _, _ in true })
+                    try fetched.readValues(index, into: &values, &times, accept: { _, _ in true })
                 else { return nil }
-                #expect(values == (try gathered.labelsAndSamples(index).samples.values))
+                #expect(values == (try fetched.labelsAndSamples(index).samples.values))
                 return times
             }
         }
@@ -244,7 +244,7 @@ import Testing
         let damaged = EncodedChunk(minTime: 0, maxTime: 9, count: 1, bytes: [])
         let late = EncodedChunk(minTime: 20, maxTime: 29, count: 1, bytes: [])
         func read(_ range: TimeRange) throws -> [Int64] {
-            let gathered = GatheredSeries(
+            let fetched = FetchedSeries(
                 stored: [],
                 recent: SeriesPages(
                     [
@@ -259,7 +259,7 @@ import Testing
                 ),
                 range: range
             )
-            return try gathered.labelsAndSamples(0).samples.timestamps
+            return try fetched.labelsAndSamples(0).samples.timestamps
         }
         #expect(try read(TimeRange(start: 10, end: 20)) == [10, 19])
         for range in [TimeRange(start: 9, end: 20), TimeRange(start: 10, end: 21)] {
@@ -270,7 +270,7 @@ import Testing
     @Test func `a read does not depend on earlier reads`() throws {
         var random = SeededGenerator(seed: 5)
         let lists = (0..<3).map { _ in SampleList(using: &random) }
-        let gathered = GatheredSeries(
+        let fetched = FetchedSeries(
             stored: [],
             recent: SeriesPages(
                 [
@@ -284,10 +284,10 @@ import Testing
         )
         var columns = SampleColumns()
         for index in [0, 1, 2, 1, 0, 2] {
-            try gathered.read(index, into: &columns)
+            try fetched.read(index, into: &columns)
             #expect(
                 SampleList(columns).text
-                    == SampleList(try gathered.labelsAndSamples(index).samples).text
+                    == SampleList(try fetched.labelsAndSamples(index).samples).text
             )
         }
     }
@@ -296,7 +296,7 @@ import Testing
         let tenants = try ["a", "b", "c"].map { try TenantID($0) }
         let federated = FederatedSeries(
             tenants.enumerated().map { number, tenant in
-                GatheredSeries(
+                FetchedSeries(
                     stored: [],
                     recent: SeriesPages(
                         [
@@ -341,13 +341,13 @@ import Testing
         // The first ingester answers last.
         ingesters[1].calls = ingesters[0].calls
         ingesters[0].waitsFor = "b"
-        let gatherer = Gatherer(
+        let fetcher = Fetcher(
             directory: FixedDirectory(ingesters: ingesters),
             blocks: BlockReader(store: MemoryStore(), cacheSize: 0, workers: SerialWorkers())
         )
         for _ in 0..<20 {
             let all = SelectRequest(tenant: .anonymous, matchers: [], range: .all)
-            #expect(try await gatherer.samples(all).all.map(\.samples.values) == [[0]])
+            #expect(try await fetcher.samples(all).all.map(\.samples.values) == [[0]])
         }
     }
 

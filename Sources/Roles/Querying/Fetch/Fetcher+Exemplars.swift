@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-extension Gatherer {
+extension Fetcher {
     /// Exemplars of the matching series in the range, sorted by labels and then by time, without duplicates.
     ///
     /// - Parameter limit: Most exemplars from one ingester or from all blocks; more are an error.

@@ -7,17 +7,17 @@ import Testing
 
 @testable import Querying
 
-@Suite(.timeLimit(.minutes(1))) struct ComputingTurnsTests {
+@Suite(.timeLimit(.minutes(1))) struct SchedulerTests {
     private let a = TenantID.known("a")
     private let b = TenantID.known("b")
     private let threads = OwnThreads()
 
-    private func turns(cores: Int) -> ComputingTurns {
-        ComputingTurns(cores: cores, maximumParked: 20, use: TenantUse())
+    private func scheduler(cores: Int) -> Scheduler {
+        Scheduler(cores: cores, maximumParked: 20, use: TenantUse())
     }
 
     /// Computes until the flag is set, and gives way like an evaluation.
-    private func compute(_ turn: Turn, until flag: Flag) async throws {
+    private func compute(_ turn: ScheduledQuery, until flag: Flag) async throws {
         try await turn.run(on: threads, size: .max) {
             while !flag.isSet { turn.giveWay() }
         }
@@ -25,23 +25,23 @@ import Testing
 
     /// - Parameter size: Of the work that begins while long queries of the tenant `a` compute.
     private func expectTurns(for tenant: TenantID, size: Int) async throws {
-        let turns = turns(cores: 2)
+        let scheduler = scheduler(cores: 2)
         let done = Flag()
         try await withThrowingTaskGroup(of: Void.self) { group in
             for _ in 0..<4 {
-                let turn = turns.turn(of: a, helpers: SerialWorkers())
+                let turn = scheduler.turn(of: a, helpers: SerialWorkers())
                 group.addTask { try await compute(turn, until: done) }
             }
-            await eventually { turns.waitingCount == 2 }
+            await eventually { scheduler.waitingCount == 2 }
             // Without a turn between those of the long queries, this never ends.
             for _ in 0..<20 {
-                let turn = turns.turn(of: tenant, helpers: SerialWorkers())
+                let turn = scheduler.turn(of: tenant, helpers: SerialWorkers())
                 try await turn.run(on: threads, size: size) {}
             }
             done.set()
             try await group.waitForAll()
         }
-        #expect(turns.waitingCount == 0)
+        #expect(scheduler.waitingCount == 0)
     }
 
     @Test func `long queries give way to those of other tenants`() async throws {
@@ -55,9 +55,9 @@ import Testing
     @Test func `neither rules nor clients of a tenant wait for the end of the others`()
         async throws
     {
-        let turns = turns(cores: 1)
+        let scheduler = scheduler(cores: 1)
         let sides = [false, true].map {
-            turns.turn(of: a, isForRule: $0, helpers: SerialWorkers())
+            scheduler.turn(of: a, isForRule: $0, helpers: SerialWorkers())
         }
         try await withThrowingTaskGroup(of: Void.self) { group in
             for turn in sides {
@@ -71,15 +71,15 @@ import Testing
             }
             try await group.waitForAll()
         }
-        #expect(turns.waitingCount == 0)
+        #expect(scheduler.waitingCount == 0)
     }
 
     @Test func `a query that is slowed down computes after all others`() async throws {
-        let turns = turns(cores: 1)
+        let scheduler = scheduler(cores: 1)
         let (begun, done) = (Flag(), Flag())
         let order = Turns()
         try await withThrowingTaskGroup(of: Void.self) { group in
-            let first = turns.turn(of: a, helpers: SerialWorkers())
+            let first = scheduler.turn(of: a, helpers: SerialWorkers())
             group.addTask {
                 try await first.run(on: threads, size: .max) {
                     begun.set()
@@ -88,12 +88,12 @@ import Testing
             }
             await eventually { begun.isSet }
             for number in 0..<3 {
-                let turn = turns.turn(of: number == 0 ? b : a, helpers: SerialWorkers())
+                let turn = scheduler.turn(of: number == 0 ? b : a, helpers: SerialWorkers())
                 if number == 0 { turn.slowDown() }
                 group.addTask {
                     try await turn.run(on: threads, size: .max) { order.enter(number) }
                 }
-                await eventually { turns.waitingCount == number + 1 }
+                await eventually { scheduler.waitingCount == number + 1 }
             }
             done.set()
             try await group.waitForAll()
@@ -102,30 +102,30 @@ import Testing
     }
 
     @Test func `a query that is cancelled while it waits does not compute`() async throws {
-        let turns = turns(cores: 1)
+        let scheduler = scheduler(cores: 1)
         let done = Flag()
         try await withThrowingTaskGroup(of: Void.self) { group in
-            let long = turns.turn(of: a, helpers: SerialWorkers())
+            let long = scheduler.turn(of: a, helpers: SerialWorkers())
             group.addTask { try await compute(long, until: done) }
-            let second = turns.turn(of: a, helpers: SerialWorkers())
+            let second = scheduler.turn(of: a, helpers: SerialWorkers())
             let impatient = Task {
                 try await second.run(on: threads, size: .max) { Issue.record("it ran") }
             }
-            await eventually { turns.waitingCount == 1 }
+            await eventually { scheduler.waitingCount == 1 }
             impatient.cancel()
             await #expect(throws: QueryError.self) { try await impatient.value }
             done.set()
             try await group.waitForAll()
         }
-        #expect(turns.waitingCount == 0)
+        #expect(scheduler.waitingCount == 0)
     }
 
     @Test func `never do more threads compute than there are cores`() async throws {
-        let turns = turns(cores: 3)
+        let scheduler = scheduler(cores: 3)
         let counts = Counts()
         try await withThrowingTaskGroup(of: Void.self) { group in
             for number in 0..<6 {
-                let turn = turns.turn(of: number < 3 ? a : b, helpers: OwnThreads())
+                let turn = scheduler.turn(of: number < 3 ? a : b, helpers: OwnThreads())
                 group.addTask {
                     try await turn.run(on: threads) {
                         for _ in 0..<20 {
@@ -143,7 +143,7 @@ import Testing
         }
         #expect(counts.total == 6 * 20 * 16)
         #expect((1...3).contains(counts.most))
-        #expect(turns.waitingCount == 0)
+        #expect(scheduler.waitingCount == 0)
     }
 }
 

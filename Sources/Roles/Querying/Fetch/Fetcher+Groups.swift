@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
 
-extension Gatherer {
+extension Fetcher {
     /// Counts the series that match by some labels; nil if blocks or several ingesters may have some of them.
     func groupCounts(
         _ request: SelectRequest,

@@ -5,13 +5,13 @@ internal import RemoteWrite
 ///
 /// Its size is limited. If there is no room for a new request, the oldest request of the HA cluster with the most bytes
 /// is dropped.
-struct KeptRequests: Sendable {
+struct FailoverBuffer: Sendable {
     /// One request in the buffer.
     struct Request: Sendable {
         /// Ascends in the order of receipt.
         var number = 0
         var replica: String
-        var series: KeptSeries
+        var series: BufferedSeries
         /// Time of the newest sample of any series, in milliseconds.
         var newestSample: Int64
         var receivedAt: Int64
@@ -19,7 +19,7 @@ struct KeptRequests: Sendable {
         var limits: WriteLimits
 
         /// Bytes of memory, about.
-        var size: Int { series.size + KeptRequests.overhead }
+        var size: Int { series.size + FailoverBuffer.overhead }
     }
 
     private struct Queue {
@@ -114,7 +114,7 @@ struct KeptRequests: Sendable {
 ///
 /// The elected replica usually delivers the same samples a moment later. So large requests stay as they were decoded while
 /// there is room, since compacting them takes as long as decoding.
-enum KeptSeries: Sendable {
+enum BufferedSeries: Sendable {
     case decoded(DecodedRequest, size: Int)
     case compact(CompactSeries)
 

@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
 
-extension Gatherer {
+extension Fetcher {
     /// Estimates what ``samples(_:memory:rename:check:)`` would read, from labels of ingesters and blocks.
     func estimate(_ request: SelectRequest) async throws -> FetchEstimate {
         let seed = TenantSeed(request.tenant)

@@ -7,7 +7,7 @@ import Testing
 
 @testable import Querying
 
-@Suite(.timeLimit(.minutes(1))) struct GathererTests {
+@Suite(.timeLimit(.minutes(1))) struct FetcherTests {
     let tenant = TenantID.anonymous
     let all = SelectRequest(tenant: .anonymous, matchers: [], range: .all)
 
@@ -15,17 +15,17 @@ import Testing
         let calls = CallList()
         let store = MemoryStore(calls: calls)
         try store.add(tenant, [series(0, [1])])
-        let gatherer = gatherer(
+        let fetcher = fetcher(
             FixedDirectory(ingesters: [
                 ingester("a", calls: calls, [series(0, [2])]),
                 ingester("b", calls: calls, [series(0, [2])]),
             ]),
             store
         )
-        _ = try await gatherer.samples(all)
-        _ = try await gatherer.series(all)
-        _ = try await gatherer.labelNames(all)
-        _ = try await gatherer.labelValues("pod", all)
+        _ = try await fetcher.samples(all)
+        _ = try await fetcher.series(all)
+        _ = try await fetcher.labelNames(all)
+        _ = try await fetcher.labelValues("pod", all)
         #expect(calls.all.filter { $0 == "a" }.count == 4)
         for turn in calls.all.split(separator: "catalog").dropLast() {
             #expect(Set(turn).isSuperset(of: ["a", "b"]))
@@ -38,7 +38,7 @@ import Testing
         let store = MemoryStore()
         try store.add(tenant, number: 1, [series(0, [1, 2, 3]), series(1, [1])])
         try store.add(tenant, number: 2, [series(0, [3, 4])])
-        let found = try await gatherer(
+        let found = try await fetcher(
             FixedDirectory(ingesters: [
                 ingester("a", [series(0, [4, 5, 7]), series(2, [9])]),
                 ingester("b", [series(0, [5, 6])]),
@@ -53,7 +53,7 @@ import Testing
     @Test func `chunks outside of the range are left out, and series without any`() async throws {
         var request = all
         request.range = TimeRange(start: 3, end: 6)
-        let found = try await gatherer(
+        let found = try await fetcher(
             FixedDirectory(ingesters: [
                 ingester("a", [series(0, [1, 2, 3, 4, 5, 6]), series(1, [1, 9]), series(2, [5])])
             ])
@@ -85,16 +85,16 @@ import Testing
             if failing.contains(name) { ingester.mood = .failing }
             return ingester
         }
-        let gatherer = gatherer(
+        let fetcher = fetcher(
             FixedDirectory(ingesters: ingesters, missing: missing, tolerated: tolerated)
         )
         guard let named else {
-            #expect(try await gatherer.samples(all).all.map(\.samples.timestamps) == [[1]])
-            #expect(try await gatherer.series(all).count == 1)
+            #expect(try await fetcher.samples(all).all.map(\.samples.timestamps) == [[1]])
+            #expect(try await fetcher.series(all).count == 1)
             return
         }
         let error = await #expect(throws: QueryError.self) {
-            _ = try await gatherer.samples(all).all
+            _ = try await fetcher.samples(all).all
         }
         guard case .unavailable(let text) = error else {
             Issue.record("\(String(describing: error))")
@@ -108,8 +108,8 @@ import Testing
         struct UnreadDirectory: IngesterDirectory {
             func readers() -> ReadSet { .unread }
         }
-        let gatherer = gatherer(UnreadDirectory())
-        let error = await #expect(throws: QueryError.self) { try await gatherer.samples(all) }
+        let fetcher = fetcher(UnreadDirectory())
+        let error = await #expect(throws: QueryError.self) { try await fetcher.samples(all) }
         guard case .unavailable(let text) = error else {
             Issue.record("\(String(describing: error)) instead of unavailable")
             return
@@ -144,11 +144,11 @@ import Testing
         let known = FixedDirectory(ingesters: [old], missing: [], tolerated: 0)
         let both = FixedDirectory(ingesters: [old, new], missing: [], tolerated: 0)
         let fresh = LateDirectory(known, both, isStoreAway: false)
-        let answer = try await gatherer(fresh).samples(all).all
+        let answer = try await fetcher(fresh).samples(all).all
         #expect(answer.map(\.samples.timestamps) == [[1, 2]])
         let away = LateDirectory(known, both, isStoreAway: true)
         let error = await #expect(throws: QueryError.self) {
-            _ = try await gatherer(away).samples(all)
+            _ = try await fetcher(away).samples(all)
         }
         guard case .storeAway = error else {
             Issue.record("\(String(describing: error)) instead of a store that is away")
@@ -190,20 +190,20 @@ import Testing
         let four = [silent, old, ingester("c", []), newest]
         for request in ["samples", "series", "values"] {
             let directory = GrowingDirectory(four, known: 2)
-            let gatherer = gatherer(directory)
+            let fetcher = fetcher(directory)
             switch request {
             case "samples":
-                #expect(try await gatherer.samples(all).all.map(\.samples.timestamps) == [[1, 2]])
+                #expect(try await fetcher.samples(all).all.map(\.samples.timestamps) == [[1, 2]])
             case "series":
-                #expect(try await gatherer.series(all).count == 1)
+                #expect(try await fetcher.series(all).count == 1)
             default:
-                #expect(try await gatherer.labelValues("pod", all) == ["0"])
+                #expect(try await fetcher.labelValues("pod", all) == ["0"])
             }
             #expect(directory.knownCount == 4)
         }
         // If all ingesters answer, the ring is not read again.
         let whole = GrowingDirectory([old, newest], known: 1)
-        #expect(try await gatherer(whole).samples(all).all.map(\.samples.timestamps) == [[1]])
+        #expect(try await fetcher(whole).samples(all).all.map(\.samples.timestamps) == [[1]])
         #expect(whole.knownCount == 1)
         // If the ring keeps growing, the query does not wait forever.
         let growing = GrowingDirectory(
@@ -211,11 +211,11 @@ import Testing
             known: 2
         )
         await #expect {
-            try await gatherer(growing).samples(all)
+            try await fetcher(growing).samples(all)
         } throws: { String(describing: $0).contains("others joined") }
         let away = GrowingDirectory([silent, old], known: 2, isStoreAway: true)
         let error = await #expect(throws: QueryError.self) {
-            _ = try await gatherer(away).samples(all)
+            _ = try await fetcher(away).samples(all)
         }
         guard case .storeAway = error else {
             Issue.record("\(String(describing: error)) instead of a store that is away")
@@ -237,10 +237,10 @@ import Testing
                 zones: [["a1", "a2"], ["b1", "b2"], ["c1", "c2"]]
             )
         }
-        let answer = try await gatherer(directory(failing: ["b1", "b2"])).samples(all).all
+        let answer = try await fetcher(directory(failing: ["b1", "b2"])).samples(all).all
         #expect(answer.map(\.samples.timestamps) == [[1]])
         await #expect(throws: QueryError.self) {
-            _ = try await gatherer(directory(failing: ["b1", "c2"])).samples(all)
+            _ = try await fetcher(directory(failing: ["b1", "c2"])).samples(all)
         }
     }
 
@@ -255,14 +255,14 @@ import Testing
         }
         var directory = FixedDirectory(ingesters: ingesters, missing: ["x", "y"], tolerated: 1)
         directory.shards = [tenant: ["a", "b", "c"]]
-        let gatherer = gatherer(directory)
-        #expect(try await gatherer.samples(all).all.map(\.samples.timestamps) == [[1]])
-        #expect(try await gatherer.labelNames(all) == ["__name__", "pod"])
+        let fetcher = fetcher(directory)
+        #expect(try await fetcher.samples(all).all.map(\.samples.timestamps) == [[1]])
+        #expect(try await fetcher.labelNames(all) == ["__name__", "pod"])
         #expect(Set(calls.all).isDisjoint(with: ["d", "e"]))
         // Two missing ingesters of the tenant are too many.
         directory.shards = [tenant: ["a", "c", "x"]]
         let error = await #expect(throws: QueryError.self) {
-            _ = try await self.gatherer(directory).samples(all)
+            _ = try await self.fetcher(directory).samples(all)
         }
         guard case .unavailable(let text) = error else {
             Issue.record("\(String(describing: error))")
@@ -278,9 +278,9 @@ import Testing
         let givenUp = CallList()
         var ingesters = ["a", "b", "c"].map { ingester($0, [series(0, [1])]) }
         ingesters[1].mood = .hanging
-        var gatherer = gatherer(FixedDirectory(ingesters: ingesters, tolerated: 1))
-        gatherer.onGivenUp = { for name in $0 { givenUp.add(name) } }
-        #expect(try await gatherer.samples(all).all.map(\.samples.timestamps) == [[1]])
+        var fetcher = fetcher(FixedDirectory(ingesters: ingesters, tolerated: 1))
+        fetcher.onGivenUp = { for name in $0 { givenUp.add(name) } }
+        #expect(try await fetcher.samples(all).all.map(\.samples.timestamps) == [[1]])
         #expect(givenUp.all == ["b"])
     }
 
@@ -289,8 +289,8 @@ import Testing
         var ingesters = ["a", "b", "c"].map { ingester($0, calls: calls, [series(0, [1])]) }
         ingesters[0].mood = .failing
         ingesters[1].waitsFor = "released"
-        let gatherer = gatherer(FixedDirectory(ingesters: ingesters, tolerated: 1))
-        let found = Task { try await gatherer.series(all).count }
+        let fetcher = fetcher(FixedDirectory(ingesters: ingesters, tolerated: 1))
+        let found = Task { try await fetcher.series(all).count }
         await eventually { calls.all.count == 3 }
         calls.add("released")
         #expect(try await found.value == 1)
@@ -304,7 +304,7 @@ import Testing
         taken: Duration,
         expected: Duration
     ) {
-        #expect(Gatherer.lastWait(after: taken) == expected)
+        #expect(Fetcher.lastWait(after: taken) == expected)
     }
 
     @Test func `a partial answer says which ingesters are missing`() async throws {
@@ -312,13 +312,13 @@ import Testing
         ingesters[0].mood = .failing
         ingesters[2].mood = .failing
         let partial = PartialAnswer()
-        let gatherer = gatherer(
+        let fetcher = fetcher(
             FixedDirectory(ingesters: ingesters, missing: ["x"], tolerated: 1)
         ).allowing(partial)
         var request = all
         request.range = TimeRange(start: 1000, end: 2500)
-        _ = try await gatherer.series(request)
-        _ = try await gatherer.series(request)
+        _ = try await fetcher.series(request)
+        _ = try await fetcher.series(request)
         let state = "ingester accepts no reads"
         #expect(partial.warnings.count == 1)
         let warning = partial.warnings.first ?? ""
@@ -332,21 +332,21 @@ import Testing
         var ingesters = ["a", "b", "c"].map { ingester($0, [series(0, [1])]) }
         ingesters[0].mood = .failing
         let partial = PartialAnswer()
-        let gatherer = gatherer(FixedDirectory(ingesters: ingesters, tolerated: 1))
-        #expect(try await gatherer.allowing(partial).series(all).count == 1)
+        let fetcher = fetcher(FixedDirectory(ingesters: ingesters, tolerated: 1))
+        #expect(try await fetcher.allowing(partial).series(all).count == 1)
         #expect(partial.warnings.isEmpty)
     }
 
     @Test func `labels of memory and blocks are merged`() async throws {
         let store = MemoryStore()
         try store.add(tenant, [series(0, [1]), series(1, [1])])
-        let gatherer = gatherer(
+        let fetcher = fetcher(
             FixedDirectory(ingesters: [ingester("a", [series(1, [5]), series(2, [5])])]),
             store
         )
-        #expect(try await gatherer.series(all) == (0...2).map { series($0, []).labels })
-        #expect(try await gatherer.labelNames(all) == ["__name__", "pod"])
-        #expect(try await gatherer.labelValues("pod", all) == ["0", "1", "2"])
+        #expect(try await fetcher.series(all) == (0...2).map { series($0, []).labels })
+        #expect(try await fetcher.labelNames(all) == ["__name__", "pod"])
+        #expect(try await fetcher.labelValues("pod", all) == ["0", "1", "2"])
     }
 
     @Test func `a damaged chunk from an ingester is an error`() async throws {
@@ -373,12 +373,12 @@ import Testing
                 ReadSet(only: "a", client: Damaged())
             }
         }
-        let gatherer = Gatherer(
+        let fetcher = Fetcher(
             directory: Directory(),
             blocks: BlockReader(store: MemoryStore(), cacheSize: 0, workers: SerialWorkers())
         )
         let error = await #expect(throws: QueryError.self) {
-            _ = try await gatherer.samples(all).all
+            _ = try await fetcher.samples(all).all
         }
         guard case .damaged = error else {
             Issue.record("\(String(describing: error))")
@@ -405,26 +405,26 @@ import Testing
         let deletions = MemoryDeletions([
             deletion(1, TimeRange(start: 0, end: 10)), deletion(2, TimeRange(start: 40, end: 50)),
         ])
-        let gatherer = gatherer(FixedDirectory(ingesters: []), store, deletions)
+        let fetcher = fetcher(FixedDirectory(ingesters: []), store, deletions)
         #expect(
-            try await gatherer.samples(all).all.map(\.samples.timestamps) == [[1, 20, 30], []]
+            try await fetcher.samples(all).all.map(\.samples.timestamps) == [[1, 20, 30], []]
         )
         // The only sample of the second series is deleted.
-        #expect(try await gatherer.series(all).map { $0.value(of: "pod") } == ["1"])
+        #expect(try await fetcher.series(all).map { $0.value(of: "pod") } == ["1"])
         let early = SelectRequest(
             tenant: tenant,
             matchers: all.matchers,
             range: TimeRange(start: 0, end: 10)
         )
-        #expect(try await gatherer.series(early).map { $0.value(of: "pod") } == ["1"])
+        #expect(try await fetcher.series(early).map { $0.value(of: "pod") } == ["1"])
     }
 
-    private func gatherer(
+    private func fetcher(
         _ directory: any IngesterDirectory,
         _ store: MemoryStore = MemoryStore(),
         _ deletions: MemoryDeletions? = nil
-    ) -> Gatherer {
-        Gatherer(
+    ) -> Fetcher {
+        Fetcher(
             directory: directory,
             blocks: BlockReader(store: store, cacheSize: 1 << 20, workers: SerialWorkers()),
             deletions: deletions
@@ -447,14 +447,14 @@ import Testing
     }
 }
 
-extension Gatherer {
+extension Fetcher {
     /// The series of a request, without a memory limit.
-    func samples(_ request: SelectRequest) async throws -> GatheredSeries {
+    func samples(_ request: SelectRequest) async throws -> FetchedSeries {
         try await samples(request, memory: .unbounded(), rename: nil, check: {})
     }
 }
 
-extension GatheredSeries {
+extension FetchedSeries {
     func labelsAndSamples(_ index: Int) throws -> (labels: Labels, samples: SampleColumns) {
         var columns = SampleColumns()
         try read(index, into: &columns)
