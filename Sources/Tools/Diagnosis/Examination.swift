@@ -99,6 +99,8 @@ public struct Examination: Sendable {
             heartbeatTimeout: heartbeatTimeout,
             replicationFactor: replicationFactor
         )
+        // Then distributors and queriers cannot register either.
+        let isUnused = !reports.isEmpty && reports.allSatisfy { $0.metrics["engram_store_up"] == 0 }
         let roles = RingChecks.problems(
             distributors: distributors,
             queriers: queriers,
@@ -110,7 +112,7 @@ public struct Examination: Sendable {
             Words.count(queriers, "querier"),
         ]
         return (
-            (ring.isOutdated ? [] : roles) + ring.problems
+            (ring.isOutdated || isUnused ? [] : roles) + ring.problems
                 + reports.flatMap { ProcessChecks($0, now: now).problems }
                 + ProcessChecks.versions(of: reports),
             "the database answers, and \(Words.list(counts)) are active"

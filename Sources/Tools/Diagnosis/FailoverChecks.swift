@@ -17,8 +17,9 @@ enum FailoverChecks {
             Problem(
                 .warning,
                 "The server \(server) of the URL does not answer.",
-                remedy: "Start it again, or remove it from store.url. "
-                    + "If it was promoted last, stop the server that answers: that is a former primary.",
+                remedy:
+                    "If it is a former primary, keep it down until it is a standby, or remove it from store.url. "
+                    + "If it was promoted last, stop the server that answers, and then start this one.",
                 page: page
             )
         }

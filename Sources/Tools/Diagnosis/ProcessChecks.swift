@@ -93,13 +93,14 @@ struct ProcessChecks {
 
     private func unready(_ reasons: String) -> Problem {
         let uptime = metrics["process_start_time_seconds"].map { now - $0 } ?? .infinity
-        let isStarting = uptime < Self.startPatience
+        // Waiting does not bring back ingesters.
+        let isStarting = uptime < Self.startPatience && !reasons.contains(" fail: ")
         return Problem(
             isStarting ? .notice : .warning,
             "\(name) is not ready: \(reasons).",
             remedy: isStarting
                 ? "It started \(Words.span(seconds: uptime)) ago; wait until it is ready."
-                : "Look at its log.",
+                : "Look at the other problems, and at its log.",
             page: "docs/operations.md#see-what-runs"
         )
     }
@@ -108,8 +109,8 @@ struct ProcessChecks {
         guard metrics["engram_store_up"] == 0 else { return nil }
         return Problem(
             .critical,
-            "\(name) does not reach the database.",
-            remedy: "Look at the network between them, and at its log.",
+            "\(name) cannot use the database.",
+            remedy: "Its log says why: it does not reach the server, or refuses a former primary.",
             page: "docs/operations.md#the-database-is-away"
         )
     }

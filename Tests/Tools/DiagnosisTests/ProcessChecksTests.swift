@@ -48,7 +48,7 @@ import Testing
 
     @Test(
         arguments: [
-            ("engram_store_up 0", .critical, "i1 does not reach the database."),
+            ("engram_store_up 0", .critical, "i1 cannot use the database."),
             (
                 "engram_ingester_oldest_unstored_timestamp_seconds 1799980000", .critical,
                 "i1 has samples of 5 h ago that are in no block."
