@@ -240,7 +240,14 @@ extension ServiceProcess {
             revision: { [failover = store.failover] in failover?.revision ?? 0 },
             uptime: { SystemClock().uptime }
         )
-        return LossWatch(copy: copy, interval: interval, logger: logger)
+        let hasIngester = configuration.executable != .querier
+        return LossWatch(
+            copy: copy,
+            store: store.kind,
+            file: hasIngester ? LossFile(directory: settings.data.directory) : nil,
+            interval: interval,
+            logger: logger
+        )
     }
 
     func gapWatch(of node: IngesterNode, _ store: Store) -> LogGapWatch {
@@ -254,7 +261,7 @@ extension ServiceProcess {
             limits: limits.table,
             losses: store.kind,
             clock: SystemClock(),
-            onEvent: LogGapReport(file: node.identity, logger: logger).note
+            onEvent: LogGapReport(file: node.identity, keeper: node.keeper, logger: logger).note
         )
     }
 

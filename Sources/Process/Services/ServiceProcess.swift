@@ -157,7 +157,9 @@ struct ServiceProcess {
         RingMetrics().record(members)
         store.failover?.wait(for: node.keeper)
         var services =
-            first + node.keeping + [losses, compaction, tracking, addMetrics(of: distributor)]
+            first + node.keeping { true } + [
+                losses, compaction, tracking, addMetrics(of: distributor),
+            ]
         services.append(
             FlushService(
                 ingester: node.ingester,
@@ -310,7 +312,8 @@ struct ServiceProcess {
             )
         )
         parts.ring = ringAPI(watch, store)
-        var services = first + node.keeping + [RingWatchService(watch: watch)]
+        var services = first + node.keeping { gaps.knowsPredecessor }
+        services += [RingWatchService(watch: watch), lossWatch(store)]
         services += server(parts)
         services += [
             RPCService(server: rpc, address: settings.rpc.listen.description),

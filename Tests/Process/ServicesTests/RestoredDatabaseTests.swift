@@ -184,6 +184,25 @@ final class RestoredDatabaseTests {
         await store.close()
     }
 
+    @Test func `an ingester with an older copy of its disk does not vouch for its flushes`()
+        async throws
+    {
+        let keeper = try keeper()
+        let (follower, _) = follower()
+        _ = try await keeper.check()
+        try backUp()
+        // The copy does not have this block.
+        _ = try await store.publish(Self.block(1))
+        _ = try await store.status(advancing: .always)
+        _ = try await follower.look()
+        try restore()
+        let restarted = try self.keeper()
+        restarted.doubtPast()
+        _ = try await restarted.check()
+        #expect(try await follower.look().givenUp.map(\.instance) == ["a"])
+        await store.close()
+    }
+
     @Test func `a lost deletion is repeated, unless an operator has restored the database`()
         async throws
     {

@@ -32,7 +32,7 @@ import Testing
     }
 
     @Test func `a tenant is alone until another one sends something, and some time later again`() {
-        var company = ActiveTenants()
+        var active = ActiveTenants()
         let start = ContinuousClock.now
         let later = start + ActiveTenants.quietTime + .seconds(1)
         let requests = [
@@ -40,7 +40,7 @@ import Testing
             (flood, start + ActiveTenants.quietTime), (flood, later),
         ]
         var answers: [Bool] = []
-        for (tenant, time) in requests { answers.append(company.isAlone(tenant, at: time)) }
+        for (tenant, time) in requests { answers.append(active.isAlone(tenant, at: time)) }
         #expect(answers == [true, true, false, false, false, true])
     }
 

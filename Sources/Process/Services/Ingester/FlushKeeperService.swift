@@ -8,6 +8,7 @@ internal import ServiceLifecycle
 /// Lets an ingester check every second that the database still has what it has flushed, and logs what it finds.
 struct FlushKeeperService: Service {
     let keeper: FlushKeeper
+    let mayCheck: @Sendable () -> Bool
     let logger: Logger
 
     private static let interval = Duration.seconds(1)
@@ -30,6 +31,7 @@ struct FlushKeeperService: Service {
 
     /// - Parameter reminder: Paces the warnings.
     private func check(_ reminder: inout Reminder) async {
+        guard mayCheck() else { return }
         var failure: String?
         do {
             let report = try await keeper.check()

@@ -179,8 +179,10 @@ struct IngesterNode: Sendable {
     var checkpoints: CheckpointService { CheckpointService(ingester: ingester, logger: logger) }
 
     /// The service of ``keeper``, if there is one; it has to stop after the last flush.
-    var keeping: [any Service] {
-        keeper.map { [FlushKeeperService(keeper: $0, logger: logger)] } ?? []
+    ///
+    /// - Parameter mayCheck: Whether it is known if the disk is an older copy.
+    func keeping(mayCheck: @escaping @Sendable () -> Bool) -> [any Service] {
+        keeper.map { [FlushKeeperService(keeper: $0, mayCheck: mayCheck, logger: logger)] } ?? []
     }
 
     private func finish(_ report: ReplayReport, lasting duration: Duration) {

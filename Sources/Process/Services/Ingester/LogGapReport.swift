@@ -1,6 +1,7 @@
 internal import ClusterInterface
 internal import ClusterMembership
 internal import CoreMetrics
+internal import Ingestion
 internal import LocalFiles
 internal import Logging
 internal import MetricsModel
@@ -9,10 +10,12 @@ internal import PromQL
 /// Tells the disk and operators that an ingester's log has lost samples.
 struct LogGapReport: Sendable {
     private let file: LogIdentityFile
+    private let keeper: FlushKeeper?
     private let logger: Logger
     private let isOpen = Gauge(label: "engram_ingester_log_gap")
 
-    init(file: LogIdentityFile, logger: Logger) {
+    init(file: LogIdentityFile, keeper: FlushKeeper?, logger: Logger) {
+        self.keeper = keeper
         self.file = file
         self.logger = logger
         isOpen.record(0)
@@ -27,6 +30,7 @@ struct LogGapReport: Sendable {
                 logger.error("cannot save the state of the log", metadata: ["error": "\(error)"])
             }
         case .gapOpened(let range):
+            keeper?.doubtPast()
             isOpen.record(1)
             logger.warning(
                 "the log is new, damaged or outdated; queries count this ingester as missing until the others have flushed",

@@ -80,6 +80,9 @@ struct FlushJournal {
         if let index = entries.lastIndex(where: { $0.number == number }) { dropBytes(at: index) }
     }
 
+    /// Notes that earlier flushes may be missing.
+    mutating func doubtPast() { notes.completeSince = nil }
+
     /// Whether a block waits for its receipt.
     var needsMark: Bool { firstWithoutReceipt < entries.count }
 

@@ -137,6 +137,9 @@ public final class FlushKeeper: BlockStore {
     /// Whether the database of a term has everything that this ingester can give it.
     public func hasChecked(_ term: String) -> Bool { state.withLock { $0.checkedTerm == term } }
 
+    /// Notes that the disk may lack flushes, as an older copy does; call it before the first check.
+    public func doubtPast() { state.withLock { $0.journal.doubtPast() } }
+
     /// Gives the database what it has lost, and drops what is old.
     ///
     /// Call it about once a second and before the process ends, but not twice at the same time.

@@ -49,6 +49,13 @@ extension SQLStore {
         try await losses(where: "acknowledged_at is null")
     }
 
+    /// The random name that the database got with its schema; a standby and a backup have the same.
+    public func clusterID() async throws -> String {
+        try await read(.cluster) { connection in
+            try connection.query("select id from cluster") { try $0.text(0) }.first ?? "none"
+        }
+    }
+
     /// All losses, acknowledged ones included, by number.
     public func allLosses() async throws -> [DataLoss] { try await losses(where: "true") }
 

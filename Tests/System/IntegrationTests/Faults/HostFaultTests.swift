@@ -129,6 +129,55 @@ extension IntegrationTests.HostFaultTests {
         try Self.expectLoss(in: engram, store: ["--data-directory", engram.folder.file("data")])
     }
 
+    @Test(.timeLimit(.minutes(5)))
+    func `a loss outlasts a database that goes back to before it`() throws {
+        let engram = try EngramProcess.single()
+        #expect(try engram.stop() == 0)
+        let snapshot = try Snapshot(of: "data/engram.db", in: engram)
+        #expect(try Self.push(to: engram).status == 204)
+        engram.killNow()
+        try FileManager.default.removeItem(atPath: engram.folder.file("data/wal"))
+        try engram.start()
+        try eventually(within: 60, "the loss on the disk", every: 0.1) {
+            let text = try? String(
+                contentsOfFile: engram.folder.file("data/losses"),
+                encoding: .utf8
+            )
+            return text?.contains("logs_lost") == true
+        }
+        #expect(try engram.stop() == 0)
+        try snapshot.restore()
+        let (start, end) = (snapshot.time, Moment.now)
+        try eventually(within: 60, "the loss in \(engram.log)", every: 0.1) {
+            let range = [("start", QueryClient.seconds(start)), ("end", QueryClient.seconds(end))]
+            return try engram.queries(tenant: Self.tenant).get("/api/v1/labels", range).text
+                .contains("were lost or damaged")
+        }
+    }
+
+    @Test(.timeLimit(.minutes(5)))
+    func `a new database lacks the blocks from before the disk, and that is said`() throws {
+        let postgres = try ThrowawayPostgres.start(settings: ["fsync=off"])
+        let url = try postgres.freshDatabase()
+        let engram = try EngramProcess.single(["--store-url", url])
+        #expect(try Self.push(to: engram).status == 204)
+        try engram.flush()
+        #expect(try engram.stop() == 0)
+        try engram.loseDisk()
+        try engram.start()
+        try eventually(within: 60, "the cluster on the disk", every: 0.1) {
+            FileManager.default.fileExists(atPath: engram.folder.file("data/losses"))
+        }
+        #expect(try engram.stop() == 0)
+        let name = url.split(separator: "/").last ?? ""
+        try postgres.queryAsSuperuser("drop database \(name) with (force)")
+        try postgres.queryAsSuperuser("create database \(name) owner engram")
+        try engram.start()
+        try eventually(within: 60, "the loss in \(engram.log)", every: 0.1) {
+            try Self.query(engram).text.contains("any tenant from 1970-01-01")
+        }
+    }
+
     /// A copy of a file or folder of a process, which is killed for each step and started again.
     private struct Snapshot {
         let process: EngramProcess

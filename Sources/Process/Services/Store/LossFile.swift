@@ -1,0 +1,54 @@
+internal import ClusterInterface
+internal import Foundation
+internal import MetricsModel
+
+/// The file by which an ingester's disk remembers losses, so that they outlast a database that goes back or is replaced.
+///
+/// The first line has the cluster and ``Contents/earlierBlocksEnd``; each other one has start, end, cause and tenant of a
+/// loss.
+struct LossFile: Sendable {
+    struct Contents: Sendable, Equatable {
+        /// The random name of the database's cluster.
+        var cluster: String
+        /// When this disk was first used with the database, if that had blocks then; otherwise 0.
+        ///
+        /// The disk knows nothing of those blocks, except that a new database lacks them.
+        var earlierBlocksEnd: Int64
+        /// Those that no operator has acknowledged.
+        var losses: [DataLoss] = []
+    }
+
+    private let path: String
+
+    /// - Parameter directory: Where the process has its data.
+    init(directory: String) { path = directory + "/losses" }
+
+    /// nil if no run has written it, or if it is damaged.
+    func read() -> Contents? {
+        let text = (try? String(contentsOfFile: path, encoding: .utf8)) ?? ""
+        let lines = text.split(separator: "\n").map { $0.split(separator: " ") }
+        guard let first = lines.first, first.count == 2, let end = Int64(first[1]) else {
+            return nil
+        }
+        let losses = lines.dropFirst().compactMap(Self.loss)
+        return Contents(cluster: String(first[0]), earlierBlocksEnd: end, losses: losses)
+    }
+
+    func write(_ contents: Contents) throws {
+        let losses = contents.losses.map {
+            "\($0.range.start) \($0.range.end) \($0.cause.rawValue) \($0.tenant?.name ?? "")\n"
+        }
+        try ("\(contents.cluster) \(contents.earlierBlocksEnd)\n" + losses.joined())
+            .write(toFile: path, atomically: true, encoding: .utf8)
+    }
+
+    private static func loss(_ words: [Substring]) -> DataLoss? {
+        guard words.count >= 3, let start = Int64(words[0]), let end = Int64(words[1]), start < end
+        else { return nil }
+        return DataLoss(
+            tenant: words.count > 3 ? try? TenantID(String(words[3])) : nil,
+            range: TimeRange(start: start, end: end),
+            cause: DataLoss.Cause(rawValue: String(words[2]))
+        )
+    }
+}
