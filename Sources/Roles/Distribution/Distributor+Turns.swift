@@ -13,7 +13,7 @@ extension Distributor {
         size: Int,
         _ work: () async throws(PushError) -> Value
     ) async throws(PushError) -> Value {
-        // Small requests count as company, too.
+        // Small requests make their tenant count as active, too.
         guard let executor = executors(tenant), size > Self.smallSize else {
             return try await work()
         }

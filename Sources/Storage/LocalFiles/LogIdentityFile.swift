@@ -9,7 +9,9 @@ public final class LogIdentityFile: Sendable {
     public struct State: Sendable, Equatable {
         /// False if the log may lack samples that its ingester has acknowledged and that are in no block.
         public var isComplete: Bool
-        /// Grows while the log does. The store gets it afterwards, so a log with a smaller one is an older copy.
+        /// Grows while the log does.
+        ///
+        /// The store gets it afterwards, so a log with a smaller one is an older copy.
         public var stamp: Int64 = 0
         /// All that was taken before this time is in the store, in milliseconds since the Unix epoch; 0 if not known.
         ///

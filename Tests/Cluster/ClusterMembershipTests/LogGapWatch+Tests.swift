@@ -13,8 +13,9 @@ extension LogGapWatch {
             writeTimeout: .seconds(5),
             limits: LimitsTable(),
             losses: NoLosses(),
-            clock: clock
-        ) { _ in }
+            clock: clock,
+            onEvent: { _ in }
+        )
     }
 
     private struct NoLosses: DataLossStore {

@@ -1,7 +1,9 @@
 import ClusterInterface
 import MetricsModel
 
-/// What the log of a single `engram` says of itself. Times are milliseconds since the Unix epoch.
+/// What the log of a single `engram` says of itself.
+///
+/// Times are milliseconds since the Unix epoch.
 public struct SingleLog: Sendable, Equatable {
     public var id: String
     /// See `RingMember.logStamp`.

@@ -154,15 +154,16 @@ final class IngesterMachine: @unchecked Sendable {
             writeTimeout: RemoteIngester.writeTimeout,
             limits: limits,
             losses: store,
-            clock: process
-        ) { [disk] event in
-            guard process.isAlive else { return }
-            switch event {
-            case .logChanged(let isComplete): disk.identity?.isComplete = isComplete
-            case .gapOpened, .gapClosed, .lossRecorded: process.note("\(event)")
-            case .lossNotRecorded: break
+            clock: process,
+            onEvent: { [disk] event in
+                guard process.isAlive else { return }
+                switch event {
+                case .logChanged(let isComplete): disk.identity?.isComplete = isComplete
+                case .gapOpened, .gapClosed, .lossRecorded: process.note("\(event)")
+                case .lossNotRecorded: break
+                }
             }
-        }
+        )
     }
 
     /// Ends the process at once; unsynced bytes of its log may be lost.
