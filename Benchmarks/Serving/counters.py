@@ -10,6 +10,7 @@ import time
 from concurrent.futures import ProcessPoolExecutor
 
 import numpy as np
+
 from server import Client, Server, field, varint
 
 PER_REQUEST = 2000

@@ -12,6 +12,7 @@ import os
 import time
 
 from cramjam import snappy
+
 from server import Mesh, Server
 
 PATH = "/api/v1/push"

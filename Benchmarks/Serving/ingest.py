@@ -3,20 +3,24 @@
     make bench-ingest VICTORIA_METRICS=…/victoria-metrics PROMETHEUS=…/prometheus
 
 The servers take turns, each time in an empty directory, so that a host whose speed changes slows all of them. Each is
-killed after its last response, and started again. The last table has the medians. The data come from the folder
-shared/bench beside this repository. BASELINE=…/engram adds another build of Engram.
+killed after its last response, and started again. The last table has the medians.
+BASELINE=…/engram adds another build of Engram.
 """
 
 import argparse
 import collections
 import json
+import pathlib
 import statistics
 import tempfile
 import time
 import urllib.parse
 import urllib.request
 
-from peers import Peer, builds, manifest, others, tool
+from peers import Peer, builds, others
+from workload.file import PROBE_METRIC, Workload, generate
+
+INTERVAL_SECONDS = 15
 
 
 def main() -> None:
@@ -28,11 +32,10 @@ def main() -> None:
     peers = [*builds("engram"), *others()]
     runs = collections.defaultdict(list)
     with tempfile.TemporaryDirectory(prefix="engram-bench-") as directory:
-        workload = f"{directory}/mesh.rw"
-        tool("generate", "--series", options.series, "--scrapes", options.scrapes, "--interval", 15, "--out", workload)
+        workload = generate(pathlib.Path(directory, "mesh.rw"), options.series, options.scrapes, INTERVAL_SECONDS)
         for peer in peers * options.runs:
             with peer:
-                runs[peer.name].append(write(peer, workload) | crash(peer, workload))
+                runs[peer.name].append(peer.ingest(workload) | crash(peer, workload))
     print(f"\n{'':36}" + "".join(f"{name:>22}" for name in runs))
     for figure in runs["engram"][0]:
         medians = [statistics.median(run[figure] for run in server) for server in runs.values()]
@@ -40,23 +43,10 @@ def main() -> None:
         print(f"{figure:36}" + "".join(f"{m:13.3f} {ratio:>8}" for m, ratio in zip(medians, ratios, strict=True)))
 
 
-def write(peer: Peer, workload: str) -> dict[str, float]:
-    report = peer.ingest(workload)
-    return {
-        "CPU s per million samples": report["server_cpu_s_per_million"],
-        "million samples/s": report["samples_per_s"] / 1e6,
-        "request p50, ms": report["latency_ms"]["p50"],
-        "request p99, ms": report["latency_ms"]["p99"],
-        "peak memory, MB": report["rss_peak"] / 1e6,
-        "on disk, bytes a sample": report["disk_bytes_per_sample"],
-    }
-
-
-def crash(peer: Peer, workload: str) -> dict[str, float]:
+def crash(peer: Peer, workload: Workload) -> dict[str, float]:
     """Kills the server, starts it again, and counts the samples of one metric."""
-    facts = manifest(workload)
-    end = facts["end_ms"] // 1000 + facts["interval"]
-    text = f"sum(count_over_time({facts['probe_metric']}[{end - facts['start_ms'] // 1000 + 60:.0f}s]))"
+    end = workload.end + INTERVAL_SECONDS
+    text = f"sum(count_over_time({PROBE_METRIC}[{end - workload.start + 60}s]))"
     url = f"{peer.queries}/api/v1/query?" + urllib.parse.urlencode({"query": text, "time": end, "nocache": 1})
     peer.process.kill()
     peer.process.wait()
@@ -66,7 +56,7 @@ def crash(peer: Peer, workload: str) -> dict[str, float]:
         found = sum(float(one["value"][1]) for one in json.load(response)["data"]["result"])
     return {
         "from kill -9 to the first answer, s": time.monotonic() - started,
-        "accepted samples lost, %": 100 * (1 - found / facts["probe_samples"]),
+        "accepted samples lost, %": 100 * (1 - found / workload.probe_samples),
     }
 
 

@@ -1,7 +1,5 @@
-"""Engram and other servers for a comparison, and the programs of shared/bench that send them requests."""
+"""Engram and other servers for a comparison."""
 
-import importlib
-import json
 import os
 import pathlib
 import socket
@@ -9,16 +7,14 @@ import subprocess
 import sys
 import tempfile
 import time
-import types
 import urllib.request
-from typing import Any
 
-from server import PROGRAM, ROOT
+import numpy as np
 
-TOOLS = ROOT.parent / "shared/bench"
-if not TOOLS.is_dir():
-    sys.exit(f"skipped: there is no {TOOLS}")
-sys.path.append(str(TOOLS))
+import usage
+from server import PROGRAM
+from workload.file import Workload
+from workload.sending import Sender
 
 
 class Peer:
@@ -57,25 +53,36 @@ class Peer:
                 time.sleep(0.01)
         sys.exit(f"{self.name} has ended with status {self.process.returncode}")
 
-    def ingest(self, workload: str) -> dict[str, Any]:
-        """Sends a workload over four connections, and returns the report."""
+    def ingest(self, workload: Workload) -> dict[str, float]:
+        """Sends a workload, and prints and returns what it cost."""
         print(f"\n{self.name}:", flush=True)
-        path = pathlib.Path(f"{workload}.report")
-        server = ["--url", self.writes, "--pid", self.process.pid, "--data-dir", f"{self.directory.name}/data"]
-        tool("ingest", workload, *server, "--connections", 4, "--json", path)
-        report: dict[str, Any] = json.loads(path.read_text())
-        if report["accepted"] != report["samples"]:
-            sys.exit(f"{self.name} has refused samples")
-        return report
+        pid = self.process.pid
+        sender = Sender(workload, self.writes)
+        before = time.perf_counter(), usage.cpu_seconds(pid), time.process_time(), usage.machine_cpu_seconds()
+        latencies = sender.send()
+        after = time.perf_counter(), usage.cpu_seconds(pid), time.process_time(), usage.machine_cpu_seconds()
+        elapsed, server, client, machine = (end - start for start, end in zip(before, after, strict=True))
+        figures = {
+            "CPU s per million samples": server / sender.samples * 1e6,
+            "million samples/s": sender.samples / elapsed / 1e6,
+            "request p50, ms": float(np.percentile(latencies, 50)) * 1000,
+            "request p99, ms": float(np.percentile(latencies, 99)) * 1000,
+            "peak memory, MB": usage.peak_memory(pid) / 1e6,
+            "on disk, bytes a sample": usage.disk_space(pathlib.Path(self.directory.name, "data")) / sender.samples,
+        }
+        for name, value in figures.items():
+            print(f"  {name:34}{value:13.3f}")
+        rest = max(0, machine - server - client)
+        print(f"  the client used {client / elapsed:.0%} of a core, other programs {rest / elapsed:.0%}", flush=True)
+        return figures
 
     def wait_until_idle(self) -> None:
         """Returns when the server has merged what it received: after ten seconds in which it hardly computed."""
         print(f"waiting until {self.name} is idle", flush=True)
-        cpu_seconds = library("procstat").cpu_seconds
         while True:
-            before = cpu_seconds([self.process.pid])
+            before = usage.cpu_seconds(self.process.pid)
             time.sleep(10)
-            if cpu_seconds([self.process.pid]) - before < 0.3:
+            if usage.cpu_seconds(self.process.pid) - before < 0.3:
                 return
 
 
@@ -113,19 +120,3 @@ def others() -> list[Peer]:
         else:
             print(f"without {name}: name its program with {variable}=…")
     return peers
-
-
-def tool(name: str, *arguments: object) -> None:
-    """Runs a program of shared/bench."""
-    subprocess.run([sys.executable, TOOLS / f"{name}.py", *map(str, arguments)], check=True)
-
-
-def library(name: str) -> types.ModuleType:
-    """A program of shared/bench as a module."""
-    return importlib.import_module(name)
-
-
-def manifest(workload: str) -> dict[str, Any]:
-    """What the generator says about a workload."""
-    facts: dict[str, Any] = json.loads(pathlib.Path(f"{workload}.json").read_text())
-    return facts

@@ -3,8 +3,7 @@
     make bench-queries VICTORIA_METRICS=…/victoria-metrics PROMETHEUS=…/prometheus
 
 Each server gets a day of 20,000 series of a mesh, and one request at a time. The servers take turns at each query, so
-that a host whose speed changes slows all of them. The table has medians in ms, and their ratio to the first server. The
-data and the queries come from the folder shared/bench beside this repository.
+that a host whose speed changes slows all of them. The table has medians in ms, and their ratio to the first server.
 
 Engram runs twice: once after all samples were flushed to blocks, and once with all of them in memory. These lie in the
 future, as windows that have ended would be flushed. Answers from blocks must equal those of Prometheus.
@@ -13,16 +12,18 @@ BASELINE=…/engram adds another build of Engram.
 
 import argparse
 import contextlib
+import pathlib
 import statistics
 import sys
 import tempfile
 import time
 import urllib.request
-from typing import Any
 
-from peers import Peer, builds, library, manifest, others, tool
+import query_set
+from peers import Peer, builds, others
+from query_set import Query, Result
+from workload.file import generate
 
-query = library("query")
 ENGRAM = ("blocks", "memory")
 # A server with the first and the last second of its samples.
 Loaded = tuple[Peer, float, float]
@@ -42,51 +43,52 @@ def main() -> None:
         peers = [stack.enter_context(peer) for peer in others()]
         blocks = [stack.enter_context(peer) for peer in builds("blocks")]
         memory = [stack.enter_context(peer) for peer in builds("memory", "--limits-creation-grace-period=7d")]
-        servers = load(peers + blocks, "end-now", options) + load(memory, str(tomorrow), options)
+        servers = load(peers + blocks, None, options) + load(memory, tomorrow, options)
         for peer in blocks:
             urllib.request.urlopen(f"{peer.url}/ingester/flush", data=b"").close()
         for peer in peers:
             peer.wait_until_idle()
         print(f"\n{'':32}" + "".join(f"{peer.name:>20}" for peer, _, _ in servers))
-        rows = [measure(one, servers, options) for one in query.load_queries(only=options.only)]
+        rows = [measure(one, servers, options) for one in query_set.load(options.only)]
     print_row("sum", {name: sum(row[name] for row in rows) for name in rows[0]})
 
 
-def load(peers: list[Peer], start: str, options: argparse.Namespace) -> list[Loaded]:
-    """Writes the same samples to each server."""
+def load(peers: list[Peer], start: int | None, options: argparse.Namespace) -> list[Loaded]:
+    """Writes the same samples to each server. Without a `start`, they end now."""
     with tempfile.TemporaryDirectory(prefix="engram-bench-") as directory:
-        workload = f"{directory}/day.rw"
-        shape = ["--series", options.series, "--scrapes", options.hours * 120, "--interval", 30]
-        tool("generate", *shape, "--samples-per-series", 20, "--start", start, "--out", workload)
+        path = pathlib.Path(directory, "day.rw")
+        scrapes = options.hours * 120
+        workload = generate(path, options.series, scrapes, interval_seconds=30, scrapes_per_request=20, start=start)
         for peer in peers:
             peer.ingest(workload)
-        facts = manifest(workload)
-    return [(peer, facts["start_ms"] / 1000, facts["end_ms"] / 1000) for peer in peers]
+    return [(peer, workload.start, workload.end) for peer in peers]
 
 
-def measure(one: dict[str, str], servers: list[Loaded], options: argparse.Namespace) -> dict[str, float]:
+def measure(one: Query, servers: list[Loaded], options: argparse.Namespace) -> dict[str, float]:
     """Prints and returns the median of a query in ms, by server."""
-    turns: dict[str, list[dict[str, Any]]] = {peer.name: [] for peer, _, _ in servers}
+    turns: dict[str, list[float]] = {peer.name: [] for peer, _, _ in servers}
+    results: dict[str, Result] = {}
     until = time.monotonic() + options.seconds
     while len(turns["blocks"]) < options.turns or time.monotonic() < until:
         for peer, start, end in servers:
-            turn = query.run_query(peer.queries, one, start, end, repeats=options.repeats)
-            if turn["error"] or not turn["answer"]:
-                sys.exit(f"{one['name']} in {peer.name}: {turn['error'] or 'the answer is empty'}")
-            turns[peer.name].append(turn)
-    if "prometheus" in turns:
-        answers = [turns[name][0]["answer"] for name in ("prometheus", "blocks")]
+            milliseconds, result = query_set.run(one, peer.queries, start, end, options.repeats)
+            if not result:
+                sys.exit(f"{one['name']} in {peer.name}: the answer is empty")
+            turns[peer.name].append(milliseconds)
+            results.setdefault(peer.name, result)
+    if "prometheus" in results:
+        answers = [results[name] for name in ("prometheus", "blocks")]
         # Of series with equal values, topk may choose any.
-        if difference := query.difference(*(map(by_rank, answers) if "topk" in one.get("query", "") else answers)):
+        if difference := query_set.difference(*(map(by_rank, answers) if "topk" in one.get("query", "") else answers)):
             sys.exit(f"{one['name']} differs from Prometheus: {difference}")
-    medians = {name: statistics.median(turn["p50_ms"] for turn in own) for name, own in turns.items()}
+    medians = {name: statistics.median(own) for name, own in turns.items()}
     print_row(one["name"], medians)
     return medians
 
 
-def by_rank(answer: dict[object, dict[float, float]]) -> dict[int, dict[float, float]]:
+def by_rank(answer: Result) -> Result:
     """The values at each time by their rank instead of their labels."""
-    ranks: dict[int, dict[float, float]] = {}
+    ranks: Result = {}
     for at in {at for points in answer.values() for at in points}:
         for rank, value in enumerate(sorted(points[at] for points in answer.values() if at in points)):
             ranks.setdefault(rank, {})[at] = value

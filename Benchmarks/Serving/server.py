@@ -1,7 +1,6 @@
 """An Engram process for a benchmark, and a client that measures its requests."""
 
 import http.client
-import os
 import pathlib
 import random
 import socket
@@ -14,11 +13,12 @@ from collections.abc import Mapping, Sequence
 
 from cramjam import snappy
 
+import usage
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PROGRAM = ROOT / ".build/release/engram"
 # Seconds; the flush of ten million series takes several minutes.
 TIMEOUT = 3600
-TICKS = os.sysconf("SC_CLK_TCK")
 
 
 class Client:
@@ -99,22 +99,17 @@ class Server:
     @property
     def cpu(self) -> float:
         """CPU seconds since the start."""
-        fields = pathlib.Path(f"/proc/{self.process.pid}/stat").read_text().rsplit(")", 1)[1].split()
-        return (int(fields[11]) + int(fields[12])) / TICKS
+        return usage.cpu_seconds(self.process.pid)
 
     @property
     def memory(self) -> int:
         """Resident bytes."""
-        return self._status("VmRSS")
+        return usage.memory(self.process.pid)
 
     @property
     def peak_memory(self) -> int:
         """The most resident bytes since the start."""
-        return self._status("VmHWM")
-
-    def _status(self, name: str) -> int:
-        status = pathlib.Path(f"/proc/{self.process.pid}/status").read_text()
-        return next(int(line.split()[1]) * 1024 for line in status.splitlines() if line.startswith(name))
+        return usage.peak_memory(self.process.pid)
 
 
 def field(number: int, content: bytes) -> bytes:

@@ -1,0 +1,45 @@
+"""The CPU time, memory and disk space that a server uses."""
+
+import contextlib
+import os
+import pathlib
+
+TICKS = os.sysconf("SC_CLK_TCK")
+
+
+def cpu_seconds(pid: int) -> float:
+    """The CPU time of a process since its start."""
+    fields = pathlib.Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split()
+    return (int(fields[11]) + int(fields[12])) / TICKS
+
+
+def machine_cpu_seconds() -> float:
+    """The CPU time of all processes and of the kernel since the machine started."""
+    user, nice, system, _idle, _iowait, irq, softirq = map(int, pathlib.Path("/proc/stat").read_text().split()[1:8])
+    return (user + nice + system + irq + softirq) / TICKS
+
+
+def memory(pid: int) -> int:
+    """Resident bytes."""
+    return _status(pid, "VmRSS")
+
+
+def peak_memory(pid: int) -> int:
+    """The most resident bytes since the start."""
+    return _status(pid, "VmHWM")
+
+
+def disk_space(directory: pathlib.Path) -> int:
+    """The allocated bytes of all files in a directory and below it."""
+    total = 0
+    for folder, _, names in os.walk(directory):
+        for name in names:
+            # The server may delete files meanwhile.
+            with contextlib.suppress(FileNotFoundError):
+                total += pathlib.Path(folder, name).lstat().st_blocks * 512
+    return total
+
+
+def _status(pid: int, name: str) -> int:
+    status = pathlib.Path(f"/proc/{pid}/status").read_text()
+    return next(int(line.split()[1]) * 1024 for line in status.splitlines() if line.startswith(name))
