@@ -1,0 +1,44 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: nightly
+
+jobs:
+  long-tests:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    container:
+      image: swift:6.3-bookworm
+      # As in changes.yml. The thread sanitizer also turns off address randomization, which seccomp would forbid.
+      options: >-
+        --init --cap-add NET_ADMIN --cap-add SYS_ADMIN --security-opt apparmor=unconfined
+        --security-opt seccomp=unconfined
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - name: Install make and the other system packages
+        run: scripts/install-dependencies --test
+      - run: make nightly
+
+  # Changes get only a debug build, and some errors show only with optimization.
+  release-build:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    container: swift:6.3-bookworm
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - name: Install make and the other system packages
+        run: scripts/install-dependencies
+      - name: Build all products
+        run: swift build -c release --static-swift-stdlib
