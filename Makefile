@@ -22,8 +22,12 @@ SWIFT_FILES := Sources Tests Benchmarks/EngineBenchmarks Benchmarks/HotPaths Ben
 # What checks the web interface: formatter, linter, types, and a driver for Chromium.
 WEB_TOOLS := .build/web-tools/bin
 WEB_FILES := Sources/Network/WebInterface/page Tests/System/WebInterfaceTests deno.json
+# The Python environment of scripts/run-linters.
+LINTERS := .build-tools/linters
 
-.PHONY: help run build build-tests test test-web web-tools nightly fuzz simulate chaos outage sanitize lint format cluster cluster-stop bench bench-secure bench-neighbour bench-flood bench-ingest bench-queries bench-series bench-months bench-rules bench-web docs dependencies test-dependencies
+.PHONY: help dependencies test-dependencies web-tools build run build-tests test test-web docs cluster cluster-stop \
+	nightly fuzz simulate chaos outage sanitize lint lint-swift lint-web lint-others format bench bench-web \
+	bench-secure bench-neighbour bench-flood bench-ingest bench-queries bench-series bench-months bench-rules
 
 help:
 	@grep -E '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -99,15 +103,26 @@ sanitize: test-dependencies ## core and role tests under the thread and the addr
 		done; \
 	done; [ -z "$$failed" ]
 
-lint: web-tools ## check the formatting of all sources, and the types of the web interface
+# All parts run, whatever fails.
+lint: web-tools ## check all code, workflows, links and deploy/, as CI does
+	@$(MAKE) --no-print-directory --keep-going --output-sync -j $(JOBS) lint-swift lint-web lint-others
+
+lint-swift:
 	swift format lint --strict --parallel -r $(SWIFT_FILES)
+
+lint-web: web-tools
 	$(WEB_TOOLS)/deno fmt --quiet --check $(WEB_FILES)
 	$(WEB_TOOLS)/deno lint --quiet $(WEB_FILES)
 	$(WEB_TOOLS)/deno check --quiet $$(find $(WEB_FILES) -name '*.js')
 
-format: web-tools ## format all sources
+lint-others:
+	@scripts/run-linters
+
+format: web-tools ## format Swift, JavaScript and Python
 	swift format format -i -r $(SWIFT_FILES)
 	$(WEB_TOOLS)/deno fmt --quiet $(WEB_FILES)
+	@scripts/install-python-packages $(LINTERS) scripts/requirements.txt Benchmarks/Serving/requirements.txt
+	$(LINTERS)/bin/ruff format --quiet
 
 cluster: test-dependencies build ## start a local cluster: PostgreSQL and seven processes
 	@scripts/cluster start

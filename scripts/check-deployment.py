@@ -1,6 +1,6 @@
 """Checks what no linter knows: that the files under deploy/ fit each other and the program.
 
-Run by scripts/lint-deployment, whose environment has ruamel.yaml.
+Run by scripts/run-linters, whose environment has ruamel.yaml.
 """
 
 import json

@@ -1,4 +1,4 @@
-# Run by scripts/lint-deployment: promtool test rules. Time begins at 0, the start of 1970.
+# Run by scripts/run-linters: promtool test rules. Time begins at 0, the start of 1970.
 rule_files: [../engram.yml]
 evaluation_interval: 1m
 

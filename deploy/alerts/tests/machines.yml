@@ -1,4 +1,4 @@
-# Run by scripts/lint-deployment: promtool test rules.
+# Run by scripts/run-linters: promtool test rules.
 rule_files: [../machines.yml]
 evaluation_interval: 1m
 
