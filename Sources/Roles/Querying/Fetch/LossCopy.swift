@@ -66,8 +66,8 @@ public final class LossCopy: Sendable {
         if known.readAt.map({ uptime() - $0 > maximumAge }) ?? true || known.revision != revision()
         {
             do { try await refresh() } catch {
-                // While the store is away, no loss can be recorded either, and the answer tells of the outage.
-                let cause = (error as? StoreError)?.refusal
+                // While the store is away, no loss can be recorded either. But a role may lack the right to read them.
+                let cause = known.readAt == nil ? (error as? StoreError)?.refusal : nil
                 failure = cause.map { ["cannot read whether samples are lost: \($0)"] } ?? []
             }
         }

@@ -44,6 +44,12 @@ import Testing
     @Test func `a store that refuses to tell its losses is a warning`() async {
         store.failure.withLock { $0 = .refused("permission denied") }
         #expect(await warnings() == ["cannot read whether samples are lost: permission denied"])
+        // A failover is not, once the losses are known.
+        store.failure.withLock { $0 = nil }
+        #expect(await warnings() == [])
+        store.failure.withLock { $0 = .refused("closed for writes") }
+        store.now.store(1000, ordering: .relaxed)
+        #expect(await warnings() == [])
     }
 
     @Test func `only queries of the tenant and the range are warned`() async throws {
