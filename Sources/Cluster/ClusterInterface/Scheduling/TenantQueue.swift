@@ -2,7 +2,7 @@ package import MetricsModel
 
 /// Decides whose work is next when tenants share a number of places.
 ///
-/// Work of one tenant keeps its order. A tenant of which nothing runs does not wait for the places of others.
+/// Work of one tenant keeps its order. A tenant of which nothing runs does not wait for those of others.
 package struct TenantQueue<Work> {
     /// The places of tenants of which something runs already.
     private let places: Int

@@ -48,7 +48,7 @@ struct UnusedLimit: Sendable {
         query_sharding_max_regexp_size_bytes cardinality_sharding_max_sharded_queries
         split_instant_queries_by_interval subquery_spin_off_enabled labels_query_optimizer_enabled
         """,
-        "kept results are used only while their samples have not changed, so none is ever too old":
+        "cached results are used only while their samples have not changed, so none is ever too old":
             """
         max_cache_freshness results_cache_ttl out_of_order_results_cache_ttl
         results_cache_ttl_for_out_of_order_time_window results_cache_ttl_for_cardinality_query

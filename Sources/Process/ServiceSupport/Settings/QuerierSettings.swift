@@ -76,7 +76,7 @@ public struct QuerierSettings: Sendable {
             for: queriers,
             """
             Bytes of decompressed pages of blocks that stay in memory for later queries. The directories of \
-            blocks take up to a quarter as much in addition, and so do the kept results of range queries. Filters \
+            blocks take up to a quarter as much in addition, and so do the cached results of range queries. Filters \
             that tell which pages have a label value take up to an eighth.
             """
         ),
@@ -98,7 +98,7 @@ public struct QuerierSettings: Sendable {
             for: queriers,
             """
             Queries that one process runs at the same time; further ones wait. A tenant without a running query \
-            does not wait for the places of others.
+            does not wait for those of others.
             """
         ),
         ConfigurationKey(

@@ -28,7 +28,7 @@ struct JoinedResult {
         if case .matrix(let part) = result.value { add(part) }
     }
 
-    /// Adds the kept result of a later part; nothing was read for it.
+    /// Adds the cached result of a later part; nothing was read for it.
     ///
     /// - Parameter steps: The steps of the query.
     mutating func add(_ result: PartialResult, within steps: ClosedRange<Int64>) {
@@ -53,7 +53,7 @@ struct JoinedResult {
 
     /// Whether a single evaluation of all parts has the same infos, apart from numbers.
     ///
-    /// A kept result has those of all steps that were evaluated with it.
+    /// A cached result has those of all steps that were evaluated with it.
     var hasCertainInfos: Bool { !infosDiffer && (infos.isEmpty || hasOwnInfos) }
 
     private mutating func add(_ part: [QueryResult.ResultSeries]) {

@@ -20,7 +20,7 @@ extension Querier {
         return try await runByDay(request, plan, running)
     }
 
-    /// Uses kept results, and keeps those of the other steps; nil if that is not possible for this query.
+    /// Uses cached results, and keeps those of the other steps; nil if that is not possible for this query.
     private func runWithKept(
         _ request: QueryRequest,
         _ plan: QueryPlan,

@@ -17,7 +17,7 @@ struct StepPieces: Sendable, Equatable {
     private static let day = 1440 * minute
     /// Each piece takes time, whatever it has.
     private static let maximumCount: Int64 = 400
-    /// For shorter ranges, looking for kept results takes about as long as to compute them.
+    /// For shorter ranges, looking for cached results takes about as long as to compute them.
     private static let shortestKept = 60 * minute
     /// The most pieces that are shorter than a day: more would leave less to compute at the end of a query, but all have to
     /// be joined.

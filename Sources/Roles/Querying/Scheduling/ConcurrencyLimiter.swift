@@ -6,7 +6,7 @@ internal import Synchronization
 /// Limits how many queries run at the same time.
 ///
 /// Each tenant has its own queue. A free place goes to the tenant that has computed the least lately. A tenant without a
-/// running query does not wait for the places of others.
+/// running query does not wait for those of others.
 final class ConcurrencyLimiter: Sendable {
     private struct Waiting {
         let id: Int
