@@ -122,7 +122,7 @@ import Testing
         #expect(
             overrides.warnings.map(\.description) == [
                 "overrides.a.max_cache_freshness in file FILE, line 2 and 1 more place: "
-                    + "max_cache_freshness has no effect here: kept results are used only while "
+                    + "max_cache_freshness has no effect here: cached results are used only while "
                     + "their samples have not changed, so none is ever too old",
                 "overrides.c.query_priority in file FILE, line 4: query_priority has no effect here: "
                     + "tenants share queriers fairly; `max_concurrent_queries` and `tenant_weight` "
