@@ -75,10 +75,10 @@ extension IntegrationTests.LimitsTests {
         #expect(all.contains(#""promql_features":[]"#), "\(all)")
 
         try node.change("overrides:\n  team-b:\n    lateWindow: long\n")
-        try eventually(within: 60, "refusal") { try engram.metric(Self.failed) == 1 }
+        try eventually(within: 60, "refusal") { engram.log.contains("overrides.team-b.lateWindow") }
+        #expect(try engram.metric(Self.failed) == 1)
         #expect(try node.status(of: query, tenant: "team-b") == 200)
         #expect(try engram.send(.get("/runtime_config")).text == shown)
-        #expect(engram.log.contains("overrides.team-b.lateWindow"), "\(engram.log)")
 
         try node.change("overrides: {}\n")
         try eventually(within: 60, "reload") { try engram.metric(Self.failed) == 0 }
@@ -131,8 +131,11 @@ extension IntegrationTests.LimitsTests {
         try eventually(within: 60, "a blocked tenant") {
             try push(now, value: 1, to: engram, tenant: "games").status == 403
         }
+        // A reload puts the limits in force first, then sets the metric, and logs last.
+        try eventually(within: 60, "the mistake in the log") {
+            engram.log.contains("overrides.batch.max_exemplars")
+        }
         #expect(try engram.metric(Self.failed) == 1)
-        #expect(engram.log.contains("overrides.batch.max_exemplars"), "\(engram.log)")
         let batch = try engram.send(.get("/api/v1/user-overrides").tenant("batch")).text
         #expect(batch.contains(#""max_exemplars":0"#), "\(batch)")
         #expect(try engram.stop() == 0)
