@@ -12,6 +12,9 @@ SANITIZERS ?= thread address
 MINUTES ?= 10
 # With the runtime linked in, calls into it are direct: small answers take a tenth less.
 RELEASE := -c release --static-swift-stdlib -j $(JOBS)
+# Debug information makes a build slower, and only a debugger needs it: DEBUG_INFO=dwarf. The toolchain comes with lld.
+DEBUG_INFO ?= none
+DEBUG := --disable-index-store -j $(JOBS) -debug-info-format $(DEBUG_INFO) -Xswiftc -use-ld=lld
 # Not the tests that start servers, nor those with hours of virtual time.
 SANITIZED := MetricsModel ChunkCoding BlockFormat HeadStorage WriteAheadLog LocalFiles HashRing PromQL RemoteWrite \
 	Ingestion Distribution Querying Compaction Storage ClusterTransport PrometheusAPI ServiceSupport Fuzz
@@ -49,7 +52,7 @@ run: dependencies ## start engram on the embedded store in ./data
 	@exec .build/release/engram --data-directory $(DATA)
 
 build-tests: test-dependencies
-	swift build --build-tests --disable-index-store -j $(JOBS)
+	swift build --build-tests $(DEBUG)
 
 test: build-tests ## build and run all tests; FILTER='PromQLTests' runs some
 	@scripts/run-tests $(if $(filter command line,$(origin FILTER)),'$(FILTER)')
