@@ -11,15 +11,8 @@ import Testing
         let failedFlushes = Mutex(0)
         /// Called when it begins to serve reads and writes.
         let onServing: @Sendable () -> Void
-        let onFailure: @Sendable () -> Void
 
-        init(
-            onServing: @escaping @Sendable () -> Void,
-            onFailure: @escaping @Sendable () -> Void = {}
-        ) {
-            self.onServing = onServing
-            self.onFailure = onFailure
-        }
+        init(onServing: @escaping @Sendable () -> Void) { self.onServing = onServing }
 
         var unstoredAge: Int64? { 7 }
         var cannotWrite: Bool { false }
@@ -46,7 +39,6 @@ import Testing
 
         func noteFailure(_ error: any Error, meaning event: RingMembership.Event) {
             log.withLock { $0.append("\(event)") }
-            onFailure()
         }
     }
 
@@ -119,13 +111,16 @@ import Testing
         async throws
     {
         let store = store
-        let control = control
-        let participant = Participant {
-            store.remove("a")
-        } onFailure: {
-            Task { await control.leave() }
+        let participant = Participant { store.remove("a") }
+        let lifecycle = lifecycle(participant)
+        async let running = lifecycle.run()
+        // An ingester that is told to leave earlier need not register again.
+        while store.calls.count(where: { $0.hasPrefix("register") }) < 2, !Task.isCancelled {
+            await Task.yield()
         }
-        #expect(try await lifecycle(participant).run() == .left)
+        lifecycle.stop()
+        let reason = try await running
+        #expect(reason == .left)
         #expect(participant.log.withLock { $0 }.contains("forgotten"))
         #expect(
             store.calls.filter { $0.hasPrefix("register") } == [
