@@ -103,10 +103,16 @@ import Testing
 
     @Test func `a query that is cancelled while it waits does not compute`() async throws {
         let scheduler = scheduler(cores: 1)
-        let done = Flag()
+        let (begun, done) = (Flag(), Flag())
         try await withThrowingTaskGroup(of: Void.self) { group in
             let long = scheduler.turn(of: a, helpers: SerialWorkers())
-            group.addTask { try await compute(long, until: done) }
+            group.addTask {
+                try await long.run(on: threads, size: .max) {
+                    begun.set()
+                    while !done.isSet { long.giveWay() }
+                }
+            }
+            await eventually { begun.isSet }
             let second = scheduler.turn(of: a, helpers: SerialWorkers())
             let impatient = Task {
                 try await second.run(on: threads, size: .max) { Issue.record("it ran") }
