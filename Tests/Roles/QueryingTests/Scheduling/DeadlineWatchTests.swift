@@ -24,9 +24,16 @@ import Testing
     }
 
     @Test func `a query that was removed is never ended`() async {
-        let ended = CallList()
-        let short = QueryDeadline(timeout: .milliseconds(5))
-        watch.remove(watch.add(short) { ended.add("removed") })
+        /// A deadline that has passed before its removal proves nothing, so another one is taken.
+        func removedInTime() -> (QueryDeadline, CallList) {
+            while true {
+                let ended = CallList()
+                let short = QueryDeadline(timeout: .milliseconds(5))
+                watch.remove(watch.add(short) { ended.add("removed") })
+                if !short.isOver { return (short, ended) }
+            }
+        }
+        let (short, ended) = removedInTime()
         _ = watch.add(QueryDeadline(timeout: .milliseconds(10))) { ended.add("kept") }
         await eventually { !ended.all.isEmpty }
         #expect(ended.all == ["kept"])
