@@ -114,7 +114,7 @@ import Testing
     @Test func `a query in the list can be cancelled by those who may`() async throws {
         let querier = Querier(hanging) { $0.maximumConcurrent = 1 }
         let first = Task { _ = try await querier.query(QueryRequest("up", at: 7)) }
-        await eventually { !calls.all.isEmpty }
+        await eventually { !calls.all.isEmpty && querier.activeQueries.count == 1 }
         let second = Task { _ = try await querier.query(QueryRequest("down", at: 7)) }
         await eventually { querier.activeQueries.count == 2 }
         let active = querier.activeQueries
