@@ -98,11 +98,11 @@ import Testing
         try await withThrowingTaskGroup(of: Void.self) { group in
             let fast = StreamingIngester("a", pieces, log: log)
             group.addTask { try await streams.read(0, fast, self.request) }
-            await eventually { log.all.count == SeriesMerge.maximumPieces }
+            let held = pieces.prefix(SeriesMerge.maximumPieces).reduce(0) { $0 + $1.size }
+            await eventually { memory.current >= held }
             // Other tasks run many times, and nothing changes.
             for _ in 0..<1000 { await Task.yield() }
             #expect(log.all.count == SeriesMerge.maximumPieces)
-            let held = pieces.prefix(SeriesMerge.maximumPieces).reduce(0) { $0 + $1.size }
             #expect(memory.current == held)
             let slow = StreamingIngester("b", pieces)
             group.addTask { try await streams.read(1, slow, self.request) }
