@@ -181,7 +181,10 @@ import Testing
             bytes: bytes
         )
         let list = [StreamingIngester("a", [bad]), .init("b", pieces), .init("c", pieces)]
-        #expect(try await fetcher(list, tolerated: 1).samples(request).count == 2000)
+        var patient = fetcher(list, tolerated: 1)
+        // The damage is found after the answers are counted, so neither of the others may be given up.
+        patient.clock = StoppedClock()
+        #expect(try await patient.samples(request).count == 2000)
         let error = await #expect(throws: QueryError.self) {
             _ = try await fetcher(list, tolerated: 0).samples(request)
         }
@@ -209,7 +212,7 @@ import Testing
 }
 
 /// A clock on which no wait ever ends.
-private struct StoppedClock: Clock {
+struct StoppedClock: Clock {
     struct Instant: InstantProtocol {
         func advanced(by duration: Duration) -> Instant { self }
         func duration(to other: Instant) -> Duration { .zero }

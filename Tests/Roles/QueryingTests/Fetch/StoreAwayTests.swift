@@ -206,7 +206,8 @@ import Testing
             blocks: BlockReader(store: store, cacheSize: 1 << 20, workers: SerialWorkers()),
             deletions: stored,
             deletionCopy: copy,
-            notes: notes
+            notes: notes,
+            clock: StoppedClock()
         )
         return Setup(
             fetcher: fetcher,

@@ -61,6 +61,7 @@ extension Querier {
     convenience init(
         _ directory: FixedDirectory,
         _ store: MemoryStore = MemoryStore(),
+        clock: any Clock<Duration> = ContinuousClock(),
         change: (inout QueryingSettings) -> Void = { _ in }
     ) {
         var settings = QueryingSettings()
@@ -69,7 +70,8 @@ extension Querier {
             settings: settings,
             directory: directory,
             store: store,
-            workers: InlineWorkers()
+            workers: InlineWorkers(),
+            clock: clock
         )
     }
 }
