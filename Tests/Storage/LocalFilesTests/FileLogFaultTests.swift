@@ -164,11 +164,14 @@ import WriteAheadLog
 
     @Test func `a slow disk is noticed before the queue is long`() async throws {
         let directory = try ScratchDirectory()
-        let gate = WakeUp()
+        let (reached, gate) = (WakeUp(), WakeUp())
         let syncs = Counter()
         var calls = LogFileCalls.posix
         calls.sync = { file in
-            if syncs.next() == 2 { gate.wait() }
+            if syncs.next() == 2 {
+                reached.signal()
+                gate.wait()
+            }
             return LogFileCalls.posix.sync(file)
         }
         let log = try FileLog(
@@ -180,6 +183,8 @@ import WriteAheadLog
         )
         #expect(log.hasRoom)
         let first = log.append(0)
+        // From here on the writer takes nothing from the queue.
+        reached.wait(until: .now + .seconds(60))
         var id: UInt64 = 1
         while log.hasRoom, id < 100_000 {
             _ = log.append(id)

@@ -73,14 +73,16 @@ import WriteAheadLog
 
     @Test func `waiting records share syncs`() async throws {
         let directory = try ScratchDirectory()
-        let syncs = Counter()
+        let (syncs, gate) = (Counter(), WakeUp())
         var calls = LogFileCalls.posix
         calls.sync = { file in
-            syncs.next()
+            // The first sync is that of the new segment. Records wait during the second one.
+            if syncs.next() == 2 { gate.wait() }
             return LogFileCalls.posix.sync(file)
         }
         let log = try open(directory, calls: calls)
         let tickets = (0..<2000).map { log.append(UInt64($0)) }
+        gate.signal()
         for ticket in tickets { try await log.waitUntilDurable(ticket) }
         await withThrowingTaskGroup { group in
             for id in 2000..<2500 as Range<UInt64> {
