@@ -85,7 +85,8 @@ import Testing
     }
 
     private func finish(_ compactor: Compactor) async throws {
-        for _ in 0..<500 {
+        let deadline = ContinuousClock.now + .seconds(100)
+        while ContinuousClock.now < deadline {
             let pass = try await compactor.runPass()
             #expect(pass.failures.isEmpty)
             if pass.merges == 0, pass.takenByOthers == 0 { return }
