@@ -50,13 +50,13 @@ struct SecureConnectionTests {
         let identity = try Self.identity(by: authority)
         try await LoopbackServer.run(protect: identity.protectAccepted) { server in
             let url = "https://127.0.0.1:\(server.port)/api/v1/query?query=slow"
-            #expect(throws: (any Error).self) {
-                try Command.run(
-                    ["curl", "-sS", version, "--max-time", "1"]
-                        + ["--cacert", authority.trustRoots, url]
-                )
-            }
+            let client = try TetheredProcess(
+                command: ["curl", "-sS", version, "--cacert", authority.trustRoots, url],
+                folder: URL(fileURLWithPath: authority.path),
+                stopSignal: "TERM"
+            )
             #expect(await server.nextEvent() == .asked)
+            client.stop(keepingFolder: true)
             #expect(await server.nextEvent() == .cancelled)
         }
     }
