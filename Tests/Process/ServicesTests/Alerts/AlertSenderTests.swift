@@ -51,7 +51,11 @@ import Testing
 
     private func withSender(
         _ settings: RulesSettings,
-        requests: OutgoingRequests = OutgoingRequests(environment: [:]),
+        requests: OutgoingRequests = OutgoingRequests(
+            environment: [:],
+            silenceLimit: .seconds(60),
+            timeLimit: .seconds(60)
+        ),
         lookup: ServerLookup = ServerLookup(),
         _ body: (AlertSender) async throws -> Void
     ) async throws {
