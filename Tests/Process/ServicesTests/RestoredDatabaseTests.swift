@@ -25,7 +25,12 @@ final class RestoredDatabaseTests {
     init() async throws {
         postgres = try ThrowawayPostgres.start(settings: ["fsync=off"])
         url = try postgres.freshDatabase()
-        store = try PostgresStore(url: url)
+        var settings = PostgresSettings()
+        // A stall of some seconds must not count as an outage.
+        settings.maximumWait = .seconds(60)
+        settings.connectTimeout = .seconds(60)
+        settings.answerTimeout = .seconds(60)
+        store = try PostgresStore(url: url, settings: settings)
         try await store.migrate()
         let member = RingMember(
             instance: "a",

@@ -6,7 +6,7 @@ import Testing
 @Suite(.disabled(if: TestDatabase.isMissing, TestDatabase.skipReason))
 struct DatabaseServerTests {
     private func server(_ url: String) async throws -> DatabaseServer {
-        let store = try PostgresStore(url: url)
+        let store = try PostgresStore(url: url, settings: .patient)
         let server = try await store.server()
         await store.close()
         return try #require(server)
@@ -20,7 +20,7 @@ struct DatabaseServerTests {
         }
         // Before there is a schema.
         #expect(try await server(url).canMigrate)
-        let owner = try PostgresStore(url: url)
+        let owner = try PostgresStore(url: url, settings: .patient)
         try await owner.migrate()
         await owner.close()
 

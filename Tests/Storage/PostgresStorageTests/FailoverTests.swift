@@ -26,7 +26,7 @@ struct FailoverTests {
         on servers: [ThrowawayPostgres],
         knowing position: ServerPosition? = nil
     ) throws -> PostgresStore {
-        var settings = PostgresSettings()
+        var settings = PostgresSettings.patient
         settings.knownPosition = position
         return try PostgresStore(
             url: ThrowawayPostgres.url(database, on: servers),

@@ -25,7 +25,7 @@ struct PgBouncerTests {
             }
             try await group.waitForAll()
         }
-        let store = try PostgresStore(url: url)
+        let store = try PostgresStore(url: url, settings: .patient)
         let members = try await store.members()
         #expect(members.map(\.instance) == tenants.map(\.name))
         #expect(members.map(\.epoch) == Array(repeating: 1, count: tenants.count))
@@ -34,7 +34,7 @@ struct PgBouncerTests {
 
     /// Uses the store like a process does, for one tenant.
     private static func use(url: String, tenant: TenantID) async throws {
-        let store = try PostgresStore(url: url)
+        let store = try PostgresStore(url: url, settings: .patient)
         try await store.migrate()
         let member = RingMember(instance: tenant.name, address: "a:1", state: .active, tokens: [7])
         let registered = try await store.register(member)

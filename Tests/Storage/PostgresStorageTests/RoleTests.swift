@@ -20,7 +20,7 @@ struct RoleTests {
         let postgres = try ThrowawayPostgres.start()
         let port = try #require(postgres.port)
         let url = try postgres.freshDatabase()
-        let owner = try PostgresStore(url: url)
+        let owner = try PostgresStore(url: url, settings: .patient)
         try await owner.migrate()
         try postgres.query(
             "create role engram_app login",
@@ -28,7 +28,7 @@ struct RoleTests {
         )
         try postgres.query(Self.grants.get(), url: url)
         let appURL = url.replacing("//\(ThrowawayPostgres.role)@", with: "//engram_app@")
-        let store = try PostgresStore(url: appURL)
+        let store = try PostgresStore(url: appURL, settings: .patient)
         try await store.check()
         #expect(try await store.server()?.forbiddenTables == [])
         let record = BlockRecord(

@@ -180,7 +180,7 @@ struct SchemaTests {
             let mismatch = StoreError.schemaMismatch(found: needed + 1, needed: needed)
             await #expect(throws: mismatch) { try await store.check() }
             await #expect(throws: mismatch) { try await store.migrate() }
-            let other = try PostgresStore(url: database.url)
+            let other = try PostgresStore(url: database.url, settings: .patient)
             await #expect(throws: mismatch) { try await other.members() }
             try database.query(
                 "delete from schema_migrations where version > \(needed); "

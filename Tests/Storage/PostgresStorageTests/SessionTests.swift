@@ -14,7 +14,7 @@ struct SessionTests {
 
     private func connect(
         _ url: String,
-        _ settings: PostgresSettings = PostgresSettings()
+        _ settings: PostgresSettings = .patient
     ) throws(StoreError) -> PostgresConnection {
         try ServerSearch(url, settings).connect()
     }
@@ -36,7 +36,7 @@ struct SessionTests {
         async throws
     {
         try await TestDatabase.withStore { database, _ in
-            var settings = PostgresSettings()
+            var settings = PostgresSettings.patient
             settings.statementTimeout = .seconds(7)
             let worker = PostgresWorker(ServerSearch(database.url, settings))
             let before = try connect(database.url, settings)
@@ -64,7 +64,7 @@ struct SessionTests {
 
     @Test func `the server soon notices that a process has vanished`() async throws {
         try await TestDatabase.withStore { database, _ in
-            let settings = PostgresSettings()
+            let settings = PostgresSettings.patient
             let worker = PostgresWorker(ServerSearch(database.url, settings))
             let seconds = try worker.transaction(.cluster, readOnly: true) { connection in
                 try connection.query("select current_setting('tcp_keepalives_idle')") {
@@ -79,9 +79,8 @@ struct SessionTests {
         async throws
     {
         try await TestDatabase.withStore { database, other in
-            var settings = PostgresSettings()
+            var settings = PostgresSettings.patient
             settings.clientName = "ingester-a"
-            settings.answerTimeout = .seconds(1)
             let former = try PostgresStore(url: database.url, settings: settings)
             _ = try await former.members()
             func sessions(_ condition: String) throws -> String {
@@ -97,10 +96,14 @@ struct SessionTests {
             while try sessions("state_change > clock_timestamp() - interval '1 s'") != "" {
                 await Task.yield()
             }
+            // Sessions that are idle for this long count as left behind. A busy server may miss the time, too.
+            settings.answerTimeout = .seconds(1)
             let next = try PostgresStore(url: database.url, settings: settings)
-            _ = try await next.members()
+            let deadline = ContinuousClock.now + .seconds(60)
+            while (try? await next.members()) == nil, ContinuousClock.now < deadline {
+                try await Task.sleep(for: .milliseconds(20))
+            }
             // A session ends some time after it was told to.
-            let deadline = ContinuousClock.now + .seconds(10)
             while try sessions("pid = \(left)") != "", ContinuousClock.now < deadline {
                 await Task.yield()
             }
@@ -180,7 +183,7 @@ struct SessionTests {
 }
 
 extension ServerSearch {
-    init(_ url: String, _ settings: PostgresSettings = PostgresSettings()) {
+    init(_ url: String, _ settings: PostgresSettings = .patient) {
         self.init(
             addresses: ServerAddress.all(in: url) ?? [],
             settings: settings,

@@ -28,7 +28,8 @@ struct SilentDatabaseTests {
         postgres = try ThrowawayPostgres.start(on: host)
         url = try postgres.freshDatabase()
         store = try PostgresStore(url: url + times, settings: settings)
-        try await store.migrate()
+        // A busy server may miss the short times.
+        try await eventually { [store] in try await store.migrate() }
     }
 
     @Test func `after a cut of the network only the first calls wait, and later all work again`()

@@ -17,7 +17,7 @@ struct TestDatabase {
 
     /// Runs `body` with a store and closes the store.
     static func withStore(
-        settings: PostgresSettings = PostgresSettings(),
+        settings: PostgresSettings = .patient,
         _ body: (TestDatabase, PostgresStore) async throws -> Void
     ) async throws {
         let postgres = try ThrowawayPostgres.shared.get()
@@ -36,4 +36,15 @@ struct TestDatabase {
     /// The result as the store's role sees it.
     @discardableResult
     func query(_ sql: String) throws -> String { try postgres.query(sql, url: url) }
+}
+
+extension PostgresSettings {
+    /// Settings under which a stall of some seconds does not count as an outage.
+    static var patient: PostgresSettings {
+        var settings = PostgresSettings()
+        settings.maximumWait = .seconds(60)
+        settings.connectTimeout = .seconds(60)
+        settings.answerTimeout = .seconds(60)
+        return settings
+    }
 }

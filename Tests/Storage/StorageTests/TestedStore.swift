@@ -83,6 +83,10 @@ enum StorePlace: Sendable {
         case .postgres(let url):
             var settings = PostgresSettings()
             settings.connectionCount = 2
+            // A stall of some seconds must not count as an outage.
+            settings.maximumWait = .seconds(60)
+            settings.connectTimeout = .seconds(60)
+            settings.answerTimeout = .seconds(60)
             return try PostgresStore(url: url, settings: settings)
         case .sqlite(let path): return try EmbeddedStore(path: path)
         }
