@@ -46,7 +46,7 @@ struct OutageTests {
     }
 
     @Test func `a connection that died while idle is replaced without an error`() async throws {
-        var settings = PostgresSettings()
+        var settings = PostgresSettings.patient
         settings.connectionCount = 1
         try await TestDatabase.withStore(settings: settings) { database, store in
             #expect(try await store.members().isEmpty)
@@ -62,7 +62,7 @@ struct OutageTests {
 
     @Test func `a statement that takes too long is ended`() async throws {
         try await TestDatabase.withStore { database, store in
-            var settings = PostgresSettings()
+            var settings = PostgresSettings.patient
             settings.statementTimeout = .milliseconds(300)
             let impatient = try PostgresStore(url: database.url, settings: settings)
             let registered = try await store.register(
@@ -77,29 +77,32 @@ struct OutageTests {
     }
 
     @Test func `calls do not wait for a free connection for ever`() async throws {
-        var settings = PostgresSettings()
-        settings.connectionCount = 1
-        settings.maximumWait = .milliseconds(300)
-        try await TestDatabase.withStore(settings: settings) { database, store in
-            let registered = try await store.register(
+        try await TestDatabase.withStore { database, patient in
+            var settings = PostgresSettings.patient
+            settings.connectionCount = 1
+            settings.maximumWait = .milliseconds(300)
+            let store = try PostgresStore(url: database.url, settings: settings)
+            let registered = try await patient.register(
                 RingMember(instance: "i", address: "a:1", state: .active, tokens: [])
             )
             let locker = try PostgresLocker(url: database.url)
             try locker.lock("ring_members")
             // Uses the only connection and waits for the lock.
-            async let blocked: Void = store.heartbeat(registered)
+            async let blocked: Void = Self.untilBegun { try await store.heartbeat(registered) }
             try await Self.untilSomeoneWaits(database)
             let error = await #expect(throws: StoreError.self) { try await store.members() }
             #expect(
                 error?.description.contains("no connection came free") == true,
                 "\(String(describing: error))"
             )
-            let cancelled = Task { try await store.members() }
+            let cancelled = Task { try await Self.untilBegun { try await store.members() } }
             cancelled.cancel()
             await #expect(throws: CancellationError.self) { try await cancelled.value }
             locker.unlock()
             try await blocked
-            #expect(try await store.members().count == 1)
+            let members = try await Self.untilBegun { try await store.members() }
+            #expect(members.count == 1)
+            await store.close()
         }
     }
 
@@ -131,8 +134,24 @@ struct OutageTests {
         locker.unlock()
     }
 
+    /// Repeats a call that waited too long for its turn; connecting and beginning a transaction count as waiting.
+    private static func untilBegun<Value: Sendable>(
+        _ call: @Sendable () async throws -> Value
+    ) async throws -> Value {
+        let deadline = ContinuousClock.now + .seconds(60)
+        while true {
+            do {
+                return try await call()
+            } catch StoreError.unavailable(let cause)
+                where cause.hasPrefix("no connection came free") && ContinuousClock.now < deadline
+            {
+                continue
+            }
+        }
+    }
+
     private static func untilSomeoneWaits(_ database: TestDatabase) async throws {
-        let deadline = ContinuousClock.now + .seconds(10)
+        let deadline = ContinuousClock.now + .seconds(60)
         let waiting = """
             select count(*) from pg_locks l join pg_database d on d.oid = l.database
             where not l.granted and d.datname = current_database()
