@@ -196,7 +196,8 @@ import Testing
             directory: group,
             store: place.store,
             deletions: place.store,
-            workers: InlineWorkers()
+            workers: InlineWorkers(),
+            clock: StoppedClock()
         )
     }
 

@@ -5,6 +5,7 @@ import Glibc
 import MetricsModel
 import PromQL
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Querying
@@ -208,22 +209,6 @@ import Testing
             directory: StreamingDirectory(ingesters: ingesters + others, tolerated: tolerated),
             blocks: BlockReader(store: MemoryStore(), cacheSize: 1 << 20, workers: SerialWorkers())
         )
-    }
-}
-
-/// A clock on which no wait ever ends.
-struct StoppedClock: Clock {
-    struct Instant: InstantProtocol {
-        func advanced(by duration: Duration) -> Instant { self }
-        func duration(to other: Instant) -> Duration { .zero }
-        static func < (left: Instant, right: Instant) -> Bool { false }
-    }
-
-    var now: Instant { Instant() }
-    var minimumResolution: Duration { .nanoseconds(1) }
-
-    func sleep(until deadline: Instant, tolerance: Duration?) async throws {
-        try await Task.sleep(for: .seconds(3600))
     }
 }
 

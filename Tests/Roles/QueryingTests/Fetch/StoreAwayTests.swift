@@ -1,6 +1,7 @@
 import ClusterInterface
 import MetricsModel
 import PromQL
+import TestSupport
 import Testing
 
 @testable import Querying

@@ -1,6 +1,7 @@
 import ClusterInterface
 import MetricsModel
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import PromQL
