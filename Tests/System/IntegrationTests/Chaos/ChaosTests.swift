@@ -8,6 +8,9 @@ extension IntegrationTests {
 }
 
 extension IntegrationTests.ChaosTests {
+    /// How many of the newest requests are queried while the database is away.
+    private static let recentCount = 10
+
     @Test(.timeLimit(.minutes(180)))
     func `whatever breaks, no acknowledged sample is lost or missing in a query`() throws {
         let report = ChaosReport()
@@ -53,8 +56,10 @@ extension IntegrationTests.ChaosTests {
         let before = try load.run {
             breathe(6)
             try cluster.flush()
+            let flushedAt = Moment.now
             // Longer than the range of the queries during the outage.
             breathe(8)
+            try Self.awaitRecentInMemory(load.books, flushedAt: flushedAt)
         }
         #expect(before.writes.refusals.isEmpty, "\(before.writes.texts)")
         #expect(before.reads.faults.isEmpty && before.reads.failures.isEmpty)
@@ -67,19 +72,31 @@ extension IntegrationTests.ChaosTests {
         let stopped = report.seconds
         let books = load.books
         var refusal = ChaosReader.Outcome()
-        let outage = try load.run(recent: 10) {
-            load.reader.ask(
-                "count_over_time",
-                of: books[0],
-                old,
-                port: cluster.queriers[0].port,
-                &refusal
-            )
+        var ownReads = ChaosReader.Outcome()
+        var outage = try load.run(recent: Self.recentCount) {
+            // A refusal names a time only if the ingesters tell theirs within half a second.
+            try eventually(within: 60, "refusal that names a time", every: 0.1) {
+                refusal = ChaosReader.Outcome()
+                load.reader.ask(
+                    "count_over_time",
+                    of: books[0],
+                    old,
+                    port: cluster.queriers[0].port,
+                    &refusal
+                )
+                guard let text = refusal.failures["503"]?.text else { return true }
+                return text.contains("without it only samples from ")
+            }
+            // A window may be due at once, so the outage also lasts for some writes and queries.
+            try load.awaitWriters(report)
+            var random = SeededGenerator(seed: ChaosSettings.seed)
+            for _ in 0...10 { load.reader.ask(&ownReads, recent: Self.recentCount, using: &random) }
             try Self.awaitFailedFlushes(cluster, within: 180)
             report.note("a flush has failed on each ingester")
             let least = ChaosSettings.outageSeconds ?? 0
             while report.seconds - stopped < least { breathe(1) }
         }
+        outage.reads.add(ownReads)
         let due = Moment.now / Int64(1000 * ChaosCluster.blockSeconds)
         report.note("PostgreSQL was away for \(Int(report.seconds - stopped)) s")
         report.figures(books, outage.writes)
@@ -113,6 +130,20 @@ extension IntegrationTests.ChaosTests {
         for ingester in cluster.ingesters { try ingester.launch() }
         try cluster.awaitReady()
         try load.checkEverything(report, "all from blocks")
+    }
+
+    /// Waits until no flush has taken the samples of the newest requests, and the window lasts for five more seconds.
+    ///
+    /// - Parameter flushedAt: When the last flush on request ended, in milliseconds since the Unix epoch.
+    private static func awaitRecentInMemory(_ books: [SampleBook], flushedAt: Int64) throws {
+        let window = Int64(1000 * ChaosCluster.blockSeconds)
+        try eventually(within: 120, "recent samples that are all in memory", every: 0.1) {
+            let now = Moment.now
+            let windowStart = now / window * window
+            guard now - windowStart < window - 5000 else { return false }
+            let earliest = max(flushedAt, windowStart)
+            return books.allSatisfy { $0.time(of: $0.settled - recentCount) > earliest }
+        }
     }
 
     /// Waits until each ingester has failed to store a window that was due.
