@@ -97,8 +97,16 @@ final class LocalCluster {
         try awaitRing()
     }
 
-    /// Waits until distributors and queriers know that all ingesters are active.
-    func awaitRing() throws { try awaitRing(Double(ingesters.count), "ACTIVE") }
+    /// Waits until distributors and queriers know that all ingesters are active, and reach them.
+    func awaitRing() throws {
+        try awaitRing(Double(ingesters.count), "ACTIVE")
+        // A killed ingester stays active on the ring, and others connect to it again only after a pause.
+        for process in distributors + queriers {
+            try eventually(within: 60, "connections to ingesters in \(process.log)", every: 0.05) {
+                try process.reachesActiveIngesters()
+            }
+        }
+    }
 
     /// Waits until distributors and queriers know this number of ingesters in a state.
     func awaitRing(_ count: Double, _ state: String) throws {
@@ -135,7 +143,24 @@ final class LocalCluster {
     func send(_ request: HTTPRequest) throws -> HTTPAnswer { try distributors[0].send(request) }
 }
 
+/// The response of `/ingester/ring`, as far as tests need it.
+private struct RingPage: Decodable {
+    struct Member: Decodable {
+        var state: String
+        /// Why the process has no connection to it; nil if it has one.
+        var unreachable: String?
+    }
+
+    var members: [Member]
+}
+
 extension EngramProcess {
+    fileprivate func reachesActiveIngesters() throws -> Bool {
+        let answer = try send(.get("/ingester/ring"))
+        let page = try JSONDecoder().decode(RingPage.self, from: Data(answer.body))
+        return page.members.allSatisfy { $0.state != "ACTIVE" || $0.unreachable == nil }
+    }
+
     /// The number of replica writes that have failed.
     fileprivate var failedReplicaWrites: Double {
         get throws {
