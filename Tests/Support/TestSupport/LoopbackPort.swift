@@ -38,7 +38,11 @@ public enum LoopbackPort {
                     || Glibc.listen(descriptor, 64) != 0
             }
         }
-        guard !failed else { throw TestSupportError("listen on \(port): \(errno)") }
+        guard !failed else {
+            let error = errno
+            close(descriptor)
+            throw TestSupportError("listen on \(port): \(error)")
+        }
         return descriptor
     }
 }

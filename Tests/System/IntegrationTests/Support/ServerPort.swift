@@ -5,16 +5,21 @@ import TestSupport
 
 /// Ports of 127.0.0.1 that stay free for a server while it is stopped.
 ///
-/// They are below the ports that the system gives to clients, and each call returns another one.
+/// They are below the ports that the system gives to clients, and each call returns another one. Test processes that
+/// run at the same time get different ones.
 enum ServerPort {
     private static let range = 12_000..<32_000
-    private static let next = Mutex(Int.random(in: range))
+    private static let blockSize = 100
+    /// The ports that this process has reserved and not returned yet.
+    private static let reserved = Mutex<Range<Int>>(0..<0)
 
     static func unused() -> Int {
         while true {
-            let candidate = next.withLock { next in
-                next = next + 1 < range.upperBound ? next + 1 : range.lowerBound
-                return next
+            let candidate = reserved.withLock { ports -> Int in
+                if ports.isEmpty { ports = reserveBlock() }
+                let first = ports.lowerBound
+                ports = (first + 1)..<ports.upperBound
+                return first
             }
             if (try? HTTPConnection(port: candidate, timeout: 1)) == nil { return candidate }
         }
@@ -32,5 +37,16 @@ enum ServerPort {
             close(listener)
         }
         thread.start()
+    }
+
+    /// Reserves a block of ports by listening on its first one until this process ends.
+    ///
+    /// - Returns: The other ports of the block.
+    private static func reserveBlock() -> Range<Int> {
+        let firsts = stride(from: range.lowerBound, to: range.upperBound, by: blockSize)
+        for first in firsts.shuffled() where (try? LoopbackPort.listen(first)) != nil {
+            return (first + 1)..<(first + blockSize)
+        }
+        preconditionFailure("no block of ports in \(range) is free")
     }
 }
