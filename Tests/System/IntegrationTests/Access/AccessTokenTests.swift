@@ -111,7 +111,7 @@ extension IntegrationTests.AccessTokenTests {
         cluster.postgres.stopImmediately()
         for process in processes {
             try eventually(within: 30, "a failed read in \(process.log)", every: 0.1) {
-                process.log.contains("the store of access tokens is unavailable")
+                process.wholeLog.contains("the store of access tokens is unavailable")
             }
         }
         #expect(try statuses(revoked) == [401])

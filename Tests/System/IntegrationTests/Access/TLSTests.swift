@@ -144,7 +144,7 @@ extension IntegrationTests.TLSTests {
                 && answer.text.contains("set rpc.tlsServerName")
         }
         try eventually(within: 30, "warnings in \(distributor.log)", every: 0.1) {
-            let log = distributor.log
+            let log = distributor.wholeLog
             return log.contains("a certificate ends soon")
                 && log.contains("row-level security does not apply")
         }

@@ -43,7 +43,7 @@ extension IntegrationTests.SignalTests {
         )
         #expect(try Self.push(to: distributor).status == 503)
         try eventually(within: 30, "a warning in \(distributor.log)", every: 0.1) {
-            distributor.log.split(separator: "\n").contains {
+            distributor.wholeLog.split(separator: "\n").contains {
                 $0.contains("warning") && $0.contains("writes refused")
                     && $0.contains("reason=unavailable") && $0.contains("tenant=signals")
             }

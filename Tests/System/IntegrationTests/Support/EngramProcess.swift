@@ -63,6 +63,11 @@ final class EngramProcess {
     /// The end of its log output.
     var log: String { folder.tail(of: "log") }
 
+    /// All its log output, for a line that repeated warnings may have pushed out of ``log``.
+    var wholeLog: String {
+        (try? String(contentsOfFile: folder.file("log"), encoding: .utf8)) ?? ""
+    }
+
     func start() throws {
         try launch()
         try waitUntilReady()
