@@ -47,10 +47,11 @@ extension IntegrationTests.TLSTests {
         // An invalid file is reported, and new connections use the previous certificate.
         try "nothing".write(toFile: ends[2].certificate, atomically: true, encoding: .utf8)
         for ingester in cluster.ingesters {
+            // The refusal is counted first, and then logged.
             try eventually(within: 30, "refusal in \(ingester.log)", every: 0.2) {
-                try ingester.metric(Self.failures) == 1
+                ingester.wholeLog.contains("TLS files refused")
             }
-            #expect(ingester.log.contains("TLS files refused"))
+            #expect(try ingester.metric(Self.failures) == 1)
         }
         for process in cluster.distributors + cluster.queriers {
             #expect(try process.stop() == 0)
