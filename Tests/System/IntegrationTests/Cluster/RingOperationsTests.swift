@@ -26,6 +26,10 @@ extension IntegrationTests.RingOperationsTests {
         try load.check("one is read-only")
         #expect(try ingester.stop() == 0)
         try ingester.launch()
+        // Other processes may still show it as it was before it left.
+        try eventually(within: 60, "read-only ingester in the store", every: 0.1) {
+            try Self.ring(cluster).text.contains("READONLY")
+        }
         try cluster.awaitRing(1, "READONLY")
         try load.check("read-only after a restart")
         let shown = try Self.ring(cluster)

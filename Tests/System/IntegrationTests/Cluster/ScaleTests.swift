@@ -50,13 +50,16 @@ extension IntegrationTests.ScaleTests {
         try load.run {
             try newer.start()
             #expect(try older.exitStatus(within: 30) == 1)
+            // Distributors learn of its address with their next read of the ring.
+            try eventually(within: 60, "samples for the newer ingester", every: 0.05) {
+                try newer.metric("engram_ingester_samples_appended_total") > 0
+            }
             breathe(0.3)
         }
         try load.expectNoRefusal("while one takes the other's place")
         #expect(older.log.contains("another process has taken"), "\(older.log)")
         try cluster.awaitRing()
         try load.check("the newer serves")
-        #expect(try newer.metric("engram_ingester_samples_appended_total") > 0)
         // A supervisor restarts the older one, which is then the newer one.
         try load.run {
             try older.start()

@@ -82,19 +82,23 @@ extension IntegrationTests.TenantShardTests {
 
         for size in [6, 3] {
             try load.run(atLeast: 0.3)
-            let before = shards.taken()
             try Self.resize(shards, to: size, under: &load)
             try load.expectNoRefusal("size \(size)")
             try load.check("size \(size)")
             try cluster.flush()
-            if size == 6 { #expect(shards.takers(since: before).count == 6) }
         }
 
         shards.settle()
+        let settledAt = QueryClient.seconds(Moment.now)
         try load.run(atLeast: 0.3)
         try cluster.flush()
-        // Queriers learn of it with the next heartbeat.
-        breathe(2)
+        try eventually(within: 60, "heartbeats that tell of the flush", every: 0.1) {
+            let stored = "stored_through > to_timestamp(\(settledAt))"
+            let query = "select count(*) from ring_members where \(stored)"
+            return try cluster.postgres.query(query, url: cluster.storeURL) == "6"
+        }
+        // A query reads the ring itself if the querier's copy is older than three polls.
+        breathe(1)
         for (index, ingester) in cluster.ingesters.enumerated() where !small.contains(index) {
             ingester.killNow()
         }
@@ -115,8 +119,12 @@ extension IntegrationTests.TenantShardTests {
         let settled = try SettledAnswer(load, of: tenant, in: shards.cluster)
         try settled.expectNoOther("size \(size)") {
             try load.run {
+                let before = shards.taken()
                 try shards.resize(size)
                 breathe(4)
+                try eventually(within: 60, "samples for \(size) ingesters", every: 0.1) {
+                    shards.takers(since: before).count >= size
+                }
             }
         }
     }
