@@ -77,8 +77,8 @@ extension IntegrationTests.HADeduplicationTests {
         throws
     {
         let cluster = try LocalCluster([
-            "--limits-accept-ha-samples", "true", "--ha-tracker-failover-timeout", "3s",
-            "--ha-tracker-sample-failover-timeout", "3s", "--ha-tracker-update-timeout", "500ms",
+            "--limits-accept-ha-samples", "true", "--ha-tracker-failover-timeout", "10s",
+            "--ha-tracker-sample-failover-timeout", "10s", "--ha-tracker-update-timeout", "500ms",
             "--ha-tracker-update-jitter", "100ms", "--ha-tracker-poll-interval", "300ms",
         ])
         try cluster.awaitConnections(tenant: "probe")
@@ -102,11 +102,12 @@ extension IntegrationTests.HADeduplicationTests {
             Replica("two", port: ports[1], start: start + Self.offset),
             stopSecond
         )
-        // Longer than the failover timeout, and until the second replica has sent more than ten requests.
-        breathe(4)
+        // The second replica sends for longer than the failover timeout.
+        let sampleCount = Double(3 * (Moment.now + 11_000 - start) / Self.step)
         try eventually(within: 60, "requests of the second", every: 0.1) {
             let name = "engram_distributor_deduped_samples_total"
-            return ((try? cluster.distributors[1].metric(name, where: "cluster=\"eu\"")) ?? 0) > 33
+            let count = try? cluster.distributors[1].metric(name, where: "cluster=\"eu\"")
+            return (count ?? 0) > sampleCount
         }
         #expect(try elected(in: cluster.distributors[1]) == "one")
         stopFirst.set()

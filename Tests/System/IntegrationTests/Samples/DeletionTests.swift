@@ -81,8 +81,8 @@ extension IntegrationTests.DeletionTests {
 
     @Test func `a deleted tenant has no blocks left, and others are complete`() throws {
         let engram = try EngramProcess.single([
-            "--auth-mode", "header", "--compactor-interval", "1s", "--compactor-grace", "2s",
-            "--querier-timeout", "1s",
+            "--auth-mode", "header", "--compactor-interval", "1s", "--compactor-grace", "11s",
+            "--querier-timeout", "10s",
         ])
         try write("a", Array(0..<Self.count), to: engram)
         try write("a", Array(0..<Self.count), to: engram, tenant: "other")
