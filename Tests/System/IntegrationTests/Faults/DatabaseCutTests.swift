@@ -72,6 +72,9 @@ extension IntegrationTests.DatabaseCutTests {
         }
         let postgres = try ThrowawayPostgres.start(on: host)
         let near = try postgres.freshDatabase()
+        // Over the long line, the migrations would use up the time that a start may take.
+        let migrated = try CommandRun(["migrate", "--store-url", near])
+        try #require(migrated.status == 0, "\(migrated.text)")
         let server = try #require(postgres.port)
         let line = try DelayedPort(of: server, on: host, seconds: 0.15)
         let engram = try EngramProcess.single([
