@@ -63,6 +63,8 @@ extension IntegrationTests.KillTests {
                 writers[index].skip()
             }
         }
+        // The flushes of the last round may have left nothing in the log.
+        try writers[0].sendOne()
         try engram.flush()
         #expect(try engram.metric("engram_ingester_blocks_flushed_total") > 0)
         for writer in writers {

@@ -37,6 +37,10 @@ extension IntegrationTests.ClusterRuleTests {
         try Self.awaitShares(of: [victim])
         try Self.awaitNewSamples(in: victim)
         try Self.awaitHealth(in: [victim])
+        // How long the steps above take depends on when the leases were renewed.
+        try eventually(within: 60, "more than 30 evaluations of each group", every: 0.3) {
+            try Self.series(in: victim).allSatisfy { ($0.values?.count ?? 0) > 30 }
+        }
 
         for series in try Self.series(in: victim) {
             let points = try #require(series.values)

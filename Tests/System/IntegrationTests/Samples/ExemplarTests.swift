@@ -106,6 +106,10 @@ extension IntegrationTests.ExemplarTests {
             let found = try engram.queries().exemplars(query, start...end)
             return found.count == 3 && found.allSatisfy { $0.exemplars.count >= 4 }
         }
+        // Exemplars arrive in order, so none up to the end is on its way once later ones are there.
+        try eventually(within: 90, "later exemplars: \(prometheus.log)", every: 0.3) {
+            try engram.queries().exemplars(query, (end + 1)...Moment.now).count == 3
+        }
         let expected = try prometheus.queries.exemplars(query, start...end)
         #expect(expected.count == 3)
         #expect(try engram.queries().exemplars(query, start...end) == expected)
