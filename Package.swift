@@ -46,7 +46,7 @@ let core = layer("Core") {
     fast("BlockFormat", ["CHashing", "CZstd", "ChunkCoding", "MetricsModel"])
     fast("HeadStorage", ["CHashing", "ChunkCoding", "MetricsModel"])
     fast("WriteAheadLog", ["CHashing", "MetricsModel"])
-    fast("HashRing", ["MetricsModel"])
+    fast("HashRing", [])
     fast("PromQL", ["CHashing", "MetricsModel"])
     plain("AccessControl", ["CCrypto", "MetricsModel"])
     tests("MetricsModelTests", ["MetricsModel"])
@@ -61,7 +61,7 @@ let core = layer("Core") {
 
 let formats = layer("Formats") {
     fast("RemoteWrite", ["CHashing", "CSnappy", "MetricsModel"])
-    plain("YAMLCoding", ["MetricsModel", yams])
+    plain("YAMLCoding", ["MetricsModel"])
     tests("RemoteWriteTests", ["MetricsModel", "RemoteWrite"])
     tests("YAMLCodingTests", ["MetricsModel", "YAMLCoding"])
 }
@@ -82,24 +82,66 @@ let cluster = layer("Cluster") {
     )
 }
 
+let runtime = layer("Runtime") {
+    plain("Machine", ["ClusterInterface"])
+    plain("Telemetry", ["Machine", "MetricsModel", "PromQL", logging, metrics])
+    fast("Scheduling", ["ClusterInterface", "Machine", "MetricsModel", "PromQL", metrics])
+    plain(
+        "ConfigurationText",
+        ["ClusterInterface", "Machine", "MetricsModel", "PromQL", "YAMLCoding"]
+    )
+    plain(
+        "Limits",
+        [
+            "ClusterInterface", "ConfigurationText", "Machine", "MetricsModel", "Telemetry",
+            "YAMLCoding", lifecycle, logging, metrics,
+        ]
+    )
+    tests("TelemetryTests", ["Machine", "Telemetry", logging, metrics])
+    tests(
+        "SchedulingTests",
+        ["ClusterInterface", "MetricsModel", "PromQL", "Querying", "Scheduling"]
+    )
+    tests("ConfigurationTextTests", ["ConfigurationText", "Machine"])
+    tests(
+        "LimitsTests",
+        [
+            "ClusterInterface", "ConfigurationText", "Limits", "Machine", "MetricsModel",
+            "PrometheusAPI", "Telemetry", logging, metrics,
+        ]
+    )
+}
+
 let roles = layer("Roles") {
     fast(
         "Distribution",
-        ["CHashing", "ClusterInterface", "HashRing", "MetricsModel", "RemoteWrite", metrics]
+        [
+            "ClusterInterface", "HashRing", "MetricsModel", "RemoteWrite", "Scheduling",
+            "Telemetry", metrics,
+        ]
     )
     fast(
         "Ingestion",
         [
-            "BlockFormat", "ChunkCoding", "ClusterInterface", "HashRing", "HeadStorage",
-            "MetricsModel", "WriteAheadLog", metrics,
+            "BlockFormat", "ClusterInterface", "HashRing", "HeadStorage", "MetricsModel",
+            "Telemetry", "WriteAheadLog", metrics,
         ]
     )
     fast(
         "Querying",
-        ["BlockFormat", "ChunkCoding", "ClusterInterface", "MetricsModel", "PromQL", metrics]
+        [
+            "BlockFormat", "ChunkCoding", "ClusterInterface", "Machine", "MetricsModel", "PromQL",
+            "Scheduling", "Telemetry", metrics,
+        ]
     )
-    fast("Compaction", ["BlockFormat", "ClusterInterface", "MetricsModel", metrics])
-    fast("Ruling", ["CHashing", "ClusterInterface", "MetricsModel", "PromQL", "YAMLCoding"])
+    fast("Compaction", ["BlockFormat", "ClusterInterface", "MetricsModel", "Telemetry", metrics])
+    fast(
+        "Ruling",
+        [
+            "CHashing", "ClusterInterface", "Machine", "MetricsModel", "PromQL", "Telemetry",
+            "YAMLCoding", lifecycle, logging, metrics,
+        ]
+    )
     tests(
         "DistributionTests",
         ["ClusterInterface", "Distribution", "HashRing", "MetricsModel", "RemoteWrite", metrics]
@@ -107,8 +149,8 @@ let roles = layer("Roles") {
     tests(
         "IngestionTests",
         [
-            "BlockFormat", "ChunkCoding", "ClusterInterface", "HeadStorage", "Ingestion",
-            "MetricsModel", "WriteAheadLog",
+            "BlockFormat", "ChunkCoding", "ClusterInterface", "HashRing", "HeadStorage",
+            "Ingestion", "MetricsModel", "WriteAheadLog",
         ]
     )
     tests(
@@ -124,7 +166,10 @@ let roles = layer("Roles") {
     )
     tests(
         "RulingTests",
-        ["ClusterInterface", "MetricsModel", "PromQL", "QueryScripts", "RuleScripts", "Ruling"]
+        [
+            "ClusterInterface", "EmbeddedStorage", "Machine", "MetricsModel", "PromQL",
+            "QueryScripts", "RuleScripts", "Ruling", "StorageSchema", logging,
+        ]
     )
 }
 
@@ -135,11 +180,23 @@ let storage = layer("Storage") {
         resources: [.embedInCode("sql")],
         swiftSettings: strict()
     )
-    plain("StorageSchema", ["ClusterInterface", "HashRing", "MetricsModel", "SchemaMigrations"])
-    plain("LocalFiles", ["CHashing", "ClusterInterface", "MetricsModel", "WriteAheadLog", metrics])
+    plain(
+        "StorageSchema",
+        ["ClusterInterface", "HashRing", "Machine", "MetricsModel", "SchemaMigrations"]
+    )
+    plain(
+        "LocalFiles",
+        [
+            "CHashing", "ClusterInterface", "Machine", "MetricsModel", "Telemetry", "WriteAheadLog",
+            metrics,
+        ]
+    )
     plain(
         "PostgresStorage",
-        ["CLibpq", "ClusterInterface", "MetricsModel", "SchemaMigrations", "StorageSchema"]
+        [
+            "CLibpq", "ClusterInterface", "Machine", "MetricsModel", "PromQL", "SchemaMigrations",
+            "StorageSchema", "Telemetry", lifecycle, logging, metrics,
+        ]
     )
     plain(
         "EmbeddedStorage",
@@ -152,7 +209,10 @@ let storage = layer("Storage") {
         "StorageSchemaTests",
         ["ClusterInterface", "MetricsModel", "SchemaMigrations", "StorageSchema"]
     )
-    tests("LocalFilesTests", ["ClusterInterface", "LocalFiles", "MetricsModel", "WriteAheadLog"])
+    tests(
+        "LocalFilesTests",
+        ["ClusterInterface", "LocalFiles", "Machine", "MetricsModel", "WriteAheadLog"]
+    )
     tests(
         "PostgresStorageTests",
         [
@@ -183,15 +243,26 @@ let network = layer("Network") {
         "PrometheusAPI",
         [
             "AccessControl", "CZlib", "CZstd", "ChunkCoding", "ClusterInterface", "Compaction",
-            "Distribution", "HashRing", "Ingestion", "MetricsModel", "PromQL", "Querying",
-            "RemoteWrite", "Ruling", "WebInterface", metrics, httpTypes, hummingbird,
-            hummingbirdCore, hummingbirdHTTP2, logging, nioCore, nioHTTP1, nioHTTP2, nioTLS,
-            lifecycle,
+            "Distribution", "HashRing", "Ingestion", "Limits", "MetricsModel", "PromQL", "Querying",
+            "RemoteWrite", "Ruling", "Scheduling", "Telemetry", "WebInterface", httpTypes,
+            hummingbird, hummingbirdCore, hummingbirdHTTP2, lifecycle, logging, metrics, nioCore,
+            nioHTTP1, nioHTTP2, nioTLS,
         ]
     )
     plain(
         "QueryClient",
-        ["AccessControl", "MetricsModel", httpClient, nioSSL, nioCore, nioHTTP1, nioPosix]
+        [
+            "AccessControl", "Machine", "MetricsModel", httpClient, nioCore, nioHTTP1, nioPosix,
+            nioSSL,
+        ]
+    )
+    plain(
+        "AlertSending",
+        [
+            "CResolver", "ConfigurationText", "Machine", "MetricsModel", "PromQL", "QueryClient",
+            "Ruling", "Telemetry", httpClient, lifecycle, logging, metrics, nioCore, nioHTTP1,
+            nioPosix, nioSSL,
+        ]
     )
     tests(
         "ClusterTransportTests",
@@ -206,59 +277,90 @@ let network = layer("Network") {
         [
             "AccessControl", "CZlib", "CZstd", "ChunkCoding", "ClusterInterface",
             "ClusterTransport", "Compaction", "Distribution", "EmbeddedStorage", "HashRing",
-            "Ingestion", "MetricsModel", "PromQL", "PrometheusAPI", "QueryClient", "Querying",
-            "RemoteWrite", "RuleScripts", "Ruling", "StorageSchema", httpTypes, hummingbird,
-            hummingbirdCore, hummingbirdHTTP2, hummingbirdTesting, logging, nioCore, nioEmbedded,
-            nioPosix, yams,
+            "Ingestion", "Limits", "MetricsModel", "PromQL", "PrometheusAPI", "QueryClient",
+            "Querying", "RemoteWrite", "RuleScripts", "Ruling", "StorageSchema", httpTypes,
+            hummingbird, hummingbirdCore, hummingbirdTesting, lifecycle, logging, nioCore,
+            nioEmbedded, nioPosix, yams,
         ]
     )
-    tests("QueryClientTests", ["MetricsModel", "QueryClient", httpClient, nioCore, nioPosix])
+    tests(
+        "AlertSendingTests",
+        [
+            "AlertSending", "Machine", "MetricsModel", "QueryClient", "RuleScripts", "Ruling",
+            logging,
+        ]
+    )
+    tests(
+        "QueryClientTests",
+        ["Machine", "MetricsModel", "QueryClient", httpClient, nioCore, nioHTTP1, nioPosix]
+    )
 }
 
 let process = layer("Process") {
     plain(
-        "ServiceSupport",
+        "Assembly",
         [
-            "AccessControl", "ClusterInterface", "Compaction", "Distribution", "Ingestion",
-            "MetricsModel", "PromQL", "Querying", "RemoteWrite", "YAMLCoding", configuration,
-            metrics, logging, lifecycle, unixSignals,
+            "ClusterInterface", "ClusterMembership", "Compaction", "Distribution", "HashRing",
+            "Ingestion", "LocalFiles", "Machine", "MetricsModel", "PromQL", "Querying",
+            "Scheduling", "StorageSchema", "Telemetry", lifecycle, logging, metrics, nioPosix,
+        ]
+    )
+    plain(
+        "Settings",
+        [
+            "AccessControl", "AlertSending", "Assembly", "ClusterInterface", "ClusterMembership",
+            "Compaction", "ConfigurationText", "Distribution", "Ingestion", "Limits", "Machine",
+            "MetricsModel", "Querying", "RemoteWrite", "Ruling", "Telemetry", "YAMLCoding",
+            configuration, logging,
+        ]
+    )
+    plain(
+        "Credentials",
+        [
+            "AccessControl", "ClusterInterface", "ClusterTransport", "ConfigurationText",
+            "HashRing", "Machine", "MetricsModel", "PromQL", "QueryClient", "Settings", "Telemetry",
+            httpClient, lifecycle, logging, metrics, nioCore, nioHTTP1, nioSSL,
         ]
     )
     plain(
         "Services",
         [
-            "AccessControl", "CResolver", "ClusterInterface", "ClusterMembership",
-            "ClusterTransport", "Compaction", "Distribution", "EmbeddedStorage", "HashRing",
-            "Ingestion", "LocalFiles", "MetricsModel", "PostgresStorage", "PromQL", "PrometheusAPI",
-            "QueryClient", "Querying", "RemoteWrite", "Ruling", "ServiceSupport", "StorageSchema",
-            httpClient, metrics, logging, nioCore, nioHTTP1, nioPosix, nioSSL, lifecycle,
+            "AlertSending", "Assembly", "ClusterInterface", "ClusterMembership", "ClusterTransport",
+            "Compaction", "ConfigurationText", "Credentials", "Distribution", "EmbeddedStorage",
+            "HashRing", "Limits", "LocalFiles", "Machine", "MetricsModel", "PostgresStorage",
+            "PrometheusAPI", "Querying", "Ruling", "Scheduling", "Settings", "StorageSchema",
+            "Telemetry", lifecycle, logging, metrics, unixSignals,
         ]
     )
     tests(
-        "ServiceSupportTests",
+        "AssemblyTests",
         [
-            "ClusterInterface", "Ingestion", "MetricsModel", "ServiceSupport", metrics, logging,
-            lifecycle,
+            "Assembly", "ClusterInterface", "HashRing", "Ingestion", "LocalFiles", "MetricsModel",
+            "PostgresStorage", "StorageSchema", "Telemetry",
+        ]
+    )
+    tests(
+        "SettingsTests",
+        [
+            "AlertSending", "Assembly", "ClusterInterface", "ClusterMembership",
+            "ConfigurationText", "Ingestion", "Limits", "Machine", "MetricsModel", "Settings",
         ],
         exclude: ["Cortex"]
     )
     tests(
-        "ServicesTests",
+        "CredentialsTests",
         [
-            "AccessControl", "ClusterInterface", "EmbeddedStorage", "Ingestion", "MetricsModel",
-            "PrometheusAPI", "RuleScripts", "Ruling", "ServiceSupport", "Services", "StorageSchema",
-            logging, lifecycle,
+            "AccessControl", "ClusterInterface", "ConfigurationText", "Credentials", "MetricsModel",
+            "QueryClient", "Settings", lifecycle, logging,
         ]
     )
+    tests("ServicesTests", ["Machine", "Services", lifecycle, logging])
 }
 
 let tools = layer("Tools") {
     fast(
         "QueryScripts",
-        [
-            "BlockFormat", "ChunkCoding", "ClusterInterface", "HeadStorage", "MetricsModel",
-            "PromQL", "Querying",
-        ]
+        ["BlockFormat", "ClusterInterface", "HeadStorage", "MetricsModel", "PromQL", "Querying"]
     )
     plain(
         "RuleScripts",
@@ -272,17 +374,18 @@ let tools = layer("Tools") {
     plain(
         "Diagnosis",
         [
-            "ClusterInterface", "HashRing", "MetricsModel", "QueryClient", "Querying",
-            "ServiceSupport", "StorageSchema",
+            "AlertSending", "ClusterInterface", "ConfigurationText", "HashRing", "Machine",
+            "QueryClient", "Querying", "StorageSchema",
         ]
     )
     plain(
         "Commands",
         [
-            "AccessControl", "BlockInspection", "CapacityPlanning", "ClusterInterface",
-            "Compaction", "Diagnosis", "HashRing", "MetricsModel", "PromQL", "PrometheusAPI",
-            "QueryClient", "QueryScripts", "RemoteWrite", "RuleScripts", "Ruling", "ServiceSupport",
-            "Services", argumentParser,
+            "AccessControl", "Assembly", "BlockInspection", "CapacityPlanning", "ClusterInterface",
+            "Compaction", "ConfigurationText", "Credentials", "Diagnosis", "EmbeddedStorage",
+            "HashRing", "Limits", "Machine", "MetricsModel", "PostgresStorage", "PromQL",
+            "QueryClient", "QueryScripts", "Querying", "RemoteWrite", "RuleScripts", "Ruling",
+            "Services", "Settings", "StorageSchema", argumentParser, logging,
         ]
     )
     tests(
@@ -344,8 +447,8 @@ let system = layer("System") {
     tests(
         "IntegrationTests",
         [
-            "MetricsModel", "RemoteWrite", "engram", "engram-distributor", "engram-ingester",
-            "engram-querier",
+            "AlertSending", "MetricsModel", "RemoteWrite", "engram", "engram-distributor",
+            "engram-ingester", "engram-querier",
         ]
     )
     tests("QueryFuzzingTests", ["MetricsModel", "PromQL", "QueryFuzzing"])
@@ -400,7 +503,8 @@ let package = Package(
         ),
     ],
     targets: [
-        cLibraries, core, formats, cluster, roles, storage, network, process, tools, executables,
+        cLibraries, core, formats, cluster, runtime, roles, storage, network, process, tools,
+        executables,
         support, system,
     ].flatMap { $0 },
     swiftLanguageModes: [.v6],

@@ -5,6 +5,9 @@ public struct MembershipSettings: Sendable {
     /// Time between two heartbeats of a member.
     public var heartbeatInterval = Duration.seconds(5)
     /// A member without a heartbeat for longer counts as dead.
+    ///
+    /// Twelve heartbeats are long enough for a failover of the database. It need not be short: broken connections show
+    /// sooner that an ingester has stopped.
     public var heartbeatTimeout = Duration.seconds(60)
     /// Time between two reads of the ring.
     public var pollInterval = Duration.seconds(5)
@@ -12,12 +15,4 @@ public struct MembershipSettings: Sendable {
     public var limitsInterval = Duration.seconds(10)
 
     public init() {}
-}
-
-extension Duration {
-    /// Whole milliseconds.
-    var milliseconds: Int64 {
-        let (seconds, attoseconds) = components
-        return seconds * 1000 + attoseconds / 1_000_000_000_000_000
-    }
 }

@@ -1,4 +1,4 @@
-internal import ServiceSupport
+internal import Machine
 
 /// The first steps that `engram` prints once it is ready.
 enum Announcement {

@@ -1,7 +1,11 @@
+internal import AlertSending
 internal import ClusterTransport
+package import ConfigurationText
+internal import Credentials
 internal import Foundation
 internal import Logging
-internal import ServiceSupport
+internal import Machine
+package import Settings
 
 /// The way every executable starts: configuration, telemetry, services, exit status.
 public enum ServiceMain {
@@ -25,15 +29,9 @@ public enum ServiceMain {
 
     private static func run(_ executable: Executable, _ arguments: [String]) async -> Never {
         let configuration = load(executable, arguments)
-        let telemetry = Telemetry(configuration)
+        let telemetry = ProcessTelemetry(configuration)
         do {
-            let process = ServiceProcess(
-                configuration: configuration,
-                telemetry: telemetry,
-                security: try RPCSecurity(configuration, logger: telemetry.logger),
-                httpIdentity: try TransportIdentity.http(configuration, logger: telemetry.logger)
-            )
-            try await process.run().exit()
+            try await ServiceProcess(configuration, telemetry: telemetry).run().exit()
         } catch {
             telemetry.logger.error("cannot start", metadata: ["error": "\(error)"])
             ExitCode.failure.exit()
@@ -43,7 +41,8 @@ public enum ServiceMain {
     /// Reads the configuration.
     ///
     /// Ends the process after options such as `--help`, and if the configuration is invalid.
-    static func load(_ executable: Executable, _ arguments: [String]) -> LoadedConfiguration {
+    package static func load(_ executable: Executable, _ arguments: [String]) -> LoadedConfiguration
+    {
         do {
             let configuration = try Configuration.load(
                 executable: executable,
@@ -54,7 +53,7 @@ public enum ServiceMain {
                 try RPCSecurity.check(configuration)
                 _ = try TransportIdentity.http(configuration)
                 try KeySetWatch.check(configuration)
-                try AlertCredentials.check(configuration)
+                try checkAlertFiles(configuration)
             }
             if case .print(let text) = configuration.action {
                 for warning in configuration.warnings {
@@ -67,6 +66,21 @@ public enum ServiceMain {
         } catch {
             StandardError.write("\(executable.name): \(error)\n")
             error.exitCode.exit()
+        }
+    }
+
+    private static func checkAlertFiles(
+        _ configuration: LoadedConfiguration
+    ) throws(ConfigurationError) {
+        do {
+            try AlertCredentials.check(configuration.settings.alerts)
+        } catch {
+            throw .invalidValue(
+                key: error.key,
+                value: error.path,
+                source: configuration.sources[error.key] ?? .standard,
+                reason: error.reason
+            )
         }
     }
 }

@@ -1,24 +1,30 @@
+internal import AlertSending
+internal import Assembly
 internal import ClusterInterface
+internal import ConfigurationText
 internal import Distribution
-internal import Foundation
+internal import Limits
+internal import Machine
 internal import MetricsModel
 internal import PrometheusAPI
 internal import Querying
 internal import Ruling
 internal import ServiceLifecycle
-internal import ServiceSupport
+internal import Settings
 
 extension ServiceProcess {
     private var ruling: RulingSettings {
-        var ruling = RulingSettings()
-        ruling.evaluationInterval = settings.rules.evaluationInterval.milliseconds
-        ruling.queryOffset = settings.rules.queryOffset.milliseconds
-        ruling.externalURL = settings.rules.externalURL
-        ruling.externalLabels = externalLabels
+        var ruling = settings.ruling
+        // The tenant's own labels count more than those of all tenants.
+        let common = settings.rules.externalLabels.pairs.map { ($0.name, $0.value) }
+        ruling.externalLabels = { [limits = limits.table] tenant in
+            let own = limits.limits(for: tenant).externalLabels.pairs.map { ($0.name, $0.value) }
+            return TextMap(common + own)
+        }
         return ruling
     }
 
-    func storedRules(_ store: Store) -> StoredRules {
+    func storedRules() -> StoredRules {
         StoredRules(store: store.kind, logger: logger)
     }
 
@@ -28,8 +34,7 @@ extension ServiceProcess {
     func addRules(
         to parts: inout HTTPServer.Parts,
         _ stored: StoredRules,
-        _ ruler: Ruler?,
-        _ store: Store
+        _ ruler: Ruler?
     ) {
         let rules = TenantRules(
             stored: stored,
@@ -45,7 +50,7 @@ extension ServiceProcess {
             onChange: stored.poll
         )
         parts.query?.canEditRules = true
-        parts.deletions?.willDeleteTenant = { tenant in
+        parts.deletions?.willDeleteTenant = { [store] tenant in
             try await store.kind.deleteRuleGroups(of: tenant)
             await stored.poll()
         }
@@ -55,20 +60,23 @@ extension ServiceProcess {
     ///
     /// - Parameter leases: nil if this process evaluates all groups.
     func ruler(
-        _ evaluator: some ExpressionEvaluator,
+        _ querier: Querier,
         _ writer: some SampleWriter,
         _ stored: StoredRules,
-        _ store: Store,
         leases: WorkerLeases? = nil
     ) throws -> (Ruler, [any Service]) {
-        let sender = AlertSender(settings.rules, logger: logger)
+        let sender = AlertSender(
+            settings.alerts,
+            externalURL: settings.ruling.externalURL,
+            logger: logger
+        )
         let ruler = Ruler(
             evaluator: GroupEvaluator(
-                evaluator: evaluator,
+                evaluator: TenantQuerier(querier: querier, limits: limits.table),
                 writer: writer,
                 settings: ruling,
                 limits: limits.table,
-                clock: { Date().timeIntervalSince1970 },
+                clock: SystemClock.seconds,
                 isTemporary: Self.isTemporary
             ),
             store: store.kind,
@@ -93,26 +101,20 @@ extension ServiceProcess {
 
     /// A ruler that shares the groups with other queriers, and writes to the ingesters as a distributor does.
     func sharedRuler(
-        _ evaluator: some ExpressionEvaluator,
+        _ querier: Querier,
         _ targets: TenantTargets,
-        _ stored: StoredRules,
-        _ store: Store
+        _ stored: StoredRules
     ) throws -> (Ruler, [any Service]) {
-        let distributor = distributor(to: targets)
-        let writer = TenantWriter(
-            distributor: distributor,
-            limits: limits.table,
-            now: WallClock.milliseconds
-        )
-        let address = settings.http.listen
+        let (writer, drain) = builder.writer(to: targets)
+        let address = settings.http.listen.reachable().description
         let leases = WorkerLeases(
-            worker: DistributorPresence.name(listening: address),
-            holder: address.reachable().description,
+            worker: DistributorPresence.name(at: address),
+            holder: address,
             store: store.kind,
             clock: { SystemClock().uptime }
         )
-        let (ruler, services) = try ruler(evaluator, writer, stored, store, leases: leases)
-        return (ruler, [DrainService(distributor: distributor)] + services)
+        let (ruler, services) = try ruler(querier, writer, stored, leases: leases)
+        return (ruler, [drain] + services)
     }
 
     /// Whether a rule can succeed later because the cluster did not answer.

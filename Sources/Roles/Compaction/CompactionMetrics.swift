@@ -1,28 +1,66 @@
 internal import CoreMetrics
+internal import Telemetry
 
 /// The metrics of a compactor.
 final class CompactionMetrics: Sendable {
-    let succeeded = Counter(
-        label: "engram_compactor_jobs_total",
-        dimensions: [("status", "success")]
+    let succeeded = CompactionMetrics.jobs("success")
+    let failed = CompactionMetrics.jobs("error")
+    let blocksIn = Counter(
+        label: "engram_compactor_blocks_merged_total",
+        help: "Blocks that merges replaced."
     )
-    let failed = Counter(
-        label: "engram_compactor_jobs_total",
-        dimensions: [("status", "error")]
+    let blocksOut = Counter(
+        label: "engram_compactor_blocks_written_total",
+        help: "Blocks that merges wrote."
     )
-    let blocksIn = Counter(label: "engram_compactor_blocks_merged_total")
-    let blocksOut = Counter(label: "engram_compactor_blocks_written_total")
-    let bytesIn = Counter(label: "engram_compactor_read_bytes_total")
-    let bytesOut = Counter(label: "engram_compactor_written_bytes_total")
-    let expired = Counter(label: "engram_compactor_blocks_expired_total")
-    let samplesDeleted = Counter(label: "engram_compactor_samples_deleted_total")
-    let removed = Counter(label: "engram_compactor_blocks_removed_total")
-    let removedBytes = Counter(label: "engram_compactor_removed_bytes_total")
-    /// Progress of the merge that reported last, from 0 to 1.
-    let progress = Gauge(label: "engram_compactor_job_progress_ratio")
-    let queue = Gauge(label: "engram_compactor_queue_days")
-    let lastSuccess = Gauge(label: "engram_compactor_last_success_timestamp_seconds")
-    private let duration = Timer(label: "engram_compactor_job_duration_seconds")
+    let bytesIn = Counter(
+        label: "engram_compactor_read_bytes_total",
+        help: "Bytes of the blocks that merges replaced."
+    )
+    let bytesOut = Counter(
+        label: "engram_compactor_written_bytes_total",
+        help: "Bytes of the blocks that merges wrote."
+    )
+    let expired = Counter(
+        label: "engram_compactor_blocks_expired_total",
+        help: "Blocks older than the retention of their tenant."
+    )
+    let samplesDeleted = Counter(
+        label: "engram_compactor_samples_deleted_total",
+        help: "Samples that deletion requests removed from blocks."
+    )
+    let removed = Counter(
+        label: "engram_compactor_blocks_removed_total",
+        help: "Replaced and expired blocks whose bytes were removed."
+    )
+    let removedBytes = Counter(
+        label: "engram_compactor_removed_bytes_total",
+        help: "Bytes of the replaced and expired blocks that were removed."
+    )
+    let progress = Gauge(
+        label: "engram_compactor_job_progress_ratio",
+        help: "Progress of the current merge, 0 to 1."
+    )
+    let queue = Gauge(
+        label: "engram_compactor_queue_days",
+        help: "Days that wait for the compactor, each tenant's counted."
+    )
+    let lastSuccess = Gauge(
+        label: "engram_compactor_last_success_timestamp_seconds",
+        help: "Time at which the compactor last checked all tenants without a failure."
+    )
+    private let duration = Timer(
+        label: "engram_compactor_job_duration_seconds",
+        help: "Duration of a merge."
+    )
+
+    private static func jobs(_ status: String) -> Counter {
+        Counter(
+            label: "engram_compactor_jobs_total",
+            help: "Merges of blocks, by outcome.",
+            dimensions: [("status", status)]
+        )
+    }
 
     func count(_ report: CompactionReport) {
         succeeded.increment()

@@ -2,19 +2,15 @@ internal import ClusterInterface
 public import CoreMetrics
 internal import MetricsModel
 internal import Synchronization
+internal import Telemetry
 
 /// The metrics of distributors; their handles are made once and kept.
 public final class DistributionMetrics: Sendable {
     /// Counters of one tenant's usage.
     private struct Tenant: Sendable {
-        /// `engram_distributor_samples_received_total{tenant}`: samples and native histograms of all requests that
-        /// could be decoded, refused ones included.
         let samplesReceived: Counter
-        /// `engram_distributor_exemplars_received_total{tenant}`: the same for exemplars.
         let exemplarsReceived: Counter
-        /// `engram_distributor_metadata_received_total{tenant}`: the same for metadata entries.
         let metadataReceived: Counter
-        /// `engram_distributor_samples_discarded_total{tenant,reason}`: samples refused for good.
         let samplesDiscarded: [String: Counter]
     }
 
@@ -27,19 +23,12 @@ public final class DistributionMetrics: Sendable {
 
     private let factory: any MetricsFactory
     private let tenants = Mutex<[String: Tenant]>([:])
-    /// `engram_distributor_requests_total{outcome}`: write requests by outcome.
     private let requests: [String: Counter]
-    /// `engram_distributor_request_duration_seconds`: from the first byte of a request to its answer.
     private let requestDuration: Timer
-    /// `engram_distributor_replica_writes_total{outcome,reason}`: batches sent to one ingester each; those that failed
-    /// have a reason.
     private let replicaWritesStored: Counter
     private let replicaWritesFailed: [ReplicaFailure: Counter]
-    /// `engram_distributor_resent_series_total`: series whose labels an ingester has asked for.
     private let resentSeries: Counter
-    /// `engram_distributor_in_flight_bytes`: bytes of all requests in flight when the last one began.
     private let inFlightBytes: Gauge
-    /// `engram_distributor_in_flight_requests`: requests in flight.
     private let inFlightRequests: Gauge
     private let elections: ElectionMetrics
 
@@ -56,6 +45,8 @@ public final class DistributionMetrics: Sendable {
                     outcome,
                     Counter(
                         label: "engram_distributor_requests_total",
+                        help:
+                            "Write requests, by outcome; overloaded, unavailable and election_failed are faults of the cluster.",
                         dimensions: [("outcome", outcome)],
                         factory: factory
                     )
@@ -64,6 +55,8 @@ public final class DistributionMetrics: Sendable {
         )
         replicaWritesStored = Counter(
             label: "engram_distributor_replica_writes_total",
+            help:
+                "Batches of samples sent to ingesters, one for each replica, by outcome, and by reason if they failed.",
             dimensions: [("outcome", "stored")],
             factory: factory
         )
@@ -73,6 +66,8 @@ public final class DistributionMetrics: Sendable {
                     reason,
                     Counter(
                         label: "engram_distributor_replica_writes_total",
+                        help:
+                            "Batches of samples sent to ingesters, one for each replica, by outcome, and by reason if they failed.",
                         dimensions: [("outcome", "failed"), ("reason", reason.rawValue)],
                         factory: factory
                     )
@@ -81,22 +76,22 @@ public final class DistributionMetrics: Sendable {
         )
         requestDuration = Timer(
             label: "engram_distributor_request_duration_seconds",
-            dimensions: [],
+            help: "Duration of write requests, accepted and refused ones.",
             factory: factory
         )
         resentSeries = Counter(
             label: "engram_distributor_resent_series_total",
-            dimensions: [],
+            help: "Series whose labels were sent again because an ingester did not know them.",
             factory: factory
         )
         inFlightBytes = Gauge(
             label: "engram_distributor_in_flight_bytes",
-            dimensions: [],
+            help: "Bytes of the write requests in progress.",
             factory: factory
         )
         inFlightRequests = Gauge(
             label: "engram_distributor_in_flight_requests",
-            dimensions: [],
+            help: "Write requests in progress.",
             factory: factory
         )
         elections = ElectionMetrics(factory: factory)
@@ -195,17 +190,26 @@ public final class DistributionMetrics: Sendable {
         if metadata > 0 { tenant.metadataReceived.increment(by: metadata) }
     }
 
-    /// `engram_distributor_exemplars_discarded_total{tenant,reason}`: exemplars that were refused for good, or that the
-    /// tenant does not keep.
-    private static let exemplarsDiscarded = "engram_distributor_exemplars_discarded_total"
-    /// `engram_distributor_metadata_discarded_total{tenant,reason}`: metadata entries refused for good.
-    private static let metadataDiscarded = "engram_distributor_metadata_discarded_total"
+    private static let exemplarsDiscarded = (
+        label: "engram_distributor_exemplars_discarded_total",
+        help: "Exemplars that were refused or not kept, by reason."
+    )
+    private static let metadataDiscarded = (
+        label: "engram_distributor_metadata_discarded_total",
+        help: "Metadata entries that were refused and that no retry can store, by reason."
+    )
 
     /// Counts refusals that are rare; the factory keeps one counter for each set of labels.
-    private func count(_ count: Int, _ reason: String, of tenant: TenantID, _ label: String) {
+    private func count(
+        _ count: Int,
+        _ reason: String,
+        of tenant: TenantID,
+        _ metric: (label: String, help: String)
+    ) {
         let isKnown = tenants.withLock { $0[tenant.name] != nil }
         let counter = Counter(
-            label: label,
+            label: metric.label,
+            help: metric.help,
             dimensions: [
                 ("tenant", isKnown ? tenant.name : Self.otherTenants), ("reason", reason),
             ],
@@ -231,6 +235,7 @@ public final class DistributionMetrics: Sendable {
         for reason in reasons + [RateLimited.blockedLabel] {
             discarded[reason] = Counter(
                 label: "engram_distributor_samples_discarded_total",
+                help: "Samples that were refused and that no retry can store, by reason.",
                 dimensions: [("tenant", name), ("reason", reason)],
                 factory: factory
             )
@@ -238,16 +243,21 @@ public final class DistributionMetrics: Sendable {
         return Tenant(
             samplesReceived: Counter(
                 label: "engram_distributor_samples_received_total",
+                help: "Samples in valid write requests, including samples that are then refused.",
                 dimensions: [("tenant", name)],
                 factory: factory
             ),
             exemplarsReceived: Counter(
                 label: "engram_distributor_exemplars_received_total",
+                help:
+                    "Exemplars in valid write requests, including exemplars that are then refused.",
                 dimensions: [("tenant", name)],
                 factory: factory
             ),
             metadataReceived: Counter(
                 label: "engram_distributor_metadata_received_total",
+                help:
+                    "Metadata entries in valid write requests, including entries that are then refused.",
                 dimensions: [("tenant", name)],
                 factory: factory
             ),

@@ -2,13 +2,14 @@ public import ClusterInterface
 internal import HashRing
 public import MetricsModel
 public import RemoteWrite
+internal import Scheduling
 
 /// Receives series of tenants and stores them on a quorum of ingesters; keeps no data itself.
 ///
 /// `prepare` decodes and checks a request without waiting, and ``send(_:)`` replicates it. A ``WriteRequestReader``
 /// decodes; ``WritePreparation``, ``WritePlan`` and ``QuorumWrite`` make the decisions, without I/O.
 public final class Distributor: Sendable {
-    let settings: DistributorSettings
+    package let settings: DistributorSettings
     let quorum: Quorum
     let ring: any RingView
     let metrics: DistributionMetrics

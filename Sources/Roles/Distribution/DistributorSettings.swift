@@ -4,6 +4,8 @@ public import RemoteWrite
 public struct DistributorSettings: Sendable, Equatable {
     /// Copies of each series, 1 to 8.
     public var replicationFactor = 3
+    /// Largest body of a request as it arrives, bytes.
+    public var maximumRequestSize = 32 << 20
     public var requestLimits = WriteRequestLimits()
     /// Bytes of all requests in flight, compressed and decompressed, until their last replica has answered.
     ///

@@ -1,5 +1,6 @@
 internal import MetricsModel
 internal import PromQL
+internal import Scheduling
 
 /// Long range queries are evaluated day by day, so that only the blocks of a few days are in memory.
 extension Querier {

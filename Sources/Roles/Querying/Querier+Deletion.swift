@@ -1,6 +1,7 @@
 internal import ClusterInterface
 public import MetricsModel
 internal import PromQL
+internal import Scheduling
 
 /// What a deletion would remove now.
 public struct DeletionPreview: Sendable, Equatable {
@@ -38,7 +39,7 @@ extension Querier {
                     check: running.check
                 )
                 let known = seen
-                let part = try await running.turn.run(on: self.workers) {
+                let part = try await running.scheduled.run(on: self.workers) {
                     try series.count(in: range, besides: known, check: running.giveWay)
                 }
                 seen.formUnion(part.labels)

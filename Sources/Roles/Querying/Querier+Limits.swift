@@ -1,6 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
+internal import Scheduling
 
 /// The limits of tenants on what a query is and reads.
 extension Querier {
@@ -38,7 +39,7 @@ extension Querier {
         for (tenant, rejection) in rejections {
             guard let (number, rule) = rejection.rule(for: traits) else { continue }
             switch rule.action {
-            case .slow: running.turn.slowDown()
+            case .slow: running.scheduled.slowDown()
             case .reject:
                 throw QueryError.limit(
                     "queries like this one are refused for tenant \(tenant) (entry \(number) of query_rejection); "

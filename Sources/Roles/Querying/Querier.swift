@@ -2,6 +2,7 @@ public import ClusterInterface
 internal import CoreMetrics
 internal import MetricsModel
 public import PromQL
+internal import Scheduling
 
 /// Answers queries: parses, plans, fetches samples and evaluates.
 public final class Querier: Sendable {
@@ -64,7 +65,7 @@ public final class Querier: Sendable {
         )
         metricUse = MetricUse(since: settings.now())
         resultsCache = ResultsCache(size: settings.cacheSize / 4)
-        let use = TenantUse(limits: settings.limits)
+        let use = settings.use ?? TenantUse(limits: settings.limits)
         queryLimiter = ConcurrencyLimiter(
             count: settings.maximumConcurrent,
             maximumWaiting: settings.maximumWaiting,
@@ -130,7 +131,7 @@ public final class Querier: Sendable {
         let sources =
             request.isForRule
             ? try await fetch()
-            : try await fetchLimiter.withPlace(for: running.turn.tenant, fetch)
+            : try await fetchLimiter.run(for: running.scheduled.tenant, fetch)
         if notes.lacksIngester { running.noteMissingIngester() }
         running.willRead(sources.reduce(0) { $0 + $1.size })
         try checkSize(
@@ -141,13 +142,13 @@ public final class Querier: Sendable {
         var recording: EvaluationControl.Recording = []
         if request.countsSteps { recording.insert(.steps) }
         if request.isTraced { recording.insert(.nodes) }
-        let (turn, deadline) = (running.turn, running.deadline)
+        let (scheduled, deadline) = (running.scheduled, running.deadline)
         let control = EvaluationControl(
             memory: memory,
             recording: recording,
             now: { clock.now - start },
             isCancelled: {
-                turn.giveWay()
+                scheduled.giveWay()
                 return deadline.isOver || deadline.wasCancelled
             }
         )
@@ -182,8 +183,8 @@ public final class Querier: Sendable {
         if Self.isSmall(plan, sources) {
             return try Self.evaluate(plan, sources, control, running, SerialWorkers())
         }
-        return try await running.turn.run(on: workers, size: running.samples) {
-            try Self.evaluate(plan, sources, control, running, running.turn)
+        return try await running.scheduled.run(on: workers, size: running.samples) {
+            try Self.evaluate(plan, sources, control, running, running.scheduled)
         }
     }
 

@@ -1,5 +1,6 @@
 internal import CoreMetrics
 internal import Synchronization
+internal import Telemetry
 
 /// The metrics of a querier.
 final class QueryingMetrics: Sendable {
@@ -22,26 +23,39 @@ final class QueryingMetrics: Sendable {
 
         init(_ kind: Kind) {
             let label = "engram_querier_queries_total"
+            let help = "Requests to the query API, by kind and status."
             succeeded = Counter(
                 label: label,
+                help: help,
                 dimensions: [("kind", kind.rawValue), ("status", "success")]
             )
             failed = Counter(
                 label: label,
+                help: help,
                 dimensions: [("kind", kind.rawValue), ("status", "error")]
             )
             duration = Timer(
                 label: "engram_querier_query_duration_seconds",
+                help: "Duration of requests to the query API.",
                 dimensions: [("kind", kind.rawValue)]
             )
         }
     }
 
     private let kinds: [Kind: PerKind]
-    private let ingestersGivenUp = Counter(label: "engram_querier_ingesters_given_up_total")
-    private let withoutStore = Counter(label: "engram_querier_answers_without_store_total")
-    let waiting = Meter(label: "engram_querier_waiting_queries")
-    let running = Meter(label: "engram_querier_running_queries")
+    private let ingestersGivenUp = Counter(
+        label: "engram_querier_ingesters_given_up_total",
+        help: "Slow ingesters that a query did not wait for because other replicas had answered."
+    )
+    private let withoutStore = Counter(
+        label: "engram_querier_answers_without_store_total",
+        help: "Selectors answered from ingesters alone because the store was unavailable."
+    )
+    let waiting = Meter(
+        label: "engram_querier_waiting_queries",
+        help: "Queries that wait until fewer others run."
+    )
+    let running = Meter(label: "engram_querier_running_queries", help: "Queries that run now.")
 
     init() {
         kinds = Kind.allCases.reduce(into: [:]) { $0[$1] = PerKind($1) }

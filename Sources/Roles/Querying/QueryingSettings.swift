@@ -1,5 +1,6 @@
 public import ClusterInterface
 public import MetricsModel
+package import Scheduling
 
 /// How queries are run.
 ///
@@ -37,6 +38,8 @@ public struct QueryingSettings: Sendable {
     public var maximumParked = 0
     /// Where the queries of a tenant run, so that they do not hold up other tenants; nil for the default executor.
     public var executors: @Sendable (TenantID) -> (any TaskExecutor)? = { _ in nil }
+    /// The account of the process, which ``executors`` add to as well; nil for one of the querier alone.
+    package var use: TenantUse?
     /// The limits of tenants on their queries.
     public var limits = LimitsTable()
     /// Older samples are left out of answers, even if their blocks still exist.

@@ -3,6 +3,7 @@ internal import CoreMetrics
 internal import Dispatch
 internal import Glibc
 internal import Synchronization
+internal import Telemetry
 
 /// A cache of block bytes in local files, for queriers that are far from their store.
 ///
@@ -67,7 +68,7 @@ public final class BlockFileCache: BlockBytesCache {
             records.map { $0.map { record in Self.place(of: record, state) } }
         }
         guard places.contains(where: { $0.contains { $0 != nil } }) else {
-            metrics.misses.increment(by: places.reduce(0) { $0 + $1.count })
+            metrics.cache.misses.increment(by: places.reduce(0) { $0 + $1.count })
             return places.map { [[UInt8]?](repeating: nil, count: $0.count) }
         }
         return await withCheckedContinuation { continuation in
@@ -100,7 +101,7 @@ public final class BlockFileCache: BlockBytesCache {
                 state.waitingSize -= size
                 return state.index.size
             }
-            self.metrics.size.record(held)
+            self.metrics.cache.size.record(held)
         }
     }
 
@@ -129,17 +130,17 @@ public final class BlockFileCache: BlockBytesCache {
 
     private func read(_ record: BlockFileRecord, at place: OpenPlace?) -> [UInt8]? {
         guard let place else {
-            metrics.misses.increment()
+            metrics.cache.misses.increment()
             return nil
         }
         let stored = place.file.read(place.place.offset, count: place.place.size)
         guard let stored, let content = record.content(of: stored) else {
             metrics.damaged.increment()
-            metrics.misses.increment()
+            metrics.cache.misses.increment()
             state.withLock { $0.index.forget(record.key, at: place.place) }
             return nil
         }
-        metrics.hits.increment()
+        metrics.cache.hits.increment()
         return content
     }
 
@@ -207,7 +208,7 @@ public final class BlockFileCache: BlockBytesCache {
         for number in numbers {
             directory.remove(number)
             state.withLock { $0.files[number] = nil }
-            metrics.evictions.increment()
+            metrics.cache.evictions.increment()
         }
     }
 
@@ -234,6 +235,6 @@ public final class BlockFileCache: BlockBytesCache {
             state.isLastFileTorn = true
             return state.index.size
         }
-        metrics.size.record(held)
+        metrics.cache.size.record(held)
     }
 }

@@ -1,12 +1,9 @@
 internal import CoreMetrics
+internal import Telemetry
 
-/// The metrics of a ``BlockFileCache``; `MetricDescriptions` has their descriptions.
+/// The metrics of a ``BlockFileCache``.
 struct BlockFileMetrics: Sendable {
-    let hits = Counter(label: "engram_querier_cache_hits_total", dimensions: Self.cache)
-    let misses = Counter(label: "engram_querier_cache_misses_total", dimensions: Self.cache)
-    /// Files that were deleted to make room.
-    let evictions = Counter(label: "engram_querier_cache_evictions_total", dimensions: Self.cache)
-    let size = Gauge(label: "engram_querier_cache_size_bytes", dimensions: Self.cache)
+    let cache = CacheMetrics(cache: "disk")
     /// Records whose bytes have changed since they were written.
     let damaged = Self.error("damaged")
     /// Writes that failed because the disk is full.
@@ -16,12 +13,11 @@ struct BlockFileMetrics: Sendable {
     /// Block bytes that were not cached, because too many were waiting or a write had failed shortly before.
     let skipped = Self.error("skipped")
 
-    private static let cache = [("cache", "disk")]
-
     private static func error(_ reason: String) -> Counter {
         Counter(
             label: "engram_querier_cache_errors_total",
-            dimensions: cache + [("reason", reason)]
+            help: "Errors of the disk cache, by reason; queries then read the store.",
+            dimensions: [("cache", "disk"), ("reason", reason)]
         )
     }
 }

@@ -1,5 +1,6 @@
 public import ClusterInterface
 internal import Glibc
+internal import Machine
 internal import Synchronization
 public import WriteAheadLog
 
@@ -35,7 +36,7 @@ public final class FileLog: SampleLog {
     private let segmentSize: Int
     private let calls: LogFileCalls
     private let counters = LogCounters()
-    private let finished = WakeUp()
+    private let finished = Semaphore()
     /// Locked while the log restarts or closes.
     private let changing = Mutex(())
 
@@ -103,7 +104,7 @@ public final class FileLog: SampleLog {
             calls,
             counters
         )
-        try WriterThread.start {
+        try SystemThread.startForLog {
             if var taken = writer.take() { taken.run() }
             finished.signal()
         }
@@ -229,7 +230,7 @@ public final class FileLog: SampleLog {
         isStopped: () -> Bool = { false },
         visit: @escaping @Sendable (_ record: LogRecord, _ position: LogPosition) -> Void
     ) throws -> ReplayReport {
-        let lanes = try ReplayLanes(count: threads, visit: visit)
+        let lanes = try ReplayThreads(count: threads, visit: visit)
         defer { lanes.finish() }
         return try LogReplay.run(from: start, of: directory, calls) { record, position in
             guard !isStopped() else { throw CancellationError() }

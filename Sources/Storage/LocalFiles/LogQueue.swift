@@ -1,4 +1,5 @@
 internal import ClusterInterface
+internal import Machine
 internal import Synchronization
 internal import WriteAheadLog
 
@@ -47,7 +48,7 @@ final class LogQueue: Sendable {
     }
 
     private let state: Mutex<State>
-    private let wakeUp = WakeUp()
+    private let wakeUp = Semaphore()
     private let segmentCapacity: Int
     private let maximumWaitingSize: Int
 

@@ -1,5 +1,6 @@
 internal import ArgumentParser
-internal import ServiceSupport
+internal import ConfigurationText
+internal import Settings
 
 /// The flags that configure the server and its store, `--section-some-key VALUE`.
 ///

@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import Foundation
-internal import ServiceSupport
+internal import Settings
 
 /// `engram convert`.
 struct ConvertCommand: ParsableCommand {

@@ -1,5 +1,6 @@
 internal import ArgumentParser
-internal import ServiceSupport
+internal import ConfigurationText
+internal import Settings
 
 /// `engram help`, which is also the answer to `engram --help`.
 extension EngramCommand {

@@ -1,5 +1,5 @@
 public import ArgumentParser
-internal import ServiceSupport
+internal import Machine
 
 /// The command line of `engram`: the server, and the commands that operators run beside it.
 public struct EngramCommand: AsyncParsableCommand {
@@ -31,7 +31,7 @@ public struct EngramCommand: AsyncParsableCommand {
             } else {
                 try command.run()
             }
-            ServiceSupport.ExitCode.success.exit()
+            Machine.ExitCode.success.exit()
         } catch {
             // Errors quote files and responses, and the parser would print them as they are.
             let (code, text) = (exitCode(for: error), fullMessage(for: error))
@@ -41,7 +41,7 @@ public struct EngramCommand: AsyncParsableCommand {
                 printError(text + "\n")
             }
             // Not the parser's own way to exit, which would run the clean-up of libraries.
-            ServiceSupport.ExitCode.exit(status: code.rawValue)
+            Machine.ExitCode.exit(status: code.rawValue)
         }
     }
 

@@ -1,4 +1,4 @@
-internal import ServiceSupport
+internal import Machine
 
 /// Writes to standard output, with control characters other than line feeds and tabs escaped.
 ///

@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import ServiceSupport
+internal import Machine
 
 /// `engram version`.
 struct VersionCommand: ParsableCommand {

@@ -1,6 +1,7 @@
 internal import ClusterInterface
 internal import Foundation
 internal import HashRing
+internal import Machine
 public import StorageSchema
 
 /// Looks at a running cluster, or at a single `engram`: at its store, and then at the pages of its processes.
@@ -69,7 +70,7 @@ public struct Examination: Sendable {
         let report = await ProcessReport.read(ProcessTarget(single: singleURL), token: token)
         if !isFile, let failure = report.failure { return ([RingChecks.empty(failure)], "") }
         return (
-            ProcessChecks(report, now: Date.now.timeIntervalSince1970).problems,
+            ProcessChecks(report, now: SystemClock.seconds()).problems,
             "\(report.name) is ready"
         )
     }
@@ -106,7 +107,7 @@ public struct Examination: Sendable {
             queriers: queriers,
             hasEarlierVersion: known.contains { $0.scheme == nil }
         )
-        let now = Date.now.timeIntervalSince1970
+        let now = SystemClock.seconds()
         let counts = [
             Words.count(distributors, "distributor"), Words.count(members.count, "ingester"),
             Words.count(queriers, "querier"),

@@ -1,6 +1,6 @@
+internal import ConfigurationText
 internal import Foundation
 internal import HashRing
-internal import ServiceSupport
 internal import StorageSchema
 
 /// A process to examine, and where this machine reaches its pages.

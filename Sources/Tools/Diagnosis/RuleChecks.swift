@@ -1,3 +1,5 @@
+internal import AlertSending
+
 /// What is wrong with the rules and alerts of a process, by its metrics.
 struct RuleChecks {
     private let name: String

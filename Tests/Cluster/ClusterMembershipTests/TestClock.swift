@@ -1,3 +1,4 @@
+import ClusterInterface
 import ClusterMembership
 import Synchronization
 

@@ -3,6 +3,7 @@ import ClusterInterface
 import HeadStorage
 import Ingestion
 import MetricsModel
+import TestSupport
 import Testing
 import WriteAheadLog
 

@@ -1,5 +1,6 @@
 import ClusterInterface
 import Foundation
+import Machine
 import Synchronization
 import Testing
 import WriteAheadLog
@@ -132,7 +133,7 @@ import WriteAheadLog
         async throws
     {
         let directory = try ScratchDirectory()
-        let (syncs, synced) = (Counter(), WakeUp())
+        let (syncs, synced) = (Counter(), Semaphore())
         var calls = LogFileCalls.posix
         calls.sync = { file in
             if syncs.next() == 2 { synced.signal() }
@@ -164,7 +165,7 @@ import WriteAheadLog
 
     @Test func `a slow disk is noticed before the queue is long`() async throws {
         let directory = try ScratchDirectory()
-        let (reached, gate) = (WakeUp(), WakeUp())
+        let (reached, gate) = (Semaphore(), Semaphore())
         let syncs = Counter()
         var calls = LogFileCalls.posix
         calls.sync = { file in

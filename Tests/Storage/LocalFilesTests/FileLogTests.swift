@@ -1,5 +1,6 @@
 import ClusterInterface
 import Foundation
+import Machine
 import MetricsModel
 import Testing
 import WriteAheadLog
@@ -29,7 +30,7 @@ import WriteAheadLog
 
     @Test func `a ticket waits for the sync`() async throws {
         let directory = try ScratchDirectory()
-        let (reached, gate) = (WakeUp(), WakeUp())
+        let (reached, gate) = (Semaphore(), Semaphore())
         var calls = LogFileCalls.posix
         let syncs = Counter()
         calls.sync = { file in
@@ -73,7 +74,7 @@ import WriteAheadLog
 
     @Test func `waiting records share syncs`() async throws {
         let directory = try ScratchDirectory()
-        let (syncs, gate) = (Counter(), WakeUp())
+        let (syncs, gate) = (Counter(), Semaphore())
         var calls = LogFileCalls.posix
         calls.sync = { file in
             // The first sync is that of the new segment. Records wait during the second one.

@@ -1,5 +1,6 @@
 import ClusterInterface
 import Foundation
+import Machine
 import MetricsModel
 import Synchronization
 import Testing
@@ -130,7 +131,7 @@ import WriteAheadLog
 
     @Test func `all records that wait share one sync`() async throws {
         let directory = try ScratchDirectory()
-        let (reached, gate) = (WakeUp(), WakeUp())
+        let (reached, gate) = (Semaphore(), Semaphore())
         let syncs = Counter()
         var calls = LogFileCalls.posix
         calls.sync = { file in

@@ -60,6 +60,28 @@ import Testing
         }
     }
 
+    @Test func `only SystemClock reads the time of day`() throws {
+        let words = ["Date()", "Date.now", "CLOCK_REALTIME", "gettimeofday", "time(nil)"]
+        let readers = try productFiles().filter { file in
+            file.code.contains { line in words.contains { line.contains($0) } }
+        }
+        // A POSIX semaphore takes its deadline by that clock.
+        #expect(
+            readers.map(\.path).sorted() == [
+                "Machine/Semaphore.swift", "Machine/SystemClock.swift",
+            ]
+        )
+    }
+
+    @Test func `every metric is made with its help text`() throws {
+        let withoutHelp =
+            /\b(Counter|Gauge|Meter|Timer)\(\s*label: [^,)]+(\)|,\s*(dimensions|factory):)/
+        for file in try productFiles() where file.imports.contains("CoreMetrics") {
+            let found = file.code.joined(separator: " ").firstMatch(of: withoutHelp)
+            #expect(found?.output.0 == nil, "\(file.path)")
+        }
+    }
+
     @Test func `the check finds what is forbidden`() {
         let file = SourceTree.File(
             path: "PromQL/X.swift",
@@ -69,11 +91,17 @@ import Testing
         #expect(!Layer.core.mayImport(.roles) && !Layer.roles.mayImport(.storage))
     }
 
+    private func productFiles() throws -> [SourceTree.File] {
+        let tree = try Self.sources.get()
+        return tree.files.filter { tree.layers[$0.key] != .support }.flatMap(\.value)
+    }
+
     private func coreFiles() throws -> [SourceTree.File] {
         let tree = try Self.sources.get()
-        // Of the roles, `Ruling` keeps these rules too.
+        // Of the roles, `Ruling` keeps these rules too, except for its shell.
         let pure = tree.layers.filter { $0.value.isPure || $0.key == "Ruling" }
         let files = pure.keys.flatMap { tree.files[$0] ?? [] }
+            .filter { !$0.path.hasPrefix("Ruling/Ruler/") }
         #expect(!files.isEmpty)
         return files
     }

@@ -4,6 +4,7 @@ enum Layer: String, CaseIterable {
     case core = "Core"
     case formats = "Formats"
     case cluster = "Cluster"
+    case runtime = "Runtime"
     case roles = "Roles"
     case storage = "Storage"
     case network = "Network"

@@ -10,11 +10,11 @@ enum OwnNames {
         "ClusterInterface/Stores/LeaseStore.swift",
         "ClusterMembership/", "ClusterTransport/", "HashRing/", "MetricsModel/TenantID.swift",
         "PrometheusAPI/Admin/RingAPI.swift", "Querying/Fetch/Fetcher.swift",
-        "Services/TLS/IdentityWatch.swift", "StorageSchema/KnownTokens.swift",
+        "Credentials/TLS/IdentityWatch.swift", "StorageSchema/KnownTokens.swift",
         "ClusterInterface/Ingesters/IngesterIdentity.swift", "Diagnosis/",
         "Distribution/Refusals/RefusedWrites.swift",
-        "Ruling/Workers/WorkerShare.swift", "Services/Alerts/ServerLookup.swift",
-        "Services/Overrides/LimitsInForce.swift", "StorageSchema/KnownProcess.swift",
+        "Ruling/Workers/WorkerShare.swift", "AlertSending/ServerLookup.swift",
+        "StorageSchema/KnownProcess.swift",
         // The tenant of an alert; its labels and its rule compare by bytes.
         "Ruling/Alerts/AlertQueue.swift", "Ruling/Alerts/WebhookQueue.swift",
         // Names of the database's terms.
@@ -27,15 +27,15 @@ enum OwnNames {
         "Ruling/Alerts/TextMap.swift",
         // Keys of the configuration and of limits, names of our own metrics and log fields.
         "Commands/ConfigurationFlags.swift", "Commands/EngramCommand+Help.swift",
-        "Commands/Queries/ParseCommand.swift", "Services/Telemetry/MetricDescriptions.swift",
-        "ServiceSupport/",
+        "Commands/Queries/ParseCommand.swift",
+        "ConfigurationText/", "Limits/", "Settings/", "Telemetry/",
         "Distribution/DistributionMetrics.swift",
         "Distribution/HighAvailability/ElectionMetrics.swift",
         // Names of tables, statements, IDs of access tokens, scopes.
         "ClusterInterface/Stores/AccessTokenStore.swift",
         "ClusterInterface/Deletions/DeletionStore.swift",
         "Commands/Store/TokensCommand.swift", "EmbeddedStorage/SQLiteConnection.swift",
-        "PrometheusAPI/Admin/DeletionAPI.swift", "Services/Access/AccessTokenRegister.swift",
+        "PrometheusAPI/Admin/DeletionAPI.swift", "Credentials/Tokens/AccessTokenRegister.swift",
         "StorageSchema/Tables/SQLStore+AccessTokens.swift",
         "StorageSchema/Tables/SQLStore+Deletions.swift",
         // Words of HTTP, and the paths of our routes and files.
@@ -45,7 +45,7 @@ enum OwnNames {
         "PrometheusAPI/Coding/MultipartForm.swift", "PrometheusAPI/Routing/OpenAPIDocument.swift",
         "PrometheusAPI/Coding/ParameterizedValue.swift", "PrometheusAPI/Web/",
         // Environment variables, reasons for refused samples, fields of a plan.
-        "Services/OutgoingRequests.swift", "Commands/Rules/RuleBackfill.swift",
+        "QueryClient/OutgoingRequests.swift", "Commands/Rules/RuleBackfill.swift",
         "QueryClient/ClientConfiguration.swift",
         "QueryClient/Comparison/ServerComparison.swift", "QueryClient/JSONText.swift",
         "QueryClient/PageRequest.swift", "QueryClient/ProxyVariables.swift",

@@ -5,6 +5,7 @@ public import Logging
 internal import MetricsModel
 internal import Querying
 internal import Synchronization
+internal import Telemetry
 
 /// Notes which tenants requests name while all data belong to one tenant (`auth.mode` is `none`).
 ///
@@ -14,8 +15,10 @@ public final class IgnoredTenants: Sendable {
     static let maximumCount = 100
 
     private let known = Mutex<Set<TenantID>>([])
-    /// `engram_http_ignored_tenants`: the number of names.
-    private let count = Gauge(label: "engram_http_ignored_tenants")
+    private let count = Gauge(
+        label: "engram_http_ignored_tenants",
+        help: "Different tenants that requests have named although auth.mode is none, at most 100."
+    )
     private let logger: Logger
 
     public init(logger: Logger) { self.logger = logger }

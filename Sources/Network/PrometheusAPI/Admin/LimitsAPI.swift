@@ -1,32 +1,23 @@
 internal import HTTPTypes
 internal import Hummingbird
-public import MetricsModel
+package import Limits
+package import MetricsModel
 
 /// Shows a tenant its own limits, under the paths of Mimir and Cortex.
-public struct LimitsAPI: Sendable {
+package struct LimitsAPI: Sendable {
     /// One limit with its value.
-    public struct Limit: Sendable, Equatable {
-        public enum Value: Sendable, Equatable {
-            case number(Int)
-            case boolean(Bool)
-            /// A text, or a duration as in the configuration.
-            case text(String)
-            case list([String])
-            /// A value that is JSON already.
-            case json(String)
-        }
-
+    package struct Limit: Sendable, Equatable {
         /// The name as Cortex spells it.
-        public var name: String
-        public var value: Value
+        package var name: String
+        package var value: TenantOverrides.Value
         /// Where the value comes from, in one word.
-        public var source: String
+        package var source: String
         /// Whether ``OverridesAPI`` may change it.
-        public var isChangeable: Bool
+        package var isChangeable: Bool
 
-        public init(
+        package init(
             _ name: String,
-            _ value: Value,
+            _ value: TenantOverrides.Value,
             source: String = "default",
             isChangeable: Bool = false
         ) {
@@ -38,12 +29,12 @@ public struct LimitsAPI: Sendable {
     }
 
     /// The limits of one tenant.
-    public struct Shown: Sendable {
-        public var limits: [Limit]
+    package struct Shown: Sendable {
+        package var limits: [Limit]
         /// The version of the tenant's overrides that this process knows; 0 if there are none.
-        public var version: Int64
+        package var version: Int64
 
-        public init(_ limits: [Limit], version: Int64 = 0) {
+        package init(_ limits: [Limit], version: Int64 = 0) {
             self.limits = limits
             self.version = version
         }
@@ -52,7 +43,7 @@ public struct LimitsAPI: Sendable {
     private let limits: @Sendable (TenantID, _ onlyOverrides: Bool) -> Shown
 
     /// - Parameter limits: Returns the limits in force for a tenant: all, or only its overrides.
-    public init(
+    package init(
         limits: @escaping @Sendable (TenantID, _ onlyOverrides: Bool) -> Shown
     ) {
         self.limits = limits

@@ -1,13 +1,14 @@
 internal import AccessControl
 internal import HTTPTypes
 internal import Hummingbird
-public import MetricsModel
+package import Limits
+internal import MetricsModel
 internal import NIOCore
 
 /// Changes the limits of a tenant, as in Cortex, and shows their history.
 ///
 /// Only operators should reach these paths. The overrides file says which limits can be changed.
-public struct OverridesAPI: Sendable {
+package struct OverridesAPI: Sendable {
     private let editor: any OverridesEditing
 
     /// Most bytes of a body.
@@ -16,7 +17,7 @@ public struct OverridesAPI: Sendable {
     static let maximumListed = 1000
     private static let path = "/api/v1/user-overrides"
 
-    public init(editor: any OverridesEditing) { self.editor = editor }
+    package init(editor: any OverridesEditing) { self.editor = editor }
 
     /// ``LimitsAPI`` shows what is in force.
     var routes: [Route] {
@@ -197,94 +198,6 @@ public struct OverridesAPI: Sendable {
         }
         return version
     }
-}
-
-/// A change of a tenant's limits.
-public enum OverridesEdit: Sendable, Equatable {
-    /// Sets the limits of a JSON object, removes those with null, and leaves the others unchanged.
-    case merge(json: String)
-    /// Removes every limit that may be changed.
-    case removeAll
-    /// Restores an earlier version.
-    case restore(version: Int64)
-}
-
-/// A tenant's limits after one change.
-public struct OverridesVersion: Sendable, Equatable {
-    /// The values of a limit before and after.
-    public struct Change: Sendable, Equatable {
-        public var name: String
-        /// As JSON; nil if it was not set.
-        public var before: String?
-        public var after: String?
-
-        public init(name: String, before: String?, after: String?) {
-            self.name = name
-            self.before = before
-            self.after = after
-        }
-    }
-
-    public var version: Int64
-    /// Milliseconds since the Unix epoch.
-    public var changedAt: Int64
-    /// Empty if it is unknown.
-    public var author: String
-    public var comment: String
-    /// All limits that are set in this version, as a JSON object.
-    public var document: String
-    public var changes: [Change]
-
-    public init(
-        version: Int64,
-        changedAt: Int64,
-        author: String,
-        comment: String,
-        document: String,
-        changes: [Change]
-    ) {
-        self.version = version
-        self.changedAt = changedAt
-        self.author = author
-        self.comment = comment
-        self.document = document
-        self.changes = changes
-    }
-}
-
-/// Changes limits of tenants, and keeps their history.
-public protocol OverridesEditing: Sendable {
-    /// - Parameter expectedVersion: The version that the edit expects, 0 for no limits yet; nil for any.
-    /// - Returns: The version that is now in force.
-    /// - Throws: ``OverridesError``.
-    func edit(
-        _ edit: OverridesEdit,
-        of tenant: TenantID,
-        expectedVersion: Int64?,
-        author: String,
-        comment: String
-    ) async throws -> Int64
-
-    /// A tenant's versions, newest first.
-    ///
-    /// - Parameter before: Only versions before this one; nil for all.
-    func history(
-        of tenant: TenantID,
-        before: Int64?,
-        limit: Int
-    ) async throws -> [OverridesVersion]
-}
-
-/// Limits cannot be changed or read.
-public enum OverridesError: Error, Equatable {
-    /// The edit is wrong or not allowed.
-    case refused(String)
-    /// Another change came first; `current` is the version in force.
-    case conflict(current: Int64)
-    /// The tenant never had the version.
-    case unknownVersion(Int64)
-    /// The store does not answer, or other changes come first again and again.
-    case unavailable(String)
 }
 
 extension APIError {

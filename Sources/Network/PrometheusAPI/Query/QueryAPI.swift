@@ -41,9 +41,6 @@ public struct QueryAPI: Sendable {
         spoolDirectories = AnswerSpool.directories(spoolDirectory)
     }
 
-    /// Evaluates expressions of rules as the API does.
-    public var evaluator: TenantQuerier { TenantQuerier(querier: querier, limits: limits) }
-
     typealias Handler = @Sendable (APIContext, QueryParameterReader) async throws -> JSONBuffer
     typealias TextHandler =
         @Sendable (Request, APIContext, QueryParameterReader) async throws -> AnswerText

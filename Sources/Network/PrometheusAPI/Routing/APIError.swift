@@ -3,6 +3,7 @@ internal import ClusterInterface
 internal import Distribution
 internal import HTTPTypes
 internal import Hummingbird
+internal import Limits
 internal import MetricsModel
 internal import NIOHTTP1
 internal import PromQL

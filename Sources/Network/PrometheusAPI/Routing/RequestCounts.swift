@@ -2,6 +2,7 @@ internal import CoreMetrics
 internal import HTTPTypes
 internal import Hummingbird
 internal import Synchronization
+internal import Telemetry
 
 /// Counts the requests of tenants: `engram_http_requests_total{path,status}`.
 ///
@@ -30,6 +31,8 @@ final class RequestCounts: RouterMiddleware {
             if let counter = counters[status] { return counter }
             let counter = Counter(
                 label: "engram_http_requests_total",
+                help:
+                    "Requests of tenants, by path and status: 4xx are errors of clients, 5xx of this process.",
                 dimensions: [("path", path), ("status", "\(status)")]
             )
             counters[status] = counter

@@ -17,8 +17,8 @@ public final class HTTPServer: Service {
         public var catalog: CatalogAPI?
         public var ingester: IngesterAPI?
         public var ring: RingAPI?
-        public var limits: LimitsAPI?
-        public var overrides: OverridesAPI?
+        package var limits: LimitsAPI?
+        package var overrides: OverridesAPI?
         public var discards: DiscardsAPI?
         public var deletions: DeletionAPI?
         public var compactor: CompactorAPI?

@@ -1,5 +1,6 @@
 internal import ClusterInterface
 internal import MetricsModel
+internal import Scheduling
 
 /// The bytes of a request that is being received, as a part of a limit for all connections.
 ///

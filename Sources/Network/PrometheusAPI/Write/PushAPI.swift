@@ -7,6 +7,7 @@ internal import MetricsModel
 internal import NIOCore
 internal import NIOHTTP1
 internal import RemoteWrite
+internal import Scheduling
 
 /// Remote write over HTTP.
 public struct PushAPI: Sendable {

@@ -1,6 +1,7 @@
 internal import CoreMetrics
 internal import MetricsModel
 internal import Synchronization
+internal import Telemetry
 
 /// The metrics of HA deduplication.
 final class ElectionMetrics: Sendable {
@@ -21,29 +22,18 @@ final class ElectionMetrics: Sendable {
 
     private let factory: any MetricsFactory
     private let deduplicated = Mutex<[HAClusterID: Counter]>([:])
-    /// `engram_distributor_deduped_samples_total{tenant,cluster}` of the HA clusters that share one.
     private let others: Counter
-    /// `engram_distributor_ha_elections_total{reason}`: elections that this distributor made.
     private let elections: [Reason: Counter]
-    /// `engram_distributor_ha_store_failures_total`: elections that could not be written because the store did not
-    /// answer.
     let storeFailures: Counter
-    /// `engram_distributor_ha_replayed_samples_total`: samples from the failover buffer that were stored.
     let replayedSamples: Counter
-    /// `engram_distributor_ha_replay_refused_samples_total`: samples from the failover buffer that were refused.
     let replayRefusedSamples: Counter
-    /// `engram_distributor_ha_dropped_requests_total`: requests for which the failover buffer had no room.
     let droppedRequests: Counter
-    /// `engram_distributor_ha_kept_bytes`: size of the failover buffer.
     let keptBytes: Gauge
-    /// `engram_distributor_ha_clusters`: HA clusters that this distributor knows.
     let clusters: Gauge
 
     init(factory: any MetricsFactory) {
         self.factory = factory
-        func counter(_ name: String) -> Counter {
-            Counter(label: "engram_distributor_" + name, dimensions: [], factory: factory)
-        }
+
         others = Self.counter(tenant: "other tenants", cluster: "other clusters", factory)
         elections = Dictionary(
             uniqueKeysWithValues: Reason.allCases.map { reason in
@@ -51,24 +41,43 @@ final class ElectionMetrics: Sendable {
                     reason,
                     Counter(
                         label: "engram_distributor_ha_elections_total",
+                        help: "Elections of HA replicas by this distributor, by reason.",
                         dimensions: [("reason", reason.rawValue)],
                         factory: factory
                     )
                 )
             }
         )
-        storeFailures = counter("ha_store_failures_total")
-        replayedSamples = counter("ha_replayed_samples_total")
-        replayRefusedSamples = counter("ha_replay_refused_samples_total")
-        droppedRequests = counter("ha_dropped_requests_total")
+        storeFailures = Counter(
+            label: "engram_distributor_ha_store_failures_total",
+            help:
+                "Elections of HA replicas that could not be written because the store did not answer.",
+            factory: factory
+        )
+        replayedSamples = Counter(
+            label: "engram_distributor_ha_replayed_samples_total",
+            help: "Samples stored from the failover buffer after their replica was elected.",
+            factory: factory
+        )
+        replayRefusedSamples = Counter(
+            label: "engram_distributor_ha_replay_refused_samples_total",
+            help:
+                "Samples from the failover buffer that were refused after their replica was elected.",
+            factory: factory
+        )
+        droppedRequests = Counter(
+            label: "engram_distributor_ha_dropped_requests_total",
+            help: "Requests that the failover buffer had no room for.",
+            factory: factory
+        )
         keptBytes = Gauge(
             label: "engram_distributor_ha_kept_bytes",
-            dimensions: [],
+            help: "Bytes in the failover buffer.",
             factory: factory
         )
         clusters = Gauge(
             label: "engram_distributor_ha_clusters",
-            dimensions: [],
+            help: "HA clusters that this distributor knows.",
             factory: factory
         )
     }
@@ -95,6 +104,7 @@ final class ElectionMetrics: Sendable {
     ) -> Counter {
         Counter(
             label: "engram_distributor_deduped_samples_total",
+            help: "Samples that HA deduplication dropped because another replica is elected.",
             dimensions: [("tenant", tenant), ("cluster", cluster)],
             factory: factory
         )

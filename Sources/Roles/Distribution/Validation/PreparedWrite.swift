@@ -1,6 +1,7 @@
 internal import ClusterInterface
 public import MetricsModel
 internal import RemoteWrite
+internal import Scheduling
 
 /// A checked write request, ready to be sent to the ingesters.
 ///

@@ -2,6 +2,7 @@ public import ClusterInterface
 internal import CoreMetrics
 public import MetricsModel
 internal import Synchronization
+internal import Telemetry
 
 /// The store of an ingester whose database may go back in time: keeps flushed blocks for a while, and stores them again
 /// if the database has lost them.
@@ -51,9 +52,20 @@ public final class FlushKeeper: BlockStore {
     private let archive: any FlushArchive
     private let workers: any WorkerPool
     private let state: Mutex<State>
-    private let keptSize = Gauge(label: "engram_ingester_kept_blocks_bytes")
-    private let notKept = Counter(label: "engram_ingester_blocks_not_kept_total")
-    private let storedAgain = Counter(label: "engram_ingester_blocks_stored_again_total")
+    private let keptSize = Gauge(
+        label: "engram_ingester_kept_blocks_bytes",
+        help:
+            "Bytes of flushed blocks that are kept on the local disk for a failover of the database."
+    )
+    private let notKept = Counter(
+        label: "engram_ingester_blocks_not_kept_total",
+        help:
+            "Flushed blocks that did not stay on the local disk for ingester.keepFlushed, for lack of room."
+    )
+    private let storedAgain = Counter(
+        label: "engram_ingester_blocks_stored_again_total",
+        help: "Flushed blocks that the database had lost, and that were stored again."
+    )
 
     /// Most blocks in one question to the catalog.
     private static let pageSize = 1000

@@ -1,6 +1,7 @@
 internal import BlockFormat
 internal import ClusterInterface
 internal import MetricsModel
+internal import Telemetry
 
 /// Caches directories of blocks.
 ///

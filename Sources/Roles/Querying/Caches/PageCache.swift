@@ -1,6 +1,7 @@
 internal import BlockFormat
 internal import ClusterInterface
 internal import MetricsModel
+internal import Telemetry
 
 /// Caches pages of blocks, checked and decompressed, and for longer what is in their labels.
 ///

@@ -1,5 +1,6 @@
 internal import CoreMetrics
 internal import Synchronization
+internal import Telemetry
 
 /// A cache in memory with a limit in bytes.
 ///

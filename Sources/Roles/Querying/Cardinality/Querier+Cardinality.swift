@@ -1,6 +1,7 @@
 internal import ClusterInterface
 public import MetricsModel
 internal import PromQL
+internal import Scheduling
 
 /// Answers how many series there are by counting them. The result is exact for any range, whether ingesters or blocks
 /// hold the samples.
@@ -139,7 +140,7 @@ extension Querier {
                 throw QueryError.evaluation(.outOfMemory(error))
             }
             let counted = count
-            return try await running.turn.run(on: self.workers) { try answer(counted) }
+            return try await running.scheduled.run(on: self.workers) { try answer(counted) }
         }
     }
 }

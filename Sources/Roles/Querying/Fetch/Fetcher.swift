@@ -1,9 +1,8 @@
 internal import ChunkCoding
 internal import ClusterInterface
+internal import Machine
 internal import MetricsModel
 internal import PromQL
-
-internal import func Glibc.time
 
 /// Fetches one tenant's series from ingesters and blocks.
 ///
@@ -25,7 +24,7 @@ struct Fetcher: Sendable {
     /// Measures how long slow ingesters are waited for.
     var clock: any Clock<Duration> = ContinuousClock()
     /// Milliseconds since the Unix epoch; for error messages.
-    var now: @Sendable () -> Int64 = { Int64(time(nil)) * 1000 }
+    var now: @Sendable () -> Int64 = SystemClock.now
     /// Called with the ingesters that were not waited for any longer.
     var onGivenUp: @Sendable ([String]) -> Void = { _ in }
     /// Called for each answer that was given without the store.

@@ -1,6 +1,7 @@
 internal import ClusterInterface
 package import MetricsModel
 internal import PromQL
+internal import Scheduling
 
 /// Reads of all samples, for answers that may be larger than memory.
 extension Querier {
@@ -80,7 +81,7 @@ extension Querier {
         let tenant = request.tenant
         var rename: (@Sendable (Labels) -> Labels)?
         if read.tenants.isFederated { rename = { TenantSet.labels($0, of: tenant) } }
-        return try await fetchLimiter.withPlace(for: read.running.turn.tenant) {
+        return try await fetchLimiter.run(for: read.running.scheduled.tenant) {
             try await fetcher.pass(
                 kept(request),
                 size: settings.readPartSize,
@@ -160,7 +161,7 @@ extension Querier {
                 memory: memory,
                 check: read.running.check
             )
-            try await read.running.turn.run(on: workers, size: read.running.samples) {
+            try await read.running.scheduled.run(on: workers, size: read.running.samples) {
                 var samples = SampleColumns()
                 for place in part {
                     try read.running.giveWay()

@@ -1,6 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
+internal import Telemetry
 
 /// Keeps the results of range queries for pieces of time.
 ///

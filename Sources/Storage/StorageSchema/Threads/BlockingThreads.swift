@@ -1,4 +1,4 @@
-import Glibc
+import Machine
 import Synchronization
 
 /// Threads of the operating system, outside of Swift's thread pool.
@@ -16,25 +16,14 @@ final class BlockingThreads: Sendable {
         self.count = count
         state = Mutex(State(running: count))
         for _ in 0..<count {
-            let start = Unmanaged.passRetained(
-                ThreadStart { [self] in
+            do {
+                try SystemThread.start { [self] in
                     body()
                     end()
                 }
-            )
-            var thread = pthread_t()
-            let failure = pthread_create(
-                &thread,
-                nil,
-                { argument in
-                    guard let argument else { return nil }
-                    Unmanaged<ThreadStart>.fromOpaque(argument).takeRetainedValue().body()
-                    return nil
-                },
-                start.toOpaque()
-            )
-            precondition(failure == 0, "pthread_create failed with \(failure)")
-            pthread_detach(thread)
+            } catch {
+                preconditionFailure("pthread_create failed with \(error.code)")
+            }
         }
     }
 
@@ -56,11 +45,4 @@ final class BlockingThreads: Sendable {
         }
         for waiter in waiters { waiter.resume() }
     }
-}
-
-/// The closure that is passed to a new thread.
-private final class ThreadStart: Sendable {
-    let body: @Sendable () -> Void
-
-    init(body: @escaping @Sendable () -> Void) { self.body = body }
 }

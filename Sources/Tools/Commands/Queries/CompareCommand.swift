@@ -1,7 +1,7 @@
 internal import ArgumentParser
 internal import Foundation
+internal import Machine
 internal import QueryClient
-internal import ServiceSupport
 
 /// `engram compare`.
 struct CompareCommand: AsyncParsableCommand {
@@ -137,7 +137,7 @@ struct CompareCommand: AsyncParsableCommand {
 
     private var queryTime: Query.Time {
         get throws {
-            let usual = (Date().timeIntervalSince1970 - Self.usualAge).rounded(.down)
+            let usual = (SystemClock.seconds() - Self.usualAge).rounded(.down)
             return try time.value ?? .instant("\(Int(usual))")
         }
     }

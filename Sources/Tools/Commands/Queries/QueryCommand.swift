@@ -1,7 +1,6 @@
 internal import ArgumentParser
 internal import Foundation
 internal import QueryClient
-internal import ServiceSupport
 
 /// `engram query`.
 struct QueryCommand: AsyncParsableCommand {

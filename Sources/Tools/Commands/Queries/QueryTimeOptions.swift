@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import BlockInspection
 internal import Foundation
+internal import Machine
 internal import PromQL
 internal import QueryClient
 
@@ -42,7 +43,7 @@ struct QueryTimeOptions: ParsableArguments {
     ///
     /// - Throws: A `ValidationError` if the options contradict each other.
     var value: Query.Time? {
-        get throws { try value(now: Int64(Date.now.timeIntervalSince1970)) }
+        get throws { try value(now: SystemClock.now() / 1000) }
     }
 
     /// - Parameter now: Seconds since 1970.

@@ -1,7 +1,6 @@
 internal import ArgumentParser
 internal import Foundation
 internal import QueryScripts
-internal import ServiceSupport
 
 /// `engram test-promql`.
 struct TestPromQLCommand: AsyncParsableCommand {

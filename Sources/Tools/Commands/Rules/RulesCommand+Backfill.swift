@@ -1,9 +1,9 @@
 internal import ArgumentParser
 internal import BlockInspection
 internal import Foundation
+internal import Machine
 internal import QueryClient
 internal import Ruling
-internal import ServiceSupport
 
 extension RulesCommand {
     /// `engram rules backfill`.

@@ -4,7 +4,6 @@ internal import MetricsModel
 internal import PromQL
 internal import QueryClient
 internal import Ruling
-internal import ServiceSupport
 
 extension RulesCommand {
     /// `engram rules diff`.

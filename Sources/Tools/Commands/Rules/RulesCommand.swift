@@ -1,10 +1,10 @@
 internal import ArgumentParser
 internal import Foundation
 internal import Glibc
+internal import Machine
 internal import PromQL
 internal import RuleScripts
 internal import Ruling
-internal import ServiceSupport
 
 /// `engram rules`.
 struct RulesCommand: ParsableCommand {

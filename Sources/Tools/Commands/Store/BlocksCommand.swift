@@ -2,9 +2,8 @@ internal import ArgumentParser
 internal import BlockInspection
 internal import ClusterInterface
 internal import Glibc
+internal import Machine
 internal import MetricsModel
-internal import ServiceSupport
-internal import Services
 
 /// `engram blocks`.
 struct BlocksCommand: AsyncParsableCommand {

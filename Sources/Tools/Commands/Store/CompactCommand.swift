@@ -1,7 +1,5 @@
 internal import ArgumentParser
 internal import Compaction
-internal import ServiceSupport
-internal import Services
 
 /// `engram compact`.
 struct CompactCommand: AsyncParsableCommand {

@@ -2,8 +2,7 @@ internal import ArgumentParser
 internal import Diagnosis
 internal import Glibc
 internal import HashRing
-internal import ServiceSupport
-internal import Services
+internal import Machine
 
 /// `engram doctor`.
 struct DoctorCommand: AsyncParsableCommand {

@@ -2,7 +2,6 @@ internal import ArgumentParser
 internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
-internal import Services
 
 /// `engram losses`.
 struct LossesCommand: AsyncParsableCommand {

@@ -1,5 +1,4 @@
 internal import ArgumentParser
-internal import Services
 
 /// `engram migrate`.
 struct MigrateCommand: AsyncParsableCommand {

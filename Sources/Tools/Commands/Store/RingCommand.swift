@@ -1,12 +1,12 @@
 internal import ArgumentParser
 internal import CapacityPlanning
 internal import ClusterInterface
+internal import ConfigurationText
 internal import Glibc
 internal import HashRing
+internal import Machine
 internal import MetricsModel
 internal import Querying
-internal import ServiceSupport
-internal import Services
 
 /// `engram ring`.
 struct RingCommand: AsyncParsableCommand {

@@ -1,8 +1,7 @@
 internal import ArgumentParser
 internal import Foundation
+internal import Limits
 internal import MetricsModel
-internal import PrometheusAPI
-internal import Services
 
 /// `engram tenants overrides`.
 struct TenantsCommand: AsyncParsableCommand {

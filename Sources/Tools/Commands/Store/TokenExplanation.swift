@@ -1,7 +1,6 @@
 internal import AccessControl
 internal import MetricsModel
 internal import PromQL
-internal import Services
 
 /// The output of `engram tokens explain`.
 enum TokenExplanation {

@@ -1,11 +1,11 @@
 internal import AccessControl
 internal import ArgumentParser
 internal import ClusterInterface
+internal import ConfigurationText
 internal import Foundation
+internal import Machine
 internal import MetricsModel
 internal import PromQL
-internal import ServiceSupport
-internal import Services
 
 /// `engram tokens`.
 struct TokensCommand: AsyncParsableCommand {

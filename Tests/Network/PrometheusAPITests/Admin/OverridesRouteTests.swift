@@ -1,5 +1,6 @@
 import AccessControl
 import HTTPTypes
+import Limits
 import MetricsModel
 import NIOCore
 import Synchronization

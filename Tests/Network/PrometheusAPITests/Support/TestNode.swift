@@ -5,6 +5,7 @@ import HashRing
 import Hummingbird
 import HummingbirdTesting
 import Ingestion
+import Limits
 import Logging
 import MetricsModel
 import NIOCore

@@ -1,6 +1,7 @@
 import ClusterInterface
 import Ingestion
 import MetricsModel
+import TestSupport
 import Testing
 import WriteAheadLog
 

@@ -134,8 +134,3 @@ extension WriteBatch {
         self.init(tenant, [Row(labels: labels, samples: samples)])
     }
 }
-
-/// Lets other tasks run until the condition holds, up to the time limit of the test.
-func eventually(_ condition: () -> Bool) async {
-    while !condition(), !Task.isCancelled { await Task.yield() }
-}

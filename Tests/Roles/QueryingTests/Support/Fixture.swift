@@ -114,11 +114,6 @@ extension QueryResult {
     }
 }
 
-/// Lets other tasks run until the condition holds; the time limit of the test ends it.
-func eventually(_ condition: () -> Bool) async {
-    while !condition(), !Task.isCancelled { await Task.yield() }
-}
-
 extension TenantID {
     /// A tenant with a valid name.
     static func known(_ name: String) -> TenantID {

@@ -2,6 +2,7 @@ import ChunkCoding
 import ClusterInterface
 import MetricsModel
 import Synchronization
+import TestSupport
 
 /// Records events in order.
 final class CallList: Sendable {

@@ -1,3 +1,4 @@
+import AlertSending
 import MetricsModel
 import RemoteWrite
 import TestSupport

@@ -1,3 +1,4 @@
+import AlertSending
 import Foundation
 import TestSupport
 import Testing

@@ -1,0 +1,11 @@
+/// The term of a store, for parts of a process that read only what has changed since a version.
+///
+/// In another term, the store may have gone back, and they have to read everything; see ``StoreHistory``.
+package struct StoreTerm: Sendable {
+    private let history: (any StoreHistory)?
+
+    package init(of store: any Sendable) { history = store as? any StoreHistory }
+
+    /// nil for a store that has no terms, and before the first transaction.
+    package var current: String? { history?.currentTerm }
+}

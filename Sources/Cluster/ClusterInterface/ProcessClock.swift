@@ -1,0 +1,29 @@
+/// The clocks of one process, and the random numbers that spread what processes do at regular intervals.
+public protocol ProcessClock: Sendable {
+    /// Milliseconds of a clock that does not go back.
+    var uptime: Int64 { get }
+
+    /// Milliseconds since the Unix epoch.
+    var wallClock: Int64 { get }
+
+    /// - Throws: `CancellationError` if the task is cancelled or the process is over.
+    func sleep(_ duration: Duration) async throws
+
+    /// A random number in the range.
+    func random(in range: ClosedRange<Double>) -> Double
+}
+
+extension ProcessClock {
+    /// Waits up to a fifth more or less, so that processes that started together do not call the store at the same
+    /// time.
+    package func sleep(about duration: Duration) async throws {
+        try await sleep(duration * random(in: 0.8...1.2))
+    }
+}
+
+extension Duration {
+    /// Whole milliseconds; durations of settings are bounded far below overflow.
+    package var milliseconds: Int64 {
+        components.seconds * 1000 + components.attoseconds / 1_000_000_000_000_000
+    }
+}

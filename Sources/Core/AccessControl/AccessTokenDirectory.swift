@@ -1,0 +1,11 @@
+/// Knows the access tokens that are in force.
+public protocol AccessTokenDirectory: Sendable {
+    func caller(presenting token: String) throws(AccessRefusal) -> Caller
+
+    /// Counts and logs a refused request.
+    ///
+    /// - Parameters:
+    ///   - name: ``Caller/name``, or the ID in a wrong token; nil if there is none.
+    ///   - peer: The address of the client.
+    func note(_ refusal: AccessRefusal, of name: String?, from peer: String)
+}

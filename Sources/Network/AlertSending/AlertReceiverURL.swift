@@ -1,0 +1,64 @@
+internal import ConfigurationText
+internal import Foundation
+
+/// Where alerts are sent to: `https://USER:PASSWORD@HOST:PORT/PATH`.
+package struct AlertReceiverURL: Sendable, Equatable, CustomStringConvertible {
+    /// What the host in the URL stands for.
+    package enum Lookup: Sendable {
+        /// All servers at the addresses of the host.
+        case addresses
+        /// All servers in the SRV records of a name such as `_web._tcp.alertmanager`.
+        case services
+    }
+
+    package let lookup: Lookup
+    package let scheme: String
+    /// Without the brackets of an IPv6 address.
+    package let host: String
+    /// nil for that of the scheme.
+    package let port: Int?
+    /// With the parameters; percent-encoded.
+    package let path: String
+    package let user: String?
+    package let password: String?
+    private let text: String
+
+    /// The prefixes of Thanos and Mimir; their last one differs from the second only in who looks up the addresses.
+    private static let prefixes = [
+        "dns+": Lookup.addresses, "dnssrv+": .services, "dnssrvnoa+": .services,
+    ]
+    /// The port of Alertmanagers behind `dns+` if the URL has none.
+    private static let alertmanagerPort = 9093
+
+    /// Reads a URL of http or https, perhaps with a prefix; nil for anything else.
+    ///
+    /// After a prefix, the scheme can be left out.
+    package init?(_ text: String) {
+        let text = text.trimmingCharacters(in: .whitespaces)
+        let prefix = Self.prefixes.keys.first { text.lowercased().hasPrefix($0) }
+        var url = String(text.dropFirst(prefix?.count ?? 0))
+        if prefix != nil, !url.contains("://") { url = "http://" + url }
+        guard let parts = URLComponents(string: url, encodingInvalidCharacters: false),
+            let scheme = parts.scheme?.lowercased(), ["http", "https"].contains(scheme),
+            let host = parts.host?.trimmingCharacters(in: ["[", "]"]), !host.isEmpty,
+            parts.fragment == nil, parts.port.map({ 1...65_535 ~= $0 }) ?? true
+        else { return nil }
+        lookup = prefix.flatMap { Self.prefixes[$0] } ?? .addresses
+        self.scheme = scheme
+        self.host = host
+        port = parts.port ?? (prefix == "dns+" ? Self.alertmanagerPort : nil)
+        path = parts.percentEncodedPath + (parts.percentEncodedQuery.map { "?" + $0 } ?? "")
+        user = parts.user
+        password = parts.password
+        self.text = text
+    }
+
+    /// As it was written, without the password.
+    package var description: String { StoreURL.masked(text) }
+
+    /// Only scheme, host and port: paths of webhooks are often secret.
+    package var origin: String {
+        let host = host.contains(":") ? "[\(host)]" : host
+        return "\(scheme)://\(host)" + (port.map { ":\($0)" } ?? "")
+    }
+}

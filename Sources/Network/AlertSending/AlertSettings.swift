@@ -1,0 +1,15 @@
+/// Where alerts go.
+package struct AlertSettings: Sendable, Equatable {
+    /// URLs without the path of their API.
+    package var alertmanagers: [AlertReceiverURL] = []
+    /// The file with the token for Alertmanagers; empty if there is none.
+    package var alertmanagerTokenFile = ""
+    package var webhooks: [AlertReceiverURL] = []
+    /// Authorities beside those of the system.
+    package var tlsTrustRootsFile = ""
+    /// This and the next one are set together, or not at all.
+    package var tlsCertificateFile = ""
+    package var tlsKeyFile = ""
+
+    package init() {}
+}

@@ -1,0 +1,151 @@
+package import AsyncHTTPClient
+internal import Foundation
+internal import Machine
+internal import NIOCore
+internal import NIOHTTP1
+internal import NIOSSL
+
+/// The setup of all HTTP requests that a server sends: for key sets, to Alertmanagers and to webhooks.
+///
+/// Redirects are not followed, because they lead to addresses that the operator has not named.
+package struct OutgoingRequests: Sendable {
+    /// Names proxies, as in `https_proxy`, and in `SSL_CERT_FILE` authorities besides those of the system.
+    package let environment: [String: String]
+    /// Longest time without progress: while connecting, sending, and reading the head or the body of the response.
+    let silenceLimit: Duration
+    /// Longest time for a request with its whole response, which may come a byte at a time.
+    let timeLimit: Duration
+
+    package init(
+        environment: [String: String] = ProcessInfo.processInfo.environment,
+        silenceLimit: Duration = .seconds(5),
+        timeLimit: Duration = .seconds(30)
+    ) {
+        self.environment = environment
+        self.silenceLimit = silenceLimit
+        self.timeLimit = timeLimit
+    }
+
+    /// Runs the body with a client for one server.
+    ///
+    /// If the proxy for the server is invalid, each request fails and says so.
+    ///
+    /// - Parameters:
+    ///   - url: Its scheme, host and port decide which proxy is used.
+    ///   - address: Connects to this IP address, but expects a certificate for the host of the URL.
+    package func withClient<Value>(
+        for url: String,
+        address: String? = nil,
+        _ body: (Client) async throws -> Value
+    ) async throws -> Value {
+        let server = URLComponents(string: url)
+        let proxy = Result { try self.proxy(for: server, address: address) }
+        let silence = TimeAmount(silenceLimit)
+        var configuration = HTTPClient.Configuration(
+            redirectConfiguration: .disallow,
+            timeout: .init(connect: silence, read: silence, write: silence),
+            proxy: try? proxy.get()
+        )
+        // The callers try again, and report each failure.
+        configuration.connectionPool.retryConnectionEstablishment = false
+        if let address, let host = server?.host { configuration.dnsOverride = [host: address] }
+        return try await HTTPClient.withHTTPClient(configuration: configuration) { client in
+            try await body(Client(setup: self, client: client, proxy: proxy))
+        }
+    }
+
+    /// `no_proxy` may name the host or its address.
+    private func proxy(
+        for url: URLComponents?,
+        address: String?
+    ) throws -> HTTPClient.Configuration.Proxy? {
+        guard var url else { return nil }
+        (url.query, url.fragment) = (nil, nil)
+        guard let server = url.string.flatMap({ ServerURL($0) }) else { return nil }
+        return try ProxyVariables(environment).proxy(for: server, address: address)
+    }
+
+    /// The file of `SSL_CERT_FILE`; nil if there is none that can be read.
+    private var trustRootsFile: String? {
+        environment["SSL_CERT_FILE"].flatMap { access($0, R_OK) == 0 ? $0 : nil }
+    }
+
+    /// The error in words for operators; errors of the caller stay as they are.
+    private func explained(_ error: any Error) -> any Error {
+        switch error {
+        case let error as HTTPClientError where error == .connectTimeout:
+            return Failure("there is no connection after \(silenceLimit)")
+        case let error as HTTPClientError where error == .readTimeout || error == .writeTimeout:
+            return Failure("the server was silent for \(silenceLimit)")
+        case let error as HTTPClientError where error == .deadlineExceeded:
+            return Failure("the response did not end within \(timeLimit)")
+        case let error as HTTPClientError
+        where error == .invalidProxyResponse || error == .proxyAuthenticationRequired:
+            return Failure("the proxy refused the connection; no_proxy names servers without one")
+        case let error as NIOSSLError where "\(error)".contains("CERTIFICATE_VERIFY_FAILED"):
+            let reason = "the certificate of the server is not trusted, or has expired"
+            guard let file = environment["SSL_CERT_FILE"], !file.isEmpty, trustRootsFile == nil
+            else { return Failure("\(reason); SSL_CERT_FILE can name its authority") }
+            return Failure("\(reason); SSL_CERT_FILE names \(file), which cannot be read")
+        default: return error
+        }
+    }
+
+    /// Sends requests to one server.
+    package struct Client: Sendable {
+        fileprivate let setup: OutgoingRequests
+        fileprivate let client: HTTPClient
+        fileprivate let proxy: Result<HTTPClient.Configuration.Proxy?, any Error>
+
+        /// Sends a request, and reads its response within the time limits.
+        ///
+        /// - Parameters:
+        ///   - request: If it has a TLS configuration, the authorities of `SSL_CERT_FILE` are added to it.
+        ///   - read: Reads as much of the body as it needs.
+        package func send<Value: Sendable>(
+            _ request: HTTPClientRequest,
+            read: @escaping @Sendable (HTTPClientResponse) async throws -> Value
+        ) async throws -> Value {
+            _ = try proxy.get()
+            let (request, limit) = (completed(request), setup.timeLimit)
+            do {
+                return try await withThrowingTaskGroup(of: Value.self) { group in
+                    group.addTask {
+                        try await read(client.execute(request, deadline: .distantFuture))
+                    }
+                    // The deadline of `execute` would end with the head of the response.
+                    group.addTask {
+                        try await Task.sleep(for: limit)
+                        throw HTTPClientError.deadlineExceeded
+                    }
+                    defer { group.cancelAll() }
+                    guard let value = try await group.next() else { throw CancellationError() }
+                    return value
+                }
+            } catch {
+                throw setup.explained(error)
+            }
+        }
+
+        private func completed(_ request: HTTPClientRequest) -> HTTPClientRequest {
+            var request = request
+            request.headers.replaceOrAdd(
+                name: "user-agent",
+                value: "engram/\(BuildInformation.version)"
+            )
+            if request.url.lowercased().hasPrefix("https:"), let file = setup.trustRootsFile {
+                var tls = request.tlsConfiguration ?? .makeClientConfiguration()
+                tls.additionalTrustRoots.append(.file(file))
+                request.tlsConfiguration = tls
+            }
+            return request
+        }
+    }
+
+    /// A request got no whole response.
+    struct Failure: Error, Equatable, CustomStringConvertible {
+        let description: String
+
+        init(_ description: String) { self.description = description }
+    }
+}

@@ -1,0 +1,102 @@
+internal import ClusterInterface
+package import Compaction
+internal import Logging
+internal import Machine
+internal import MetricsModel
+internal import ServiceLifecycle
+internal import StorageSchema
+
+/// Compacts the blocks of all tenants at an interval until the process stops.
+package struct CompactionService: Service {
+    package let compactor: Compactor
+    private let interval: Duration
+    private let logger: Logger
+
+    init(
+        _ settings: CompactionSettings,
+        store: any SQLStore,
+        workers: any WorkerPool,
+        retention: Retention,
+        deletions: DeletionSupport,
+        logger: Logger
+    ) {
+        compactor = Compactor(
+            settings: settings,
+            store: store,
+            workers: workers,
+            retention: retention,
+            deletions: deletions,
+            now: SystemClock.now,
+            onEvent: { Self.log($0, logger) }
+        )
+        interval = settings.interval
+        self.logger = logger
+    }
+
+    func run() async throws {
+        await cancelWhenGracefulShutdown {
+            // Spreads the passes of processes that started together.
+            while (try? await Task.sleep(for: interval * Double.random(in: 0.75...1.25))) != nil {
+                do {
+                    let report = try await compactor.runPass()
+                    guard report.expired + report.removed > 0 else { continue }
+                    logger.info(
+                        "removed blocks",
+                        metadata: [
+                            "expired": "\(report.expired)", "removed": "\(report.removed)",
+                            "bytes": "\(report.removedBytes)",
+                        ]
+                    )
+                } catch is CancellationError {
+                    return
+                } catch {
+                    logger.warning(
+                        "compaction failed, trying again later",
+                        metadata: ["error": "\(error)"]
+                    )
+                }
+            }
+        }
+    }
+
+    private static func log(_ event: CompactionEvent, _ logger: Logger) {
+        switch event {
+        case .progressed: break
+        case .merged(let report):
+            logger.info(
+                "merged blocks",
+                metadata: [
+                    "tenant": "\(report.day.tenant)", "day": "\(report.day.number)",
+                    "blocks_in": "\(report.blocksIn)", "blocks_out": "\(report.blocksOut)",
+                    "bytes_in": "\(report.bytesIn)", "bytes_out": "\(report.bytesOut)",
+                    "series": "\(report.seriesOut)", "samples": "\(report.samplesOut)",
+                    "seconds": "\(report.duration / .seconds(1))",
+                ]
+            )
+        case .failed(let day, let cause):
+            logger.warning(
+                "merge failed, trying again later",
+                metadata: [
+                    "tenant": "\(day.tenant)", "day": "\(day.number)", "error": "\(cause)",
+                ]
+            )
+        case .deleted(let tenant, let blocks, let samples):
+            logger.info(
+                "deleted samples",
+                metadata: [
+                    "tenant": "\(tenant)", "blocks": "\(blocks)", "samples": "\(samples)",
+                ]
+            )
+        case .deletionFailed(let tenant, let cause):
+            logger.warning(
+                "deletion request still pending, trying again later",
+                metadata: ["tenant": "\(tenant)", "error": "\(cause)"]
+            )
+        case .cleaningFailed(let cause):
+            logger.warning(
+                "removing blocks failed, trying again later",
+                metadata: ["error": "\(cause)"]
+            )
+        }
+    }
+}

@@ -1,0 +1,15 @@
+package import Compaction
+package import MetricsModel
+internal import PromQL
+
+extension DeletionSupport {
+    /// Reads the selectors of deletion requests as PromQL.
+    package static func parsing(
+        storeSamples: (@Sendable (TenantID) async throws -> Void)?
+    ) -> DeletionSupport {
+        DeletionSupport(
+            parse: { try Parser.parseSelector($0).matchers },
+            storeSamples: storeSamples
+        )
+    }
+}

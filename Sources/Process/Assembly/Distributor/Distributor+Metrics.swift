@@ -1,0 +1,28 @@
+package import Distribution
+internal import Machine
+package import Telemetry
+
+extension Distributor {
+    /// The metrics that are computed at each scrape.
+    @Sendable package func collectMetrics() -> [MetricFamily] {
+        let gauges: [MetricFamily?] = [
+            .gauge(
+                "engram_distributor_in_flight_limit_bytes",
+                help: "Bytes of write requests in progress from which on others are refused.",
+                Double(settings.maximumInFlightBytes)
+            ),
+            .gauge(
+                "engram_distributor_in_flight_limit_requests",
+                help: "Write requests in progress from which on others are refused.",
+                Double(settings.maximumInFlightRequests)
+            ),
+            .gauge(
+                "engram_distributor_limit_usage_ratio",
+                help:
+                    "Samples that a tenant sends in a second, as a share of what this distributor accepts; 1 is the limit.",
+                limitUsage(now: SystemClock.now()).map(\.series)
+            ),
+        ]
+        return gauges.compactMap(\.self)
+    }
+}

@@ -1,0 +1,12 @@
+internal import Distribution
+internal import ServiceLifecycle
+
+/// Before the process stops, waits for the replica writes that are still in progress after their requests were answered.
+struct DrainService: Service {
+    let distributor: Distributor
+
+    func run() async throws {
+        try? await gracefulShutdown()
+        await distributor.waitForBackgroundWrites()
+    }
+}

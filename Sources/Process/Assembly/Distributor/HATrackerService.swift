@@ -1,0 +1,82 @@
+internal import ClusterInterface
+internal import Distribution
+internal import Logging
+internal import Machine
+internal import ServiceLifecycle
+
+/// Shares the elected HA replicas between distributors through the store, and replays the failover buffer after an election.
+///
+/// While the store is unavailable, the elections that were read last apply.
+struct HATrackerService: Service {
+    let distributor: Distributor
+    let settings: HATrackerSettings
+    let logger: Logger
+
+    /// One of this many polls reads all rows; the others read only the rows that were written lately.
+    private static let pollsForAll = 12
+    /// Longest time between two rounds.
+    private static let longestTick = Duration.seconds(1)
+    /// Average time between two removals of HA clusters that send nothing.
+    private static let forgetInterval = Duration.seconds(300)
+
+    func run() async throws {
+        await cancelWhenGracefulShutdown {
+            let clock = ContinuousClock()
+            var nextPoll = clock.now
+            var nextForget = clock.now + jittered(Self.forgetInterval)
+            var lastRead: ContinuousClock.Instant?
+            var polls = 0
+            var isAway = false
+            repeat {
+                do {
+                    if clock.now >= nextPoll {
+                        let begin = clock.now
+                        nextPoll = begin + jittered(pollInterval)
+                        // A transaction can commit rows that are older than the last poll.
+                        let span = polls % Self.pollsForAll == 0 ? nil : lastRead.map { begin - $0 }
+                        try await distributor.readElections(
+                            changedWithin: span.map { $0 + .seconds(30) },
+                            at: SystemClock.now()
+                        )
+                        lastRead = begin
+                        polls += 1
+                    }
+                    try await distributor.writeElections(at: SystemClock.now())
+                    if clock.now >= nextForget {
+                        nextForget = clock.now + jittered(Self.forgetInterval)
+                        try await distributor.forgetSilentClusters()
+                    }
+                    if isAway { logger.info("elected HA replicas can be read again") }
+                    isAway = false
+                } catch is CancellationError {
+                    return
+                } catch {
+                    if !isAway {
+                        logger.warning(
+                            "cannot read or write elected HA replicas",
+                            metadata: ["error": "\(error)"]
+                        )
+                    }
+                    isAway = true
+                }
+                await distributor.replayElected()
+            } while (try? await Task.sleep(for: tick)) != nil
+        }
+    }
+
+    /// The time between two rounds: a fraction of the intervals at which distributors write and read elections.
+    private var tick: Duration {
+        min(
+            Self.longestTick,
+            .milliseconds(settings.updateTimeoutMilliseconds) / 5,
+            pollInterval / 2
+        )
+    }
+
+    private var pollInterval: Duration { .milliseconds(settings.pollMilliseconds) }
+
+    /// Spreads the polls of processes that started together.
+    private func jittered(_ interval: Duration) -> Duration {
+        interval * Double.random(in: 0.8...1.2)
+    }
+}

@@ -1,0 +1,45 @@
+internal import ClusterMembership
+package import Distribution
+internal import Machine
+internal import Scheduling
+package import ServiceLifecycle
+
+extension RoleBuilder {
+    /// A distributor for clients, with HA deduplication; its services share elections and log what it refuses.
+    package func distributor(to ring: any RingView) -> (Distributor, [any Service]) {
+        var tracking = settings.haTracker
+        tracking.jitterSeed = .random(in: .min ... .max)
+        let distributor = distributor(to: ring, HATracker(store: store, settings: tracking))
+        let services: [any Service] = [
+            HATrackerService(distributor: distributor, settings: tracking, logger: logger),
+            RefusedWritesLog(distributor: distributor, logger: logger),
+        ]
+        return (distributor, services)
+    }
+
+    /// Writes samples of this process, which no HA replica sends, to the ingesters of a cluster.
+    package func writer(to ring: any RingView) -> (TenantWriter, any Service) {
+        let distributor = distributor(to: ring, nil)
+        return (writer(through: distributor), drain(of: distributor))
+    }
+
+    /// Lets the writes of a distributor reach their last replica before the process stops.
+    package func drain(of distributor: Distributor) -> some Service {
+        DrainService(distributor: distributor)
+    }
+
+    func writer(through distributor: Distributor) -> TenantWriter {
+        TenantWriter(distributor: distributor, limits: limits, now: SystemClock.now)
+    }
+
+    private func distributor(to ring: any RingView, _ tracker: HATracker?) -> Distributor {
+        var own = settings.distributor
+        own.replicationFactor = settings.membership.replicationFactor
+        return Distributor(
+            settings: own,
+            ring: ring,
+            tracker: tracker,
+            executors: threads.executorBesideOthers
+        )
+    }
+}

@@ -1,0 +1,79 @@
+internal import ClusterInterface
+internal import Ingestion
+internal import Logging
+internal import MetricsModel
+internal import PromQL
+internal import ServiceLifecycle
+internal import Telemetry
+
+/// Lets an ingester check every second that the database still has what it has flushed, and logs what it finds.
+struct FlushKeeperService: Service {
+    let keeper: FlushKeeper
+    let mayCheck: @Sendable () -> Bool
+    let logger: Logger
+
+    private static let interval = Duration.seconds(1)
+    private static let reminderInterval = Duration.seconds(600)
+
+    func run() async throws {
+        await cancelWhenGracefulShutdown {
+            var reminder = Reminder(every: Self.reminderInterval)
+            repeat { await check(&reminder) } while await pause()
+        }
+        // The last flush gets its receipt.
+        var reminder = Reminder(every: Self.reminderInterval)
+        await check(&reminder)
+    }
+
+    /// - Returns: false if the task is cancelled.
+    private func pause() async -> Bool {
+        (try? await Task.sleep(for: Self.interval * Double.random(in: 0.7...1))) != nil
+    }
+
+    /// - Parameter reminder: Paces the warnings.
+    private func check(_ reminder: inout Reminder) async {
+        guard mayCheck() else { return }
+        var failure: String?
+        do {
+            let report = try await keeper.check()
+            tell(report)
+            failure = report.archiveFailure
+        } catch {
+            // Others tell of a store that is silent. After a cancellation, one more check follows.
+            guard !Task.isCancelled else { return }
+            failure = (error as? StoreError)?.refusal
+        }
+        guard let failure, reminder.isDue(while: true) else { return }
+        logger.warning(
+            "flushed blocks are not protected against a failover of the database",
+            metadata: ["error": "\(failure)"]
+        )
+    }
+
+    private func tell(_ report: FlushKeeper.Report) {
+        if report.wentBack {
+            logger.error(
+                "the database went back to an earlier state; stored again what was kept",
+                metadata: ["blocks": "\(report.blocksStoredAgain)"]
+            )
+        }
+        for deletion in report.deletionsOrderedAgain {
+            logger.warning(
+                "repeated a deletion request that the database had lost",
+                metadata: [
+                    "tenant": "\(deletion.tenant)", "former_number": "\(deletion.number)",
+                ]
+            )
+        }
+        for loss in report.losses {
+            logger.error(
+                "the database has lost blocks that this ingester no longer keeps",
+                metadata: [
+                    "tenant": "\(loss.tenant?.name ?? "all")",
+                    "from": "\(CalendarDate.text(milliseconds: loss.range.start))",
+                    "to": "\(CalendarDate.text(milliseconds: loss.range.end))",
+                ]
+            )
+        }
+    }
+}

@@ -1,0 +1,32 @@
+internal import Ingestion
+internal import MetricsModel
+internal import Telemetry
+
+/// Shows since when flushes fail, and why.
+enum FlushMetrics {
+    /// Characters of an error that a label keeps.
+    private static let maximumErrorLength = 300
+
+    /// The error has a metric of its own: its text may change with each try, which must not restart an alert.
+    static func families(_ failing: FailingFlushes?) -> [MetricFamily] {
+        let since = MetricFamily(
+            name: "engram_ingester_flushes_failing_since_timestamp_seconds",
+            help: "Time of the first failure of flushes that still fail; 0 if none fails.",
+            kind: .gauge,
+            series: [.init(value: .double(Double(failing?.since ?? 0) / 1000))]
+        )
+        guard let failing else { return [since] }
+        let labels = [
+            MetricLabel("error", String(failing.cause.prefix(maximumErrorLength))),
+            MetricLabel("tenant", failing.tenant.name),
+        ]
+        let error = MetricFamily(
+            name: "engram_ingester_flush_error_info",
+            help:
+                "The last error of the flushes that have failed longest, with their tenant; absent if none fails.",
+            kind: .gauge,
+            series: [.init(labels: labels, value: .integer(1))]
+        )
+        return [since, error]
+    }
+}

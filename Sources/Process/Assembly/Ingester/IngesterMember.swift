@@ -1,0 +1,113 @@
+internal import ClusterMembership
+internal import HashRing
+internal import Ingestion
+internal import LocalFiles
+internal import Logging
+internal import PromQL
+internal import Telemetry
+
+/// An ingester as its ring membership sees it; reports problems in logs and in `/ready`.
+struct IngesterMember: RingParticipant {
+    let node: IngesterNode
+    let gaps: LogGapWatch
+    let readiness: Readiness
+    let logger: Logger
+
+    private static let reportInterval = Duration.seconds(10)
+
+    var unstoredAge: Int64? { node.ingester.unstoredAge }
+
+    var cannotWrite: Bool { node.ingester.logFailure != nil }
+
+    func serve(reads: Bool, writes: Bool, phase: RingMembership.Phase) {
+        let life =
+            phase == .flushing ? .leaving : MemberLife(takesReads: reads, takesWrites: writes)
+        node.ingester.setLife(life)
+        // Before it has registered, it answers reads without being read-only.
+        let reason = phase == .starting && reads ? MemberLife.starting.name : life.name
+        readiness.set(
+            RingMemberService.condition,
+            life == .active ? .ready : .notReady(reason: reason)
+        )
+        if life == .leaving {
+            logger.info("leaving the ring after a flush of everything", metadata: unstored)
+        }
+    }
+
+    private var unstored: Logger.Metadata {
+        guard let since = node.ingester.unstoredSince else { return ["unstored": "nothing"] }
+        return ["unstored_since": "\(CalendarDate.text(milliseconds: since))"]
+    }
+
+    func setDeletionsSeen(_ number: Int64?) {
+        node.ingester.setDeletionsSeen(number)
+        guard number != nil else {
+            return logger.info(
+                "samples from before the restart are flushed; queriers ask this ingester again"
+            )
+        }
+        logger.warning(
+            "samples were deleted while this ingester was away; queriers ask it again after a flush"
+        )
+    }
+
+    func replayLog() async -> Bool {
+        do {
+            if try await node.replay().isDamaged { gaps.noteDamage() }
+            return true
+        } catch is CancellationError {
+            // The process is to stop. The rest of the log is read at the next start.
+        } catch {
+            readiness.set(
+                RingMemberService.condition,
+                .notReady(reason: "the log cannot be read: \(error)")
+            )
+            logger.error("log cannot be read", metadata: ["error": "\(error)"])
+        }
+        return false
+    }
+
+    func flushAll() async -> Bool {
+        async let _ = reportWaiting()
+        let report = await node.ingester.flushAll()
+        guard !report.failures.isEmpty else { return await removeMissedDeletions() }
+        logger.warning(
+            "not everything is flushed, trying again",
+            metadata: [
+                "tenants": "\(report.failures.count)", "error": "\(report.failures[0].cause)",
+            ]
+        )
+        return false
+    }
+
+    /// Says that a flush takes long, until the task is cancelled.
+    private func reportWaiting() async {
+        while (try? await Task.sleep(for: Self.reportInterval)) != nil {
+            logger.info("waiting for the store to take the blocks", metadata: unstored)
+        }
+    }
+
+    private func removeMissedDeletions() async -> Bool {
+        do {
+            try await node.ingester.removeMissedDeletions()
+            return true
+        } catch {
+            logger.warning(
+                "deleted series are not removed from memory yet, trying again",
+                metadata: ["error": "\(error)"]
+            )
+            return false
+        }
+    }
+
+    func noteFailure(_ error: any Error, meaning event: RingMembership.Event) {
+        switch event {
+        case .fenced:
+            logger.error("another process has taken the identity", metadata: ["error": "\(error)"])
+        case .forgotten:
+            logger.warning("the store does not know this ingester any more; it registers again")
+        default:
+            logger.warning("ring cannot be written", metadata: ["error": "\(error)"])
+        }
+    }
+}

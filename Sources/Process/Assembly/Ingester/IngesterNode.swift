@@ -1,0 +1,246 @@
+internal import ClusterInterface
+internal import Ingestion
+internal import LocalFiles
+internal import Logging
+internal import Machine
+internal import Scheduling
+internal import ServiceLifecycle
+internal import Telemetry
+
+/// An ingester and its write-ahead log, set up by the configuration.
+struct IngesterNode: Sendable {
+    let ingester: Ingester
+    let identity: LogIdentityFile
+    /// Keeps flushed blocks for a failover; nil if the store cannot go back while the ingester runs.
+    let keeper: FlushKeeper?
+    private let log: FileLog
+    /// The first segment that this process writes; those before it are replayed.
+    private let firstSegment: UInt64
+    private let past: StoredPastFile
+    private let workers: any WorkerPool
+    private let logger: Logger
+
+    /// Opens the log, and locks the data directory for this process.
+    ///
+    /// - Parameter flushShare: The series that this ingester flushes before its replicas do; nil if there are no replicas.
+    init(
+        _ settings: RoleSettings,
+        limits: LimitsTable,
+        store: any BlockStore,
+        workers: any WorkerPool,
+        flushShare: @escaping @Sendable () -> FlushShare?,
+        logger: Logger
+    ) throws {
+        log = try FileLog(
+            directory: settings.directory + "/wal",
+            sync: Self.sync(settings.ingester)
+        )
+        firstSegment = log.currentSegment
+        past = StoredPastFile(directory: settings.directory)
+        keeper = try (store as? any StoreHistory & DataLossStore).map { database in
+            try FlushKeeper(
+                settings: settings.ingester.keeping,
+                instance: settings.instanceID,
+                store: store,
+                history: database,
+                losses: database,
+                archive: FlushDirectory(path: settings.directory + "/flushed"),
+                workers: workers
+            )
+        }
+        ingester = Ingester(
+            settings: Self.ingestion(settings),
+            limits: limits,
+            log: log,
+            store: keeper ?? store,
+            workers: workers,
+            now: SystemClock.now,
+            flushShare: flushShare
+        )
+        if let known = past.take(before: firstSegment) { ingester.setPast(known) }
+        self.workers = workers
+        self.logger = logger
+        let hasSegments = try !log.segments(in: 0..<firstSegment).numbers.isEmpty
+        identity = try LogIdentityFile(
+            directory: settings.directory + "/wal",
+            hasSegments: hasSegments
+        )
+        if hasSegments { ingester.beginReplay() }
+    }
+
+    /// Rebuilds the memory from the log that the last process left: one thread reads, the others append.
+    ///
+    /// Writes can arrive at the same time; they are replayed last.
+    func replay() async throws -> ReplayReport {
+        let began = ContinuousClock.now
+        do {
+            var report = ReplayReport()
+            let restored = try await restoreCheckpoint()
+            try await ingester.replayLog(before: firstSegment) {
+                report.add(try await read($0, after: restored))
+            }
+            finish(report, lasting: ContinuousClock.now - began)
+            return report
+        } catch {
+            ingester.abandonReplay(String(describing: error))
+            throw error
+        }
+    }
+
+    /// Rebuilds the memory from the newest checkpoint, so that only the end of the log has to be replayed.
+    private func restoreCheckpoint() async throws -> RestoredLog? {
+        let (log, ingester) = (log, ingester)
+        do {
+            return try await workers.run { try ingester.restore { try log.readCheckpoint($0) } }
+        } catch let error as CancellationError {
+            throw error
+        } catch {
+            logger.warning(
+                "cannot use the checkpoint, replaying the whole log",
+                metadata: ["error": "\(error)"]
+            )
+            return nil
+        }
+    }
+
+    /// Replays segments that are complete.
+    ///
+    /// - Parameter restored: What does not have to be replayed.
+    private func read(
+        _ range: Range<UInt64>,
+        after restored: RestoredLog?
+    ) async throws -> ReplayReport {
+        let first = max(range.lowerBound, restored?.start.segment ?? 0)
+        guard first < range.upperBound else { return ReplayReport() }
+        var (segments, report) = try log.segments(in: first..<range.upperBound)
+        for segment in segments {
+            var start = LogPosition(segment: segment, offset: 0)
+            if let restored { start = max(start, restored.start) }
+            report.add(try await read(from: start))
+            // A flush may remove series, and others would get their numbers; the ingester still needs these.
+            if let restored, segment <= restored.end.segment { continue }
+            if let flushed = await ingester.relieveReplay() {
+                logger.info(
+                    "flushed during the replay because memory is short",
+                    metadata: ["blocks": "\(flushed.blocks)", "samples": "\(flushed.samples)"]
+                )
+            }
+        }
+        return report
+    }
+
+    private func read(from start: LogPosition) async throws -> ReplayReport {
+        let (log, ingester) = (log, ingester)
+        let stop = CancellationFlag()
+        return try await withTaskCancellationHandler {
+            try await workers.run {
+                try log.replay(
+                    from: start,
+                    threads: max(1, SystemCores.count - 1),
+                    isStopped: { stop.isCancelled }
+                ) {
+                    ingester.replay($0, at: $1)
+                }
+            }
+        } onCancel: {
+            stop.cancel()
+        }
+    }
+
+    /// Tells the next run what is stored; call it when that is everything, and no more writes are accepted.
+    func rememberStored() {
+        do {
+            try past.write(ingester.storedPast, after: log.currentSegment)
+        } catch {
+            logger.warning(
+                "the next run will not know what is stored",
+                metadata: ["error": "\(error)"]
+            )
+        }
+    }
+
+    var logEnd: LogPosition { log.end }
+
+    /// Changes ``identity`` on a thread that may wait for the disk.
+    func saveIdentity(
+        _ change: @escaping @Sendable (inout LogIdentityFile.State) -> Void
+    ) async throws {
+        try await workers.run { [identity] in try identity.save(change) }
+    }
+
+    func close() { log.close() }
+
+    /// Watches the log and the memory, and records the metrics of the log.
+    ///
+    /// - Parameter readiness: Learns whether the log can be written.
+    func watch(_ readiness: Readiness) -> LogWatchService {
+        LogWatchService(ingester: ingester, log: log, readiness: readiness, logger: logger)
+    }
+
+    var checkpoints: CheckpointService { CheckpointService(ingester: ingester, logger: logger) }
+
+    /// The service of ``keeper``, if there is one; it has to stop after the last flush.
+    ///
+    /// - Parameter mayCheck: Whether it is known if the disk is an older copy.
+    func keeping(mayCheck: @escaping @Sendable () -> Bool) -> [any Service] {
+        keeper.map { [FlushKeeperService(keeper: $0, mayCheck: mayCheck, logger: logger)] } ?? []
+    }
+
+    private func finish(_ report: ReplayReport, lasting duration: Duration) {
+        var outcome = ReplayOutcome()
+        outcome.seconds = Double(duration.milliseconds) / 1000
+        outcome.damagedRecords = report.damaged.count
+        outcome.unreadableBlocks = report.unreadable.count
+        outcome.missingSegments = report.missing.reduce(0) { $0 + $1.count }
+        ingester.finishReplay(outcome)
+        for damage in report.damaged {
+            logger.error("skipped a damaged log record", metadata: ["position": "\(damage)"])
+        }
+        for position in report.unreadable {
+            logger.error(
+                "cannot read a part of the log from disk",
+                metadata: ["position": "\(position)"]
+            )
+        }
+        for missing in report.missing {
+            logger.error(
+                "log segments are missing",
+                metadata: ["first": "\(missing.lowerBound)", "last": "\(missing.upperBound - 1)"]
+            )
+        }
+        for position in report.tornTails {
+            logger.info(
+                "last record of a log segment is incomplete",
+                metadata: ["position": "\(position)"]
+            )
+        }
+        logger.info(
+            "replayed the log",
+            metadata: [
+                "segments": "\(report.segmentCount)", "records": "\(report.recordCount)",
+                "bytes": "\(report.byteCount)", "duration": "\(duration)",
+            ]
+        )
+    }
+
+    private static func ingestion(_ settings: RoleSettings) -> IngestionSettings {
+        var ingestion = settings.ingestion
+        ingestion.flushSpread = min(
+            ingestion.flushSpread,
+            ingestion.blockDuration / IngesterSettings.flushesPerBlockDuration
+        )
+        ingestion.readConcurrency = SystemCores.count
+        ingestion.maximumMemory =
+            settings.ingester.maxMemory > 0
+            ? settings.ingester.maxMemory : SystemMemory.size / IngesterSettings.memoryShare
+        return ingestion
+    }
+
+    private static func sync(_ settings: IngesterSettings) -> FileLog.Sync {
+        switch settings.walSync {
+        case .batch: .batch
+        case .interval: .interval(settings.walSyncInterval)
+        case .off: .off
+        }
+    }
+}

@@ -1,0 +1,30 @@
+internal import Ingestion
+internal import LocalFiles
+internal import ServiceLifecycle
+internal import Telemetry
+
+/// Replays the write-ahead log when a single process starts.
+///
+/// The process accepts writes during the replay, and reads after it.
+struct ReplayService: Service {
+    let node: IngesterNode
+    let record: SingleLogRecord
+    let readiness: Readiness
+
+    func run() async throws {
+        let isDamaged: Bool
+        do {
+            // If the process stops first, the rest of the log is replayed at the next start.
+            isDamaged = try await cancelWhenGracefulShutdown { try await node.replay().isDamaged }
+        } catch is CancellationError {
+            return
+        }
+        // If the store can be written, already the first query gets the warning of a loss. If not, it is tried again below.
+        try? await record.begin(isDamaged: isDamaged)
+        node.ingester.setLife(.active)
+        readiness.set(RingMemberService.condition, .ready)
+        await cancelWhenGracefulShutdown {
+            await record.keepUpToDate(isDamaged: isDamaged)
+        }
+    }
+}

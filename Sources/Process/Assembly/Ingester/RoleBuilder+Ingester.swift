@@ -1,0 +1,36 @@
+internal import ClusterInterface
+internal import Ingestion
+internal import Machine
+internal import PromQL
+internal import ServiceLifecycle
+internal import Telemetry
+
+extension RoleBuilder {
+    /// Opens the log.
+    func ingesterNode(flushShare: @escaping @Sendable () -> FlushShare?) throws -> IngesterNode {
+        let node = try IngesterNode(
+            settings,
+            limits: limits,
+            store: store,
+            workers: pools.start(count: SystemCores.count),
+            flushShare: flushShare,
+            logger: logger
+        )
+        // The selectors of deletion requests are PromQL.
+        node.ingester.readDeletions(from: store) { try Parser.parseSelector($0).matchers }
+        return node
+    }
+
+    /// Flushes windows, watches log and memory, and writes checkpoints.
+    func maintenance(of node: IngesterNode, _ readiness: Readiness) -> [any Service] {
+        // Every 30 s, or 24 times in a window if that is more often.
+        let interval = min(
+            .seconds(30),
+            Duration.milliseconds(settings.ingestion.blockDuration) / 24
+        )
+        return [
+            FlushService(ingester: node.ingester, interval: interval, logger: logger),
+            node.watch(readiness), node.checkpoints,
+        ]
+    }
+}

@@ -1,0 +1,92 @@
+internal import Ingestion
+internal import LocalFiles
+internal import Logging
+internal import Machine
+internal import Querying
+internal import StorageSchema
+internal import Synchronization
+internal import Telemetry
+
+/// Lets the store and the log of a single `engram` know how far the other one has got.
+///
+/// So the next process notices if either is new or an older copy, and knows the time range of the loss.
+final class SingleLogRecord: Sendable {
+    private let node: IngesterNode
+    private let store: any SQLStore
+    private let losses: LossCopy
+    private let logger: Logger
+    private let start = SystemClock.now()
+    private let begun = Atomic(false)
+
+    private static let interval = Duration.seconds(2)
+    private static let reminderInterval = Duration.seconds(600)
+    /// Without new samples or flushes, the store is told after this time, in milliseconds.
+    private static let idleInterval: Int64 = 60_000
+
+    init(node: IngesterNode, store: any SQLStore, losses: LossCopy, logger: Logger) {
+        self.node = node
+        self.store = store
+        self.losses = losses
+        self.logger = logger
+    }
+
+    /// Whether store and log have been compared.
+    var isBegun: Bool { begun.load(ordering: .acquiring) }
+
+    /// Compares store and log, which records a loss if there is one.
+    func begin(isDamaged: Bool) async throws {
+        let found = node.identity.initial
+        // With a keeper, the blocks that the store has lost are stored again.
+        let stored = node.keeper == nil ? found.storedThrough : 0
+        let log = SingleLog(id: node.identity.id, stamp: found.stamp, storedThrough: stored)
+        try await store.begin(log, isDamaged: isDamaged, at: start)
+        try await losses.refresh()
+        begun.store(true, ordering: .releasing)
+    }
+
+    /// Runs until the task is cancelled; calls ``begin(isDamaged:)`` until it has succeeded.
+    func keepUpToDate(isDamaged: Bool) async {
+        var reminder = Reminder(every: Self.reminderInterval)
+        while !isBegun {
+            guard (try? await Task.sleep(for: Self.interval)) != nil else { return }
+            do { try await begin(isDamaged: isDamaged) } catch {
+                guard !Task.isCancelled, reminder.isDue(while: true) else { continue }
+                logger.warning(
+                    "cannot check yet whether samples are lost",
+                    metadata: ["error": "\(error)"]
+                )
+            }
+        }
+        // This removes the damaged segments, so that the next start does not find them again.
+        if isDamaged { _ = await node.ingester.flushAll() }
+        var told: (stamp: Int64, unstoredSince: Int64?, at: Int64) = (0, nil, 0)
+        while (try? await Task.sleep(for: Self.interval)) != nil {
+            let now = SystemClock.now()
+            let (stamp, since) = (node.identity.state.stamp, node.ingester.unstoredSince)
+            guard
+                stamp != told.stamp || since != told.unstoredSince
+                    || now - told.at >= Self.idleInterval
+            else { continue }
+            if await note(isClosed: false) { told = (stamp, since, now) }
+        }
+    }
+
+    /// - Parameter isClosed: Whether the process takes no more samples.
+    /// - Returns: Whether it has succeeded. Others report a store or a disk that fails.
+    @discardableResult
+    func note(isClosed: Bool) async -> Bool {
+        guard isBegun, node.ingester.life.takesReads else { return false }
+        let now = SystemClock.now()
+        let (state, stored) = (node.identity.state, node.ingester.unstoredSince ?? now)
+        do {
+            let log = SingleLog(id: node.identity.id, stamp: state.stamp, storedThrough: stored)
+            try await store.note(log, closedAt: isClosed ? now : nil)
+            if node.keeper == nil, stored > state.storedThrough {
+                try await node.saveIdentity { $0.storedThrough = stored }
+            }
+            return true
+        } catch {
+            return false
+        }
+    }
+}

@@ -1,0 +1,21 @@
+internal import Querying
+
+/// Settings of the read path that do not belong to the querier itself, whose settings are in `Querying`.
+package struct QuerierSettings: Sendable {
+    /// What the process does, a part of ``allRoles``; never empty.
+    package var roles = Self.allRoles
+    /// Whether a request may read the data of several tenants.
+    package var allowsFederation = true
+    /// Size of the cache on the local disk, below `data.directory`, in bytes; 0 is none.
+    package var diskCacheSize = 0
+    /// Queries that take at least this long are logged; zero logs none.
+    package var slowQuery = Duration.seconds(10)
+
+    /// Answers queries.
+    package static let queryRole = "query"
+    /// Merges and removes blocks.
+    package static let compactRole = "compact"
+    /// Evaluates rules.
+    package static let rulesRole = "rules"
+    package static let allRoles = [queryRole, compactRole, rulesRole]
+}

@@ -1,0 +1,57 @@
+package import ClusterInterface
+internal import LocalFiles
+internal import Machine
+package import Querying
+internal import Scheduling
+package import ServiceLifecycle
+
+extension RoleBuilder {
+    /// Enough for 15 tenants with heavy queries at the same time.
+    private static let parkedThreads = 30
+
+    /// - Parameter deletionCopy: nil if no query is answered without the store.
+    package func querier(
+        _ directory: any IngesterDirectory,
+        losses: LossWatch,
+        deletionCopy: DeletionCopy? = nil
+    ) throws -> Querier {
+        var querying = settings.querying
+        querying.limits = limits
+        querying.losses = losses.copy
+        querying.use = use
+        querying.executors = threads.executorBesideOthers
+        querying.now = SystemClock.now
+        querying.retention = Retention(now: SystemClock.now) { [limits, retention] in
+            let lookback = limits.limits(for: $0).maxQueryLookbackMilliseconds
+            return [retention($0), lookback].filter { $0 > 0 }.min() ?? 0
+        }
+        querying.onFinished = SlowQueryLog(settings.querier.slowQuery, logger).note
+        querying.maximumParked = Self.parkedThreads
+        let workers = pools.start(count: SystemCores.count, spare: Self.parkedThreads)
+        return Querier(
+            settings: querying,
+            directory: directory,
+            // After a failover, queries wait for ingesters.
+            store: follower?.guarding(store) { try await Task.sleep(for: $0) } ?? store,
+            nearby: try diskCache(),
+            deletions: store,
+            deletionCopy: deletionCopy,
+            workers: workers,
+            evaluationWorkers: workers
+        )
+    }
+
+    /// Keeps a copy of the deletion requests up to date.
+    package func refreshing(_ copy: DeletionCopy) -> some Service {
+        DeletionCopyService(copy: copy, store: store, logger: logger)
+    }
+
+    /// The cache of blocks on the local disk; nil if it is off.
+    private func diskCache() throws -> BlockFileCache? {
+        guard settings.querier.diskCacheSize > 0 else { return nil }
+        return try BlockFileCache(
+            directory: settings.directory + "/block-cache",
+            limit: settings.querier.diskCacheSize
+        )
+    }
+}

@@ -1,0 +1,77 @@
+package import ClusterInterface
+package import ClusterMembership
+internal import CoreMetrics
+package import Logging
+internal import ServiceLifecycle
+internal import Telemetry
+
+/// Sends heartbeats of this distributor to the store, and learns how many distributors are alive.
+///
+/// While the store is away, the last count stays.
+package struct DistributorPresence: Service {
+    let store: any DistributorStore
+    let settings: MembershipSettings
+    /// Identifies this process among all distributors.
+    let name: String
+    let logger: Logger
+    /// Called with the number of live distributors after each heartbeat.
+    let onCount: @Sendable (Int) -> Void
+    private let gauge = Gauge(
+        label: "engram_distributor_live_distributors",
+        help: "Running distributors, which share the ingestion rates of the whole cluster."
+    )
+
+    package init(
+        store: any DistributorStore,
+        settings: MembershipSettings,
+        name: String,
+        logger: Logger,
+        onCount: @escaping @Sendable (Int) -> Void
+    ) {
+        self.store = store
+        self.settings = settings
+        self.name = name
+        self.logger = logger
+        self.onCount = onCount
+    }
+
+    /// A unique name; the address in it helps operators.
+    package static func name(at address: String) -> String {
+        "\(address)-" + String(UInt64.random(in: .min ... .max), radix: 16)
+    }
+
+    func run() async throws {
+        let isKnown = await cancelWhenGracefulShutdown { [self] in
+            var isKnown = false
+            repeat {
+                isKnown = await beat()
+            } while (try? await Task.sleep(for: jittered(settings.pollInterval))) != nil
+            return isKnown
+        }
+        // If the store is away, the process does not wait for it; the row expires by itself.
+        if isKnown { try? await store.forget(distributor: name) }
+    }
+
+    /// - Returns: Whether the store answered.
+    private func beat() async -> Bool {
+        do {
+            let count = try await store.beat(distributor: name, timeout: timeout)
+            onCount(count)
+            gauge.record(count)
+            return true
+        } catch {
+            logger.warning("distributors cannot be counted", metadata: ["error": "\(error)"])
+            return false
+        }
+    }
+
+    /// At least three heartbeats, so that a late one does not change the count.
+    private var timeout: Duration {
+        max(settings.heartbeatTimeout, settings.pollInterval * 4)
+    }
+
+    /// Spreads the heartbeats of processes that started together.
+    private func jittered(_ interval: Duration) -> Duration {
+        interval * Double.random(in: 0.8...1.2)
+    }
+}

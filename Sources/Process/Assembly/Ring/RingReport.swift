@@ -1,0 +1,42 @@
+package import ClusterMembership
+internal import HashRing
+package import Logging
+package import Telemetry
+
+/// Reports the state of the ring to operators, in logs and in `/ready`.
+package struct RingReport: Sendable {
+    /// Nil if the process can do its job without a ring.
+    let readiness: Readiness?
+    let logger: Logger
+
+    package static let condition = "ring"
+
+    package init(readiness: Readiness?, logger: Logger) {
+        self.readiness = readiness
+        self.logger = logger
+    }
+
+    package func note(_ event: RingWatch.Event) {
+        switch event {
+        case .read: readiness?.set(Self.condition, .ready)
+        case .readingFailed(let error, let isKnown):
+            logger.warning("ring cannot be read", metadata: ["error": "\(error)"])
+            guard !isKnown else { return }
+            readiness?.set(
+                Self.condition,
+                .notReady(reason: "the ring has not been read yet: \(error)")
+            )
+        case .forgotten(let member):
+            logger.notice(
+                "dead ingester removed from the ring: all its samples are in blocks",
+                metadata: [
+                    "instance": "\(member.instance)",
+                    "silent": "\(Duration.milliseconds(member.heartbeatAge))",
+                ]
+            )
+        case .notForgotten(_, let error):
+            // It may be alive again, or the store is unavailable: the next read of the ring will show it.
+            logger.debug("dead ingester not removed from the ring", metadata: ["error": "\(error)"])
+        }
+    }
+}

@@ -1,0 +1,111 @@
+internal import ClusterInterface
+package import ClusterMembership
+package import HashRing
+package import Ingestion
+internal import LocalFiles
+internal import Machine
+package import ServiceLifecycle
+package import Telemetry
+
+/// An ingester of a cluster, with its life on the ring.
+package struct RingIngester: Sendable {
+    package let watch: RingWatch
+    /// Refuses calls that are meant for another ingester, or for samples that the log has lost.
+    package let gaps: LogGapWatch
+    package let control: MemberControl
+    /// The services that have to stop after the servers.
+    package let services: [any Service]
+    /// The services that have to stop before them: the ingester flushes and leaves while it still serves reads.
+    package let life: [any Service]
+    private let node: IngesterNode
+
+    /// Opens the log, and locks the data directory for this process.
+    ///
+    /// - Parameter member: Its name and where it is; without tokens.
+    package init(
+        _ builder: RoleBuilder,
+        member: RingMember,
+        shards: TenantShards,
+        readiness: Readiness
+    ) throws {
+        let (settings, logger) = (builder.settings, builder.logger)
+        let watch = RingWatch(
+            store: builder.store,
+            settings: settings.membership,
+            shards: shards,
+            clock: SystemClock()
+        ) { _ in UnreachableIngester(reason: "ingesters do not call each other") }
+        let node = try builder.ingesterNode {
+            guard settings.membership.replicationFactor > 1 else { return nil }
+            return FlushShare(ring: watch.ring, instance: member.instance) {
+                shards.writers(of: $0, on: $1)
+            }
+        }
+        let gaps = Self.gapWatch(of: node, builder)
+        let report = RingReport(readiness: nil, logger: logger)
+        watch.observe { event in
+            report.note(event)
+            guard case .read(let observed, _) = event else { return }
+            node.ingester.setRingShare(observed.share)
+            gaps.take(observed)
+        }
+        readiness.set(RingMemberService.condition, .notReady(reason: "reading the log"))
+        let marker = ReadOnlyMarker(directory: settings.directory)
+        control = MemberControl(isReadOnly: marker.isSet) { try marker.set($0) }
+        let lifecycle = MemberLifecycle(
+            Self.membership(of: member, settings.membership),
+            of: IngesterMember(node: node, gaps: gaps, readiness: readiness, logger: logger),
+            control: control,
+            gaps: gaps,
+            store: builder.store,
+            clock: SystemClock()
+        )
+        (self.watch, self.node, self.gaps) = (watch, node, gaps)
+        services =
+            node.keeping { gaps.knowsPredecessor }
+            + [RingWatchService(watch: watch), builder.lossWatch(hasIngester: true)]
+        life =
+            builder.maintenance(of: node, readiness) + [
+                LogStampService(node: node, logger: logger) { gaps.knowsPredecessor },
+                RingMemberService(
+                    lifecycle: lifecycle,
+                    control: control,
+                    gaps: gaps,
+                    node: node,
+                    readiness: readiness,
+                    logger: logger
+                ),
+            ]
+    }
+
+    package var ingester: Ingester { node.ingester }
+
+    /// Closes the log; call it when all services have stopped.
+    package func close() { node.close() }
+
+    private static func membership(
+        of member: RingMember,
+        _ settings: MembershipSettings
+    ) -> RingMembership {
+        var timing = RingMembership.Timing()
+        timing.heartbeatMilliseconds = settings.heartbeatInterval.milliseconds
+        // A new seed for each start: ingesters that join at the same time must not choose the same tokens.
+        return RingMembership(member: member, timing: timing, tokenSeed: .random(in: .min ... .max))
+    }
+
+    private static func gapWatch(of node: IngesterNode, _ builder: RoleBuilder) -> LogGapWatch {
+        let report = LogGapReport(file: node.identity, keeper: node.keeper, logger: builder.logger)
+        return LogGapWatch(
+            instance: builder.settings.instanceID,
+            logID: node.identity.id,
+            isLogComplete: node.identity.initial.isComplete,
+            logStamp: { node.identity.state.stamp },
+            settings: builder.settings.membership,
+            writeTimeout: builder.settings.writeTimeout,
+            limits: builder.limits,
+            losses: builder.store,
+            clock: SystemClock(),
+            onEvent: report.note
+        )
+    }
+}

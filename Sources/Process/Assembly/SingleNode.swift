@@ -1,0 +1,81 @@
+package import ClusterInterface
+internal import ClusterMembership
+package import Compaction
+package import Distribution
+package import HashRing
+package import Ingestion
+package import MetricsModel
+package import Querying
+package import ServiceLifecycle
+package import Telemetry
+
+/// All roles in one process, where they call each other directly.
+///
+/// `engram` puts its HTTP server in front of it, and the library `Engram` its `MetricsStore`.
+package struct SingleNode: Sendable {
+    package let distributor: Distributor
+    package let writer: TenantWriter
+    package let querier: Querier
+    package let compactor: Compactor
+    /// The background work; it has to stop after whatever sends requests.
+    package let services: [any Service]
+    /// Replays the log and then sets the readiness; a server may listen before these begin.
+    package let replay: [any Service]
+    private let node: IngesterNode
+    private let local: LocalIngester
+    private let record: SingleLogRecord
+
+    /// Opens the log, and locks the data directory for this process.
+    package init(_ builder: RoleBuilder, readiness: Readiness) throws {
+        let node = try builder.ingesterNode { nil }
+        self.node = node
+        local = LocalIngester(node.ingester, instance: builder.settings.instanceID)
+        node.ingester.setLife(.replaying)
+        readiness.set(RingMemberService.condition, .notReady(reason: node.ingester.life.name))
+        RingMetrics().record([ShownMember(local.member, isSilent: false)])
+
+        let (distributor, distributing) = builder.distributor(to: local)
+        self.distributor = distributor
+        writer = builder.writer(through: distributor)
+        let losses = builder.lossWatch(hasIngester: true)
+        querier = try builder.querier(local, losses: losses)
+        let compaction = builder.compaction(local)
+        compactor = compaction.compactor
+        services =
+            node.keeping { true } + [losses, compaction] + distributing
+            + builder.maintenance(of: node, readiness)
+
+        let record = SingleLogRecord(
+            node: node,
+            store: builder.store,
+            losses: losses.copy,
+            logger: builder.logger
+        )
+        self.record = record
+        replay = [
+            LogStampService(node: node, logger: builder.logger) { record.isBegun },
+            ReplayService(node: node, record: record, readiness: readiness),
+        ]
+    }
+
+    package var ingester: Ingester { node.ingester }
+
+    /// The ingester as the only member of a ring.
+    package var member: ShownMember { ShownMember(local.member, isSilent: false) }
+
+    /// - Parameter tenant: nil for all tenants.
+    @Sendable package func statistics(of tenant: TenantID?) async -> ClusterStatistics {
+        await local.statistics(of: tenant)
+    }
+
+    /// Whether the ingester has stored again what a term of the database lacks.
+    @Sendable package func hasChecked(_ term: String) -> Bool {
+        node.keeper?.hasChecked(term) ?? true
+    }
+
+    /// Closes the log; call it when all services have stopped.
+    package func close() async {
+        await record.note(isClosed: true)
+        node.close()
+    }
+}

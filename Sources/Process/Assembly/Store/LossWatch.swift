@@ -1,0 +1,97 @@
+internal import ClusterInterface
+internal import CoreMetrics
+internal import Logging
+internal import Machine
+internal import MetricsModel
+internal import PromQL
+internal import Querying
+internal import ServiceLifecycle
+internal import StorageSchema
+internal import Telemetry
+
+/// Keeps the copy of unacknowledged losses up to date, and reports them in the log and in a metric.
+package struct LossWatch: Service {
+    let copy: LossCopy
+    let store: any SQLStore
+    /// nil in a process without an ingester.
+    let file: LossFile?
+    let interval: Duration
+    let logger: Logger
+
+    private static let reminderInterval = Duration.seconds(600)
+
+    func run() async throws {
+        let count = Gauge(
+            label: "engram_data_losses",
+            help: "Losses of samples that no operator has acknowledged."
+        )
+        await cancelWhenGracefulShutdown {
+            var reported: Set<DataLoss> = []
+            var (known, saved) = (file?.read(), file?.read())
+            var reminder = Reminder(every: Self.reminderInterval)
+            repeat {
+                do {
+                    if file != nil { known = try await restore(known) }
+                    try await copy.refresh()
+                } catch {
+                    // `StoreWatch` reports a store that is away.
+                    continue
+                }
+                let losses = copy.losses
+                count.record(losses.count)
+                for loss in losses where !reported.contains(loss) { logger.report(loss) }
+                reported = Set(losses)
+                known?.losses = losses
+                if let known, known != saved, save(known, &reminder) { saved = known }
+            } while (try? await Task.sleep(for: interval)) != nil
+        }
+    }
+
+    /// Records the losses that the disk knows of and the store may not.
+    ///
+    /// - Returns: What the disk has to remember of this store, without losses.
+    private func restore(_ known: LossFile.Contents?) async throws -> LossFile.Contents {
+        let cluster = try await store.clusterID()
+        guard let known else {
+            let isEmpty = try await store.tenantsWithBlocks(after: nil, limit: 1).isEmpty
+            let end = isEmpty ? 0 : SystemClock.now()
+            return LossFile.Contents(cluster: cluster, earlierBlocksEnd: end)
+        }
+        // The copy takes care of those that it has. Of an acknowledged loss, this changes nothing.
+        let copied = copy.losses
+        for loss in known.losses where !copied.contains(loss) { try await store.record(loss) }
+        if known.cluster == cluster {
+            return LossFile.Contents(cluster: cluster, earlierBlocksEnd: known.earlierBlocksEnd)
+        }
+        let earlier = TimeRange(start: 0, end: max(0, known.earlierBlocksEnd))
+        try await store.record(DataLoss(tenant: nil, range: earlier, cause: .databaseWentBack))
+        return LossFile.Contents(cluster: cluster, earlierBlocksEnd: 0)
+    }
+
+    /// - Returns: Whether the file has the contents.
+    private func save(_ contents: LossFile.Contents, _ reminder: inout Reminder) -> Bool {
+        do {
+            try file?.write(contents)
+            return true
+        } catch {
+            if reminder.isDue(while: true) {
+                logger.warning("cannot save the list of losses", metadata: ["error": "\(error)"])
+            }
+            return false
+        }
+    }
+}
+
+extension Logger {
+    func report(_ loss: DataLoss) {
+        error(
+            "samples may be lost for good; see engram losses",
+            metadata: [
+                "tenant": "\(loss.tenant?.name ?? "all")",
+                "from": "\(CalendarDate.text(milliseconds: loss.range.start))",
+                "to": "\(CalendarDate.text(milliseconds: loss.range.end))",
+                "cause": "\(loss.cause.rawValue)",
+            ]
+        )
+    }
+}

@@ -1,0 +1,56 @@
+internal import CoreMetrics
+internal import Logging
+internal import Machine
+internal import ServiceLifecycle
+internal import Telemetry
+
+/// Asks the store regularly whether it answers, and compares its clock with that of this machine.
+struct StoreWatch: Service {
+    let interval: Duration
+    let logger: Logger
+    /// The time by the store's clock, in milliseconds since the Unix epoch.
+    let storeClock: @Sendable () async throws -> Int64
+
+    /// Offsets above this are worth a warning, in milliseconds.
+    private static let tolerance: Int64 = 5000
+    private static let reminderInterval = Duration.seconds(3600)
+
+    func run() async throws {
+        let isUp = Gauge(label: "engram_store_up", help: "1 while the store answers, else 0.")
+        await cancelWhenGracefulShutdown {
+            var reminder = Reminder(every: Self.reminderInterval)
+            repeat {
+                let offset = try? await offset()
+                if Task.isCancelled { return }
+                isUp.record(offset == nil ? 0 : 1)
+                guard let offset else { continue }
+                Gauge(
+                    label: "engram_store_clock_offset_seconds",
+                    help: "How far the clock of this machine is ahead of that of the database."
+                ).record(Double(offset) / 1000)
+                if reminder.isDue(while: abs(offset) > Self.tolerance) { warn(offset) }
+            } while (try? await Task.sleep(for: interval * Double.random(in: 0.8...1.2))) != nil
+        }
+    }
+
+    private func offset() async throws -> Int64 {
+        let before = SystemClock.now()
+        let time = try await storeClock()
+        return Self.offset(of: before...max(before, SystemClock.now()), from: time)
+    }
+
+    /// How far the own clock is ahead of the store's, in milliseconds.
+    ///
+    /// - Parameter span: The own times before and after the call; any of them may belong to the store's time.
+    static func offset(of span: ClosedRange<Int64>, from time: Int64) -> Int64 {
+        if span.lowerBound > time { return span.lowerBound - time }
+        return min(0, span.upperBound - time)
+    }
+
+    private func warn(_ offset: Int64) {
+        logger.warning(
+            "clock differs from that of the database; synchronize both, for example with NTP",
+            metadata: ["seconds_ahead": "\(Double(offset) / 1000)"]
+        )
+    }
+}

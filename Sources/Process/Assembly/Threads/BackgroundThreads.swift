@@ -1,0 +1,22 @@
+internal import ClusterInterface
+internal import Glibc
+
+/// Worker threads of low priority.
+package struct BackgroundThreads: WorkerPool {
+    private let threads: WorkerThreads
+
+    /// At 10, a thread gets about a tenth of the time of one with normal priority.
+    private static let niceness: Int32 = 10
+
+    package init(_ threads: WorkerThreads) { self.threads = threads }
+
+    func run<Value: Sendable>(
+        _ work: @escaping @Sendable () throws -> Value
+    ) async throws -> Value {
+        try await threads.run {
+            // On Linux, 0 is the calling thread alone. If the call fails, the thread keeps normal priority.
+            _ = setpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0, Self.niceness)
+            return try work()
+        }
+    }
+}

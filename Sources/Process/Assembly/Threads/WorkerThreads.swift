@@ -1,0 +1,88 @@
+internal import ClusterInterface
+internal import NIOConcurrencyHelpers
+internal import NIOPosix
+internal import PromQL
+internal import Synchronization
+
+/// Threads for long computations, usually one for each core.
+package struct WorkerThreads: WorkerPool, EvaluationWorkers {
+    private let threads: NIOThreadPool
+    let count: Int
+
+    /// - Parameters:
+    ///   - count: Threads that share the calls of ``forEach(_:_:)``.
+    ///   - spare: More threads, for work that waits for a time slice.
+    package init(count: Int, spare: Int = 0) {
+        self.count = max(1, count)
+        threads = NIOThreadPool(numberOfThreads: self.count + spare)
+        threads.start()
+    }
+
+    func run<Value: Sendable>(
+        _ work: @escaping @Sendable () throws -> Value
+    ) async throws -> Value {
+        try await threads.runIfActive(work)
+    }
+
+    func submit(_ work: @escaping @Sendable (_ mayRun: Bool) -> Void) {
+        threads.submit { state in
+            if case .active = state { work(true) } else { work(false) }
+        }
+    }
+
+    func forEach(_ count: Int, _ body: @escaping @Sendable (Int) -> Void) {
+        let run = SharedRun(count, body)
+        for _ in 1..<max(1, min(self.count, count)) {
+            threads.submit { state in
+                if case .active = state { run.help() }
+            }
+        }
+        run.help()
+        run.waitForHelpers()
+    }
+
+    func stop() async throws { try await threads.shutdownGracefully() }
+}
+
+/// The calls of one loop body, shared by several threads.
+///
+/// The calling thread runs every call that no other thread has taken. So it never waits for a thread that has not begun: if
+/// all threads are busy, it runs all calls itself.
+private final class SharedRun: Sendable {
+    private let count: Int
+    private let body: @Sendable (Int) -> Void
+    private let next = Atomic(0)
+    /// Threads inside ``help()``; the calling thread has left it when it waits.
+    private let helpers = Mutex(0)
+    private let idle = ConditionLock(value: 0)
+
+    init(_ count: Int, _ body: @escaping @Sendable (Int) -> Void) {
+        self.count = count
+        self.body = body
+    }
+
+    func help() {
+        guard next.load(ordering: .relaxed) < count else { return }
+        change(by: 1)
+        while true {
+            let index = next.wrappingAdd(1, ordering: .relaxed).oldValue
+            guard index < count else { break }
+            body(index)
+        }
+        change(by: -1)
+    }
+
+    /// Waits until all calls have returned; call it when none is left to take.
+    func waitForHelpers() {
+        idle.lock(whenValue: 0)
+        idle.unlock()
+    }
+
+    private func change(by difference: Int) {
+        helpers.withLock { helpers in
+            helpers += difference
+            idle.lock()
+            idle.unlock(withValue: helpers == 0 ? 0 : 1)
+        }
+    }
+}

@@ -1,0 +1,188 @@
+internal import ClusterInterface
+internal import CoreMetrics
+internal import Logging
+internal import MetricsModel
+internal import ServiceLifecycle
+internal import Synchronization
+internal import Telemetry
+
+/// Reads access tokens from the store when they have changed, and writes when they were used.
+///
+/// While the store is unavailable, the known tokens stay in force, and the revoked ones stay refused. If a store
+/// that went back has a revoked token again, it stays refused too, and is revoked once more.
+package final class AccessTokenWatch: Service {
+    private struct State {
+        /// What was read last; nil before the first read.
+        var list: AccessTokenList?
+        var polls = 0
+        var isAway = false
+        /// The store's term in which the list was read; nil if that is not certain.
+        var term: String?
+        /// IDs of the tokens that this process has seen revoked, oldest first.
+        var revoked: [String] = []
+        /// Whether the store may still have some of these.
+        var hasRevoked = false
+        /// nil if the process keeps no files.
+        var file: RevokedTokensFile?
+    }
+
+    private let store: any AccessTokenStore
+    private let term: StoreTerm
+    private let register: AccessTokenRegister
+    private let logger: Logger
+    private let state = Mutex(State())
+    private let failures = Counter(
+        label: "engram_access_token_store_failures_total",
+        help:
+            "Failed reads and updates of access tokens in the store; the known ones stay in force."
+    )
+
+    /// Longest time between two polls.
+    ///
+    /// It is short, so that new tokens soon work, and revoked ones soon do not.
+    private static let interval = Duration.seconds(1)
+    /// One of this many polls reads all tokens: a restored backup may have the known version with other tokens.
+    private static let pollsForAll = 30
+    /// Most revoked tokens that are remembered.
+    private static let maximumRevoked = 10_000
+
+    init(store: any AccessTokenStore, register: AccessTokenRegister, logger: Logger) {
+        self.store = store
+        term = StoreTerm(of: store)
+        self.register = register
+        self.logger = logger
+        failures.increment(by: 0)
+    }
+
+    /// Remembers revoked tokens across restarts; call it before the first poll.
+    package func remember(in directory: String) {
+        let file = RevokedTokensFile(directory: directory)
+        let revoked = Array(file.read().suffix(Self.maximumRevoked))
+        state.withLock { ($0.file, $0.revoked) = (file, revoked) }
+    }
+
+    func run() async throws {
+        await cancelWhenGracefulShutdown { [self] in
+            // Random, so that processes that started together do not poll together.
+            while (try? await Task.sleep(for: Self.interval * Double.random(in: 0.7...0.95))) != nil
+            {
+                await poll()
+            }
+        }
+    }
+
+    /// Reads changed tokens once, and logs errors.
+    package func poll() async {
+        do {
+            try await read()
+            try await register.writeUses(to: store)
+            if setAway(false) { logger.info("the store of access tokens is available again") }
+        } catch is CancellationError {
+            return
+        } catch {
+            failures.increment()
+            guard !setAway(true) else { return }
+            logger.warning(
+                "the store of access tokens is unavailable, the known ones stay in force",
+                metadata: ["error": "\(error)"]
+            )
+        }
+    }
+
+    private func read() async throws {
+        let began = term.current
+        let known: Int64? = state.withLock { state in
+            defer { state.polls += 1 }
+            let isWhole = state.polls % Self.pollsForAll == 0 || state.term != began
+            return isWhole || state.hasRevoked ? nil : state.list?.version
+        }
+        guard var list = try await store.accessTokens(changedSince: known) else { return }
+        let ended = term.current
+        let before = state.withLock { $0 }
+        let revoked = Set(before.revoked)
+        let returned = list.tokens.map(\.definition).filter { revoked.contains($0.id) }
+        list.tokens.removeAll { revoked.contains($0.definition.id) }
+        register.replace(list.tokens)
+        let isOnward = before.term == ended && list.version > before.list?.version ?? .max
+        let gone = logChanges(from: before.list, to: list, isOnward: isOnward)
+        state.withLock { state in
+            state.list = list
+            state.term = began == ended ? ended : nil
+            state.hasRevoked = !returned.isEmpty
+            if isOnward { state.revoked = (state.revoked + gone).suffix(Self.maximumRevoked) }
+        }
+        if isOnward, !gone.isEmpty { saveRevoked() }
+        for token in returned where try await store.revokeAccessToken(token.id) {
+            log(.warning, "access token revoked again, the store had lost its revocation", [token])
+        }
+    }
+
+    private func saveRevoked() {
+        let (file, revoked) = state.withLock { ($0.file, $0.revoked) }
+        do {
+            try file?.write(revoked)
+        } catch {
+            logger.warning(
+                "the next run will not know which access tokens were revoked",
+                metadata: ["error": "\(error)"]
+            )
+        }
+    }
+
+    /// Whoever creates a token has access to the store, so the servers' logs are the place to see it.
+    ///
+    /// - Parameter isOnward: Whether the store cannot have gone back, so that the tokens that are gone were revoked.
+    /// - Returns: The IDs of the tokens that are gone.
+    private func logChanges(
+        from before: AccessTokenList?,
+        to after: AccessTokenList,
+        isOnward: Bool
+    ) -> [String] {
+        guard let before else {
+            logger.info("access tokens read", metadata: ["count": "\(after.tokens.count)"])
+            return []
+        }
+        let (old, new) = (before.tokens.map(\.definition), after.tokens.map(\.definition))
+        let gone = Self.tokens(in: old, notIn: new)
+        log(.info, "access token created", Self.tokens(in: new, notIn: old))
+        if isOnward {
+            log(.info, "access token revoked", gone)
+        } else {
+            log(.warning, "access token revoked, or lost by a store that went back", gone)
+        }
+        return gone.map(\.id)
+    }
+
+    private func log(
+        _ level: Logger.Level,
+        _ message: Logger.Message,
+        _ tokens: [AccessTokenDefinition]
+    ) {
+        for token in tokens {
+            logger.log(
+                level: level,
+                message,
+                metadata: [
+                    "token": "\(token.id)", "scopes": "\(token.scopes.joined(separator: ","))",
+                    "tenants": "\(token.tenants?.map(\.name).joined(separator: ",") ?? "all")",
+                ]
+            )
+        }
+    }
+
+    private static func tokens(
+        in tokens: [AccessTokenDefinition],
+        notIn others: [AccessTokenDefinition]
+    ) -> [AccessTokenDefinition] {
+        let known = Set(others.map(\.id))
+        return tokens.filter { !known.contains($0.id) }
+    }
+
+    /// - Returns: Whether the store was away before.
+    private func setAway(_ isAway: Bool) -> Bool {
+        state.withLock { state in
+            defer { state.isAway = isAway }
+            return state.isAway
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package import AccessControl
+package import ConfigurationText
+internal import CoreMetrics
+package import Logging
+internal import PromQL
+internal import ServiceLifecycle
+package import Settings
+internal import Synchronization
+internal import Telemetry
+
+/// Keeps the keys for JSON Web Tokens up to date.
+///
+/// If they cannot be read, the last good ones stay in force.
+package final class KeySetWatch: Service {
+    /// When a key set is read again.
+    struct Pace {
+        /// The time between two regular reads.
+        var interval: Duration
+        /// Shortest time between any two reads.
+        var pause: Duration
+
+        static let file = Pace(interval: .seconds(3), pause: .seconds(1))
+        /// Anyone can send tokens by unknown keys, so these must not cause too many requests.
+        static let url = Pace(interval: .seconds(300), pause: .seconds(5))
+    }
+
+    package let verifier: JWTVerifier
+    private let source: KeySetSource
+    private let pace: Pace
+    private let logger: Logger
+    /// An element for each reason to read the key set; several become one.
+    private let wishes: AsyncStream<Void>
+    private let wish: AsyncStream<Void>.Continuation
+    /// The key set in force, and the last error since it was read.
+    private let state = Mutex<(bytes: [UInt8]?, failure: String?)>((nil, nil))
+    private let failures = Counter(
+        label: "engram_access_key_set_failures_total",
+        help: "Failed reads of the keys for JSON Web Tokens; the previous ones stay in force."
+    )
+
+    init(_ policy: JWTPolicy, source: KeySetSource, pace: Pace? = nil, logger: Logger) {
+        let (wishes, wish) = AsyncStream.makeStream(
+            of: Void.self,
+            bufferingPolicy: .bufferingNewest(1)
+        )
+        (self.wishes, self.wish, self.source, self.logger) = (wishes, wish, source, logger)
+        self.pace = pace ?? (source.isFile ? .file : .url)
+        verifier = .parsingSelectors(policy) { wish.yield() }
+        failures.increment(by: 0)
+    }
+
+    /// Reads a file now, so that it is in force when the server starts; a URL may be unavailable for long.
+    package func prepare() async {
+        if source.isFile { await load() }
+    }
+
+    func run() async throws {
+        await cancelWhenGracefulShutdown { [self] in
+            await withDiscardingTaskGroup { group in
+                group.addTask { [self] in
+                    repeat { wish.yield() } while (try? await Task.sleep(for: pace.interval)) != nil
+                }
+                for await _ in wishes {
+                    await load()
+                    try? await Task.sleep(for: pace.pause)
+                }
+            }
+        }
+    }
+
+    /// Reads the key set once, and logs what is new.
+    private func load() async {
+        do {
+            try take(try await source.read())
+        } catch {
+            guard !Task.isCancelled else { return }
+            failures.increment()
+            wish.yield()
+            let text = "\(error)"
+            guard state.withLock({ exchange(&$0.failure, with: text) }) != text else { return }
+            logger.error(
+                "keys for JSON Web Tokens cannot be read, the previous ones stay in force",
+                metadata: ["source": "\(source.location)", "error": "\(text)"]
+            )
+        }
+    }
+
+    private func take(_ bytes: [UInt8]) throws {
+        let (isKnown, hadFailed) = state.withLock { ($0.bytes == bytes, $0.failure != nil) }
+        if !isKnown { verifier.replace(try JWTKeySet(bytes)) }
+        state.withLock { $0 = (bytes, nil) }
+        guard !isKnown || hadFailed else { return }
+        logger.info("keys for JSON Web Tokens read", metadata: ["source": "\(source.location)"])
+    }
+}
+
+extension KeySetWatch {
+    /// The watch of the configured key set; nil if there is none.
+    package convenience init?(_ auth: AuthSettings, logger: Logger) {
+        guard !auth.jwtKeySet.isEmpty else { return nil }
+        self.init(auth.jwt, source: KeySetSource(auth), logger: logger)
+    }
+
+    /// Checks the file of the key set, or the files for its URL.
+    ///
+    /// - Throws: An error that names the configuration key.
+    package static func check(_ configuration: LoadedConfiguration) throws(ConfigurationError) {
+        let source = KeySetSource(configuration.settings.auth)
+        func check(
+            _ key: String,
+            _ path: String,
+            _ read: () throws -> Void
+        ) throws(ConfigurationError) {
+            guard !path.isEmpty else { return }
+            do {
+                try read()
+            } catch {
+                throw .invalidValue(
+                    key: key,
+                    value: path,
+                    source: configuration.sources[key] ?? .standard,
+                    reason: "\(error)"
+                )
+            }
+        }
+        let needsURL = KeySetUnavailable("it needs a URL in auth.jwtKeySet")
+        try check("auth.jwtKeySet", source.location) {
+            if source.isFile { _ = try JWTKeySet(try source.readFile()) }
+        }
+        try check("auth.jwtKeySetTrustRootsFile", source.trustRootsFile) {
+            guard !source.isFile else { throw needsURL }
+            _ = try source.readTrustRoots()
+        }
+        try check("auth.jwtKeySetTokenFile", source.tokenFile) {
+            guard !source.isFile else { throw needsURL }
+            _ = try source.readToken()
+        }
+    }
+}
+
+extension JWTVerifier {
+    /// A verifier whose tokens have selectors as queries have them.
+    package static func parsingSelectors(
+        _ policy: JWTPolicy,
+        onUnknownKey: @escaping @Sendable () -> Void = {}
+    ) -> JWTVerifier {
+        JWTVerifier(
+            policy,
+            selector: { try Parser.parseSelector($0).matchers },
+            onUnknownKey: onUnknownKey
+        )
+    }
+}

@@ -1,7 +1,0 @@
-/// The format of log lines.
-public enum LogFormat: String, Sendable, CaseIterable {
-    /// One JSON object.
-    case json
-    /// Time, level and message, then `key=value` pairs.
-    case text
-}

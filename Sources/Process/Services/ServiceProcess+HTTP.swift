@@ -1,0 +1,164 @@
+internal import Assembly
+internal import ClusterInterface
+internal import ClusterMembership
+internal import ClusterTransport
+internal import ConfigurationText
+internal import Distribution
+internal import Limits
+internal import Logging
+internal import Machine
+internal import MetricsModel
+internal import PrometheusAPI
+internal import Querying
+internal import Ruling
+internal import ServiceLifecycle
+internal import Settings
+internal import StorageSchema
+internal import Telemetry
+
+/// The HTTP server and its APIs.
+extension ServiceProcess {
+    /// What every process serves.
+    func parts(title: String) -> HTTPServer.Parts {
+        let sources = telemetry.operations(configuration, limits: limits, readiness: readiness)
+        return HTTPServer.Parts(operations: OperationsAPI(title: title, sources: sources))
+    }
+
+    func addWrites(to parts: inout HTTPServer.Parts, _ distributor: Distributor) {
+        parts.push = PushAPI(
+            distributor: distributor,
+            limits: limits.table,
+            maximumBodySize: settings.roles.distributor.maximumRequestSize,
+            now: SystemClock.now
+        )
+        parts.discards = DiscardsAPI(distributor: distributor)
+        parts.haTracker = HATrackerAPI(distributor: distributor, now: SystemClock.now)
+        parts.limits = limitsAPI
+    }
+
+    /// - Parameter ruler: nil if only other processes evaluate rules.
+    func addQueries(
+        to parts: inout HTTPServer.Parts,
+        _ querier: Querier,
+        _ rules: StoredRules,
+        _ ruler: Ruler?
+    ) {
+        let query = QueryAPI(
+            querier: querier,
+            limits: limits.table,
+            version: BuildInformation.version,
+            spoolDirectory: settings.roles.directory,
+            now: SystemClock.now
+        )
+        parts.query = query
+        parts.deletions = DeletionAPI(query, store: store.kind)
+        parts.catalog = CatalogAPI(
+            catalog: store.kind,
+            spoolDirectory: settings.roles.directory,
+            now: SystemClock.now
+        )
+        parts.limits = limitsAPI
+        parts.overrides = OverridesAPI(
+            editor: OverridesEditor(
+                store: store.kind,
+                overrides: { [limits] in limits.overrides },
+                onWrite: { [storedOverrides] in storedOverrides.take($0) }
+            )
+        )
+        parts.web = webAPI
+        addRules(to: &parts, rules, ruler)
+    }
+
+    func ringAPI(_ watch: RingWatch) -> RingAPI {
+        let (ring, membership) = (store.kind, settings.roles.membership)
+        return RingAPI(
+            members: { watch.members },
+            forget: { instance, force in
+                try await ring.forget(
+                    instance,
+                    heartbeatTimeout: membership.heartbeatTimeout.milliseconds,
+                    replicationFactor: membership.replicationFactor,
+                    force: force
+                ) { try await ring.record(DataLoss(removing: $0, at: SystemClock.now())) }
+            },
+            now: SystemClock.now
+        )
+    }
+
+    func statisticsAPI(_ watch: RingWatch) -> TenantStatisticsAPI {
+        TenantStatisticsAPI(replicationFactor: settings.roles.membership.replicationFactor) {
+            await watch.statistics(of: $0)
+        }
+    }
+
+    /// The HTTP server, and the service that delays its stop.
+    ///
+    /// - Parameter announcing: Whether to print the first steps of a user once the server listens.
+    func server(_ parts: HTTPServer.Parts, announcing: Bool = false) -> [any Service] {
+        let listen = settings.http.listen
+        let log = logger
+        let (scheme, needsToken) = (settings.http.scheme, settings.auth.mode == .token)
+        let server = HTTPServer(
+            parts: parts,
+            authentication: authentication,
+            host: listen.host,
+            port: listen.port,
+            hosts: HostPolicy(names: settings.http.hostNames, isLocal: listen.isLoopback),
+            corsOrigins: settings.http.corsOrigins,
+            ignoredTenants: ignoredTenants,
+            allowsFederation: settings.roles.querier.allowsFederation,
+            isStopping: { [readiness] in readiness.isStopping },
+            protect: httpIdentity.map { $0.protectAccepted },
+            logger: log,
+            onListening: { port in
+                log.info("listening", metadata: ["address": "\(listen.host):\(port)"])
+                if announcing {
+                    let host = listen.host == "0.0.0.0" ? "127.0.0.1" : listen.host
+                    Announcement.write(url: "\(scheme)://\(host):\(port)", needsToken: needsToken)
+                }
+            }
+        )
+        return [server, StopAnnouncement(readiness: readiness, delay: settings.http.drainDelay)]
+    }
+
+    private var authentication: Authentication {
+        switch settings.auth.mode {
+        case .none: .none(.anonymous)
+        case .header: .header
+        case .token: .token(TokenAuthentication(accessTokens, mesh: settings.auth.mesh))
+        }
+    }
+
+    /// The API that shows tenants their limits.
+    private var limitsAPI: LimitsAPI {
+        LimitsAPI { [limits] tenant, onlyOverrides in
+            let overrides = limits.overrides
+            return LimitsAPI.Shown(
+                overrides.values(of: tenant.name, onlyOverrides: onlyOverrides).map {
+                    LimitsAPI.Limit(
+                        $0.name,
+                        $0.value,
+                        source: $0.source.rawValue,
+                        isChangeable: overrides.isAllowed($0.name)
+                    )
+                },
+                version: overrides.storedVersion(of: tenant.name)
+            )
+        }
+    }
+
+    /// The web interface; nil if it is off.
+    private var webAPI: WebAPI? {
+        guard settings.ui.isEnabled else { return nil }
+        let facts = WebAPI.Facts(
+            version: BuildInformation.version,
+            authentication: settings.auth.mode.rawValue,
+            traceLink: settings.ui.traceLink,
+            takesWrites: configuration.executable == .engram,
+            replicationFactor: settings.roles.membership.replicationFactor
+        )
+        return WebAPI(facts: facts, directory: settings.ui.directory) { [ignoredTenants] in
+            ignoredTenants.names
+        }
+    }
+}

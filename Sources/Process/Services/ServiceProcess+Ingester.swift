@@ -1,0 +1,55 @@
+internal import Assembly
+internal import ClusterMembership
+internal import ClusterTransport
+internal import ConfigurationText
+internal import HashRing
+internal import Machine
+internal import PrometheusAPI
+internal import Scheduling
+internal import ServiceLifecycle
+internal import Settings
+internal import Telemetry
+
+extension ServiceProcess {
+    /// An ingester needs long to stop, because it flushes everything.
+    private static let shutdownBound = Duration.seconds(1200)
+
+    /// Runs `engram-ingester`.
+    func runIngester(after shared: [any Service]) async throws -> ExitCode {
+        let member = RingMember(
+            instance: settings.roles.instanceID,
+            address: (settings.ring.advertise ?? settings.rpc.listen).description,
+            httpAddress: "\(settings.http.scheme)://\(settings.http.listen)",
+            zone: settings.ring.zone,
+            state: .pending,
+            tokens: []
+        )
+        let node = try RingIngester(builder, member: member, shards: shards(), readiness: readiness)
+        telemetry.registry.addCollector(node.ingester.collectMetrics)
+        let rpc = try IngesterServer(
+            ingester: node.ingester,
+            admission: node.gaps,
+            positions: store.positions,
+            executors: builder.threads.executorBesideOthers,
+            address: settings.rpc.listen.description,
+            settings: transport
+        )
+
+        var parts = parts(title: "Engram ingester")
+        parts.ingester = IngesterAPI(
+            ingester: node.ingester,
+            control: IngesterAPI.Control(
+                isReadOnly: { node.control.wantsReadOnly },
+                setReadOnly: { try node.control.setReadOnly($0) },
+                leave: { await node.control.leave() }
+            )
+        )
+        parts.ring = ringAPI(node.watch)
+
+        var services = shared + node.services + server(parts)
+        services.append(RPCService(server: rpc, address: settings.rpc.listen.description))
+        let code = await run(services + node.life, shutdownBound: Self.shutdownBound)
+        node.close()
+        return code
+    }
+}

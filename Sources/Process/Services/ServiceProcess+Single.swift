@@ -1,0 +1,48 @@
+internal import Assembly
+internal import Compaction
+internal import ConfigurationText
+internal import Machine
+internal import MetricsModel
+internal import PostgresStorage
+internal import PrometheusAPI
+internal import ServiceLifecycle
+internal import Settings
+internal import Telemetry
+
+extension ServiceProcess {
+    /// Runs `engram`, which has all roles.
+    func runSingle(after shared: [any Service]) async throws -> ExitCode {
+        let node = try SingleNode(builder, readiness: readiness)
+        store.failover?.wait(until: node.hasChecked)
+        telemetry.registry.addCollector(node.ingester.collectMetrics)
+        telemetry.registry.addCollector(node.distributor.collectMetrics)
+        let stored = storedRules()
+        let (ruler, rules) = try ruler(node.querier, node.writer, stored)
+
+        var parts = parts(title: "Engram")
+        addWrites(to: &parts, node.distributor)
+        addQueries(to: &parts, node.querier, stored, ruler)
+        parts.ingester = IngesterAPI(ingester: node.ingester, control: nil)
+        parts.ring = RingAPI(members: { [node.member] }, forget: nil, now: SystemClock.now)
+        parts.statistics = TenantStatisticsAPI(replicationFactor: 1, statistics: node.statistics)
+        parts.compactor = CompactorAPI { node.compactor.status }
+
+        var services = shared + node.services
+        if settings.telemetry.selfMonitoringInterval > .zero {
+            services.append(
+                SelfMonitoring(
+                    writer: node.writer,
+                    registry: telemetry.registry,
+                    tenant: try TenantID(settings.telemetry.selfMonitoringTenant),
+                    instance: settings.http.listen.description,
+                    interval: settings.telemetry.selfMonitoringInterval,
+                    logger: logger
+                )
+            )
+        }
+        services += server(parts, announcing: true)
+        let code = await run(services + node.replay + rules)
+        await node.close()
+        return code
+    }
+}

@@ -1,0 +1,68 @@
+import ConfigurationText
+import Glibc
+import Logging
+import Machine
+import ServiceLifecycle
+import Synchronization
+import UnixSignals
+
+/// Runs the services of a process until a signal or a failure ends them.
+enum ServiceRunner {
+    /// How long a service may continue after its task was cancelled; then the process is killed.
+    static let cancellationBound = Duration.seconds(10)
+
+    /// Runs until SIGTERM or SIGINT, or until a service ends or fails.
+    ///
+    /// On a signal the services stop one after the other, the last of the list first. Services that have not
+    /// stopped within `shutdownBound` are cancelled.
+    ///
+    /// - Returns: Success only if every service stopped gracefully in time.
+    static func run(
+        _ services: [any Service],
+        logger: Logger,
+        shutdownBound: Duration
+    ) async -> ExitCode {
+        // A peer that closes its connection while we write causes an error of that write, not the end of the process.
+        signal(SIGPIPE, SIG_IGN)
+        let watch = ShutdownWatch()
+        var configuration = ServiceGroupConfiguration(
+            // The watch is last, so it notices the shutdown before the other services stop.
+            services: services + [watch],
+            gracefulShutdownSignals: [.sigterm, .sigint],
+            logger: logger
+        )
+        configuration.maximumGracefulShutdownDuration = shutdownBound
+        configuration.maximumCancellationDuration = cancellationBound
+        do {
+            try await ServiceGroup(configuration: configuration).run()
+        } catch {
+            logger.error("service failed", metadata: ["error": "\(error)"])
+            return .failure
+        }
+        guard let duration = watch.sinceShutdown(), duration < shutdownBound else {
+            logger.error(
+                "shutdown took too long",
+                metadata: ["bound": "\(DurationText.format(shutdownBound))"]
+            )
+            return .failure
+        }
+        logger.info("stopped")
+        return .success
+    }
+}
+
+/// Remembers when the graceful shutdown began.
+private final class ShutdownWatch: Service, CustomStringConvertible {
+    /// The name of this service in the log.
+    var description: String { "shutdown watch" }
+
+    private let start = Mutex<ContinuousClock.Instant?>(nil)
+
+    func run() async throws {
+        try await gracefulShutdown()
+        start.withLock { $0 = .now }
+    }
+
+    /// nil if there was no shutdown.
+    func sinceShutdown() -> Duration? { start.withLock { $0.map { .now - $0 } } }
+}

@@ -1,0 +1,14 @@
+internal import ServiceLifecycle
+internal import Telemetry
+
+/// Announces the stop of the process, and lets it serve requests until load balancers have noticed.
+struct StopAnnouncement: Service {
+    let readiness: Readiness
+    let delay: Duration
+
+    func run() async throws {
+        try? await gracefulShutdown()
+        readiness.beginStop()
+        try? await Task.sleep(for: delay)
+    }
+}

@@ -1,0 +1,93 @@
+internal import Assembly
+internal import ClusterInterface
+internal import ClusterMembership
+internal import ConfigurationText
+internal import EmbeddedStorage
+package import Logging
+package import PostgresStorage
+package import Settings
+package import StorageSchema
+
+/// The store in the configuration: SQLite or PostgreSQL.
+package struct Store: Sendable {
+    package let kind: any SQLStore
+    /// nil for SQLite and for commands.
+    private(set) var failover: FailoverWatch?
+
+    /// - Parameters:
+    ///   - clientName: See ``PostgresSettings/clientName``.
+    ///   - isAlone: Whether only this process stores samples in an SQLite file.
+    ///   - position: See ``PostgresSettings/knownPosition``.
+    /// - Throws: `StoreInUse` if another process does as well.
+    package init(
+        _ settings: StoreSettings,
+        clientName: String = "",
+        isAlone: Bool = false,
+        position: ServerPosition? = nil
+    ) throws {
+        switch settings.url {
+        case .sqlite(let path):
+            var embedded = EmbeddedSettings()
+            embedded.readerCount = settings.poolSize
+            embedded.isMainWriter = isAlone
+            // Only commands change the file then, and only a few rows.
+            if isAlone { embedded.foreignChangesWithin = .milliseconds(100) }
+            kind = try EmbeddedStore(path: path, settings: embedded)
+        case .postgres(let uri):
+            var pool = PostgresSettings()
+            pool.connectionCount = settings.poolSize
+            pool.clientName = clientName
+            pool.knownPosition = position
+            kind = try PostgresStore(url: uri, settings: pool)
+        }
+    }
+
+    /// The store of a server.
+    init(of executable: Executable, _ settings: ServiceSettings, logger: Logger) throws {
+        let file =
+            DataDirectory.isUsed(settings, by: executable)
+            ? PositionFile(directory: settings.roles.directory) : nil
+        try self.init(
+            settings.store,
+            clientName: "\(settings.roles.instanceID):\(settings.http.listen.port)",
+            isAlone: executable == .engram,
+            position: file?.read()
+        )
+        failover = (kind as? PostgresStore).map {
+            FailoverWatch(
+                $0,
+                timeout: settings.roles.membership.heartbeatTimeout,
+                file: file,
+                logger: logger
+            )
+        }
+    }
+
+    /// nil for SQLite.
+    var positions: (any PositionExchange)? { kind as? PostgresStore }
+
+    package func check() async throws { try await kind.check() }
+
+    package func schemaVersion() async throws -> Int { try await kind.schemaVersion() }
+
+    package func close() async { await kind.close() }
+
+    func expectMigration() { kind.expectMigration() }
+
+    /// Brings the schema up to date, or checks that it is.
+    ///
+    /// Waits for a database that does not answer: in a cluster, all processes start at the same time.
+    package func prepare(migrating: Bool, logger: Logger) async throws {
+        var wait = Duration.milliseconds(200)
+        while true {
+            do {
+                if migrating { try await kind.migrate() } else { try await check() }
+                return
+            } catch StoreError.unavailable(let cause) {
+                logger.warning("waiting for the store", metadata: ["error": "\(cause)"])
+                try await Task.sleep(for: wait)
+                wait = min(wait * 2, .seconds(5))
+            }
+        }
+    }
+}

@@ -1,0 +1,138 @@
+internal import Assembly
+internal import ClusterMembership
+internal import Compaction
+package import ConfigurationText
+internal import Limits
+package import Machine
+
+/// Reads the configuration of a process.
+package enum Configuration {
+    /// Reads and checks flags, environment variables and the file, in this order of precedence, and then the overrides
+    /// file.
+    ///
+    /// - Parameters:
+    ///   - arguments: The arguments after the program's name and its subcommand.
+    ///   - environment: Variables that do not start with `ENGRAM_` are ignored.
+    ///   - host: For defaults that depend on the machine.
+    /// - Throws: The mistakes, with the status to exit with.
+    package static func load(
+        executable: Executable,
+        arguments: [String],
+        environment: [String: String],
+        host: HostFacts = .current()
+    ) throws(ConfigurationError) -> LoadedConfiguration {
+        let flags = try CommandLineFlags(arguments, executable: executable)
+        let defaults = ServiceSettings(defaultsFor: executable)
+        if flags.wantsHelp || flags.wantsVersion {
+            return LoadedConfiguration(
+                executable: executable,
+                settings: defaults,
+                sources: [:],
+                action: .print(
+                    flags.wantsHelp
+                        ? HelpText.text(for: executable)
+                        : "\(executable.name) \(BuildInformation.version)\n"
+                ),
+                overrides: TenantOverrides(defaults: defaults.limits, executable: executable),
+                wasRead: false
+            )
+        }
+        var file: ConfigurationFile?
+        if let path = flags.configPath { file = try ConfigurationFile(path: path) }
+        var findings = FileFindings()
+        let found = try ConfigurationSources(
+            flags: flags,
+            environment: environment,
+            file: file,
+            &findings
+        )
+        var reading = Reading(executable: executable, settings: defaults)
+        for key in ConfigurationKey.all {
+            do throws(ConfigurationError) {
+                try reading.take(key, from: found)
+            } catch {
+                findings.add(error)
+            }
+        }
+        try findings.check()
+        try reading.fillDerivedDefaults(host)
+        try Contradictions.check(
+            executable: executable,
+            settings: reading.settings,
+            sources: reading.sources
+        )
+        let overrides = try TenantOverrides.load(
+            path: reading.settings.overrides.file,
+            defaults: reading.settings.limits,
+            executable: executable,
+            isStrategySet: reading.sources["limits.ingestionRateStrategy"] != nil
+        )
+        let loaded = LoadedConfiguration(
+            executable: executable,
+            settings: reading.settings,
+            sources: reading.sources,
+            action: .run,
+            overrides: overrides,
+            warnings: findings.warnings + overrides.warnings
+                + reading.settings.accessWarnings(sources: reading.sources)
+        )
+        guard flags.wantsCheck else { return loaded }
+        var checked = loaded
+        checked.action = .print(loaded.effectiveYAML)
+        return checked
+    }
+
+    /// The settings while the keys are read one after the other.
+    private struct Reading {
+        let executable: Executable
+        var settings: ServiceSettings
+        /// Keys that were set, and where.
+        var sources: [String: ValueSource] = [:]
+
+        /// Reads one key; the value of a key that only other executables have is checked and ignored.
+        mutating func take(
+            _ key: ConfigurationKey,
+            from sources: ConfigurationSources
+        ) throws(ConfigurationError) {
+            guard let found = try sources.find(key) else { return }
+            var changed = settings
+            do {
+                try key.property.assign(found.text, &changed)
+            } catch {
+                throw .invalidValue(
+                    key: key.name,
+                    value: key.shown(found.text),
+                    source: found.source,
+                    reason: error.reason
+                )
+            }
+            guard key.executables.contains(executable) else { return }
+            settings = changed
+            self.sources[key.name] = found.source
+        }
+
+        /// Sets defaults that depend on other keys or on the machine.
+        mutating func fillDerivedDefaults(_ host: HostFacts) throws(ConfigurationError) {
+            if sources["store.url"] == nil {
+                guard executable == .engram else {
+                    throw .missingKey(
+                        key: "store.url",
+                        executable: executable,
+                        expectation: "postgres://user:password@host:port/database"
+                    )
+                }
+                settings.store.url = .sqlite(path: settings.roles.directory + "/engram.db")
+            }
+            if sources["ring.instanceID"] == nil { settings.roles.instanceID = host.name }
+            settings.roles.membership.limitsInterval = settings.overrides.reloadInterval
+            settings.roles.compactor.holder = settings.http.listen.reachable(on: host).description
+            if settings.ring.advertise == nil {
+                let listen = settings.rpc.listen
+                settings.ring.advertise = NetworkAddress(
+                    host: listen.isWildcard ? host.address ?? host.name : listen.host,
+                    port: listen.port
+                )
+            }
+        }
+    }
+}

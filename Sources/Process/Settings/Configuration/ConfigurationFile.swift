@@ -1,0 +1,89 @@
+internal import ConfigurationText
+import Glibc
+internal import Limits
+internal import YAMLCoding
+
+/// A YAML file with sections and keys, and the line of each key.
+///
+/// Keys are below their section (`http:` with `listen:` below), or have their full name (`http.listen:`).
+struct ConfigurationFile {
+    /// One key of the file.
+    struct Entry {
+        /// `section.someKey`.
+        let key: String
+        /// Starts at 1.
+        let line: Int
+        let value: YAMLNode
+    }
+
+    /// Largest size of a file, bytes.
+    static let maxSize = 1 << 20
+
+    let path: String
+    /// All keys but the limits of tenants.
+    let entries: [Entry]
+    /// The limits of tenants, which have several names and may have values of several parts.
+    let limits: [(name: LimitsReader.Name, value: YAMLNode)]
+
+    /// Reads and parses a file.
+    init(path: String) throws(ConfigurationError) {
+        try self.init(path: path, bytes: YAMLFile.read(path, maxSize: Self.maxSize))
+    }
+
+    /// Parses the bytes of a file; `path` is for messages.
+    init(path: String, bytes: [UInt8]) throws(ConfigurationError) {
+        self.path = path
+        guard let root = try YAMLFile.document(in: bytes, path: path) else {
+            (entries, limits) = ([], [])
+            return
+        }
+        (entries, limits) = try Self.entries(of: root, path: path)
+    }
+
+    /// The place of a key in the file.
+    func source(of entry: Entry) -> ValueSource { .file(path: path, line: entry.line) }
+
+    /// Keys of the section `limits` that are no limits of tenants.
+    private static let otherLimitKeys = Set(OverridesSettings.keys.map(\.name))
+
+    /// The keys whose values may have lists and mappings in them.
+    private static let structuredKeys = Set(
+        ConfigurationKey.all.filter { $0.property.form == .structure }.map(\.name)
+    )
+
+    /// All keys of a document with their full names, and the limits.
+    private static func entries(
+        of root: YAMLNode,
+        path: String
+    ) throws(ConfigurationError) -> ([Entry], [(name: LimitsReader.Name, value: YAMLNode)]) {
+        guard root.mapping != nil else {
+            throw .fileMalformed(
+                path: path,
+                reason: "expected sections with keys at the top level"
+            )
+        }
+        var entries: [Entry] = []
+        var limits: [(name: LimitsReader.Name, value: YAMLNode)] = []
+        var waiting: [(prefix: String, node: YAMLNode)] = [("", root)]
+        while let (prefix, node) = waiting.popLast() {
+            for entry in node.mapping ?? [] {
+                // No real key is that long, and the name of a section is repeated in each of its keys.
+                let key = MessageLimits.excerpt(prefix + entry.name)
+                let line = entry.position.line
+                if key.hasPrefix("limits."), !otherLimitKeys.contains(key) {
+                    let limit = LimitsReader.Name(
+                        text: String(key.dropFirst("limits.".count)),
+                        source: .file(path: path, line: line),
+                        isMerged: entry.isMerged
+                    )
+                    limits.append((limit, entry.value))
+                } else if entry.value.mapping != nil, !structuredKeys.contains(key) {
+                    waiting.append((key + ".", entry.value))
+                } else {
+                    entries.append(Entry(key: key, line: line, value: entry.value))
+                }
+            }
+        }
+        return (entries.sorted { ($0.line, $0.key) < ($1.line, $1.key) }, limits)
+    }
+}

@@ -1,0 +1,132 @@
+internal import Assembly
+internal import ClusterInterface
+internal import Compaction
+import Configuration
+package import ConfigurationText
+internal import Distribution
+internal import Limits
+
+/// One key of the configuration: its names, its type and the property that holds its value.
+///
+/// Everything about keys follows from the table ``all``: flags, environment variables, `--help`, `/config`,
+/// `docs/configuration.md` and the values in ``ServiceSettings``.
+package struct ConfigurationKey: Sendable {
+    /// `section.someKey`.
+    package let name: String
+    /// `--section-some-key`.
+    package let flag: String
+    /// `ENGRAM_SECTION_SOME_KEY`.
+    package let environmentVariable: String
+    /// The executables that have this key, in the order of ``Executable``.
+    package let executables: [Executable]
+    /// What the key does, in whole sentences.
+    package let documentation: String
+    /// Whether values may hold a password, which is masked wherever a value is shown.
+    package let holdsSecret: Bool
+    let property: PropertyText<ServiceSettings>
+    private let describedDefault: String?
+
+    /// Binds a name to a property of the settings.
+    ///
+    /// - Parameter default: Describes a default that is not a fixed value, such as the host name.
+    init<Value>(
+        _ name: String,
+        _ path: any WritableKeyPath<ServiceSettings, Value> & Sendable,
+        _ type: ValueType<Value>,
+        for executables: [Executable] = Executable.allCases,
+        default describedDefault: String? = nil,
+        holdsSecret: Bool = false,
+        _ documentation: String
+    ) {
+        self.init(
+            name,
+            PropertyText(path, type),
+            for: executables,
+            default: describedDefault,
+            holdsSecret: holdsSecret,
+            documentation
+        )
+    }
+
+    /// The key with the default of a limit, for tenants that have no value of their own.
+    init(_ limit: LimitKey) {
+        self.init(
+            "limits." + limit.name,
+            PropertyText(\.limits, limit.property),
+            for: limit.readers,
+            limit.definition.documentation
+        )
+    }
+
+    private init(
+        _ name: String,
+        _ property: PropertyText<ServiceSettings>,
+        for executables: [Executable],
+        default describedDefault: String? = nil,
+        holdsSecret: Bool = false,
+        _ documentation: String
+    ) {
+        let components = name.split(separator: ".").map(String.init)
+        self.name = name
+        flag = Self.spelling(of: components, by: CommandLineArgumentsProvider(arguments: []))
+        environmentVariable = Self.spelling(
+            of: ["engram"] + components,
+            by: EnvironmentVariablesProvider(environmentVariables: [:])
+        )
+        self.executables = executables
+        self.documentation = documentation
+        self.holdsSecret = holdsSecret
+        self.property = property
+        self.describedDefault = describedDefault
+    }
+
+    /// Every key, by section.
+    package static let all: [ConfigurationKey] =
+        HTTPSettings.keys + RPCSettings.keys + RoleSettings.dataKeys + StoreSettings.keys
+        + AuthSettings.keys + RingSettings.keys + DistributorSettings.keys
+        + HATrackerSettings.keys + IngesterSettings.keys + QuerierSettings.keys
+        + CompactionSettings.keys + LimitKey.all.map(ConfigurationKey.init)
+        + OverridesSettings.keys + RulesSettings.keys + UISettings.keys
+        + TelemetrySettings.keys
+
+    /// The keys one executable has.
+    static func all(for executable: Executable) -> [ConfigurationKey] {
+        all.filter { $0.executables.contains(executable) }
+    }
+
+    /// What is accepted: type and range.
+    package var expectation: String { property.expectation }
+
+    /// The placeholder for the value in `--help`.
+    package var placeholder: String { property.placeholder }
+
+    /// The part of the name before the dot.
+    var section: String { String(name.prefix { $0 != "." }) }
+
+    /// The part of the name after the dot.
+    var nameInSection: String { String(name.dropFirst(section.count + 1)) }
+
+    /// The default of one executable, as text.
+    package func defaultText(for executable: Executable) -> String {
+        describedDefault ?? property.text(ServiceSettings(defaultsFor: executable))
+    }
+
+    /// A value of this key as it may be shown.
+    func shown(_ value: String) -> String { holdsSecret ? StoreURL.masked(value) : value }
+
+    /// The parts of the name, as the configuration sources have them.
+    var components: [String] { name.split(separator: ".").map(String.init) }
+
+    /// Asks a provider how it spells a key, so that there is one rule for it.
+    private static func spelling(
+        of components: [String],
+        by provider: some ConfigProvider
+    ) -> String {
+        do {
+            return try provider.value(forKey: AbsoluteConfigKey(components), type: .string)
+                .encodedKey
+        } catch {
+            preconditionFailure("an empty provider refused \(components): \(error)")
+        }
+    }
+}

@@ -1,0 +1,103 @@
+internal import ClusterInterface
+internal import ConfigurationText
+internal import Limits
+
+/// The text of `docs/configuration.md`.
+package enum ConfigurationReference {
+    /// Every key with its effect, type, range and default, in the order of the table.
+    package static func markdown() -> String {
+        var text = introduction
+        var section = ""
+        for key in ConfigurationKey.all {
+            if key.section != section {
+                section = key.section
+                text += "\n## \(section)\n"
+            }
+            text += entry(key)
+        }
+        return text
+    }
+
+    private static let introduction = """
+        # Configuration
+
+        This page is generated from the table of keys: change the key, then run `make docs`.
+
+        Every key `section.someKey` can be set in three places. If it is set in several, the first of
+        this table counts.
+
+        | Place | Spelling |
+        | --- | --- |
+        | flag | `--section-some-key VALUE` or `--section-some-key=VALUE` |
+        | environment | `ENGRAM_SECTION_SOME_KEY=VALUE` |
+        | file, named by `--config FILE` | YAML: `section:`, and below it `someKey: VALUE` |
+
+        Durations are whole numbers with the units `y` (365 days), `w`, `d`, `h`, `m`, `s` and `ms`,
+        largest first: `24h`, `1h30m`, `100ms`, `0`. Sizes are bytes, or have a unit: `KiB`, `MiB`, `GiB`, `KB`, `MB`,
+        `GB`. Lists are separated by commas; the file may also have a YAML list. Words such as `true`
+        and `info` may be in upper case.
+
+        Files may be in UTF-8 or UTF-16, with or without a byte-order mark. [YAML](yaml.md) says how
+        they are read: anchors, `yes`, `1_500_000`, `null`, and the limits.
+
+        All values are checked at start. If a key, variable or flag does not exist, a value is out of
+        range, or values contradict each other, the process ends at once with a message that names the
+        key. The exit code is 64 for wrong flags, and 78 otherwise.
+
+        One file can serve every process of a cluster: in the file and the environment, keys of other
+        executables are checked and then ignored. As flags they are refused. Variables that Kubernetes
+        sets for services with the name `engram…` are ignored.
+
+        `--check-config` checks the configuration and prints it; a running process shows the same at
+        `/config`. Both mask passwords. `--help` lists the keys of one executable.
+
+        """
+
+    private static func entry(_ key: ConfigurationKey) -> String {
+        let users =
+            key.executables == Executable.allCases
+            ? "every executable" : key.executables.map { "`\($0.name)`" }.joined(separator: ", ")
+        return """
+
+            ### `\(key.name)`
+
+            \(key.documentation)
+
+            - Accepts: \(key.expectation)
+            - Default: \(defaults(of: key))
+            - Flag `\(key.flag)`, variable `\(key.environmentVariable)`
+            - Used by: \(users)
+            \(override(of: key))
+            """
+    }
+
+    /// A line with the names of a limit in files; empty for other keys.
+    private static func override(of key: ConfigurationKey) -> String {
+        guard key.section == "limits", let limit = LimitKey.named(key.nameInSection) else {
+            return ""
+        }
+        let names = limit.definition.names.map { "`\($0)`" }.joined(separator: ", ")
+        return "- Names in files, also for single tenants ([limits](limits.md)): \(names)\n"
+    }
+
+    /// The default, or one for each group of executables that have the same.
+    private static func defaults(of key: ConfigurationKey) -> String {
+        var groups: [(text: String, executables: [Executable])] = []
+        for executable in key.executables {
+            let text = key.defaultText(for: executable)
+            if let index = groups.firstIndex(where: { $0.text == text }) {
+                groups[index].executables.append(executable)
+            } else {
+                groups.append((text, [executable]))
+            }
+        }
+        guard groups.count > 1 else { return groups.map { shown($0.text) }.joined() }
+        return groups.map { group in
+            "\(shown(group.text)) (" + group.executables.map(\.name).joined(separator: ", ") + ")"
+        }.joined(separator: ", ")
+    }
+
+    private static func shown(_ text: String) -> String {
+        text.isEmpty ? "empty" : text.contains(" ") ? text : "`\(text)`"
+    }
+}

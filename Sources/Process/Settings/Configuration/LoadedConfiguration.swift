@@ -1,0 +1,64 @@
+package import ConfigurationText
+package import Limits
+
+/// A configuration that has been read and checked.
+package struct LoadedConfiguration: Sendable {
+    /// What the process has to do now.
+    package enum Action: Sendable, Equatable {
+        /// Start.
+        case run
+        /// Write this text of `--help`, `--version` or `--check-config` to standard output, and exit with
+        /// ``ExitCode/success``.
+        case print(String)
+    }
+
+    package let executable: Executable
+    package let settings: ServiceSettings
+    /// The places of the values that are not defaults, by key.
+    package let sources: [String: ValueSource]
+    package internal(set) var action: Action
+    /// The limits of single tenants in the overrides file.
+    package let overrides: TenantOverrides
+    /// What in the files may not do what its author expects.
+    package internal(set) var warnings: [ConfigurationWarning] = []
+    /// Whether the settings have been read: `--help` and `--version` ignore them.
+    package internal(set) var wasRead = true
+
+    /// Whether the configuration says what ingestion rates are for.
+    package var isStrategySet: Bool { sources["limits.ingestionRateStrategy"] != nil }
+
+    /// The configuration in force as YAML.
+    package var effectiveYAML: String { inForce.yaml }
+
+    /// All values in force.
+    package var inForce: ShownConfiguration { shown(settings, from: sources) }
+
+    /// Only the values that were set and are not the defaults.
+    package var changes: ShownConfiguration {
+        let defaults = ServiceSettings(defaultsFor: executable)
+        return shown(settings, from: sources) { key in
+            sources[key.name] != nil && key.property.text(settings) != key.property.text(defaults)
+        }
+    }
+
+    /// The value of each key if nothing sets it; empty if it depends on the machine.
+    package var defaults: ShownConfiguration {
+        shown(ServiceSettings(defaultsFor: executable), from: [:])
+    }
+
+    private func shown(
+        _ settings: ServiceSettings,
+        from sources: [String: ValueSource],
+        where isShown: (ConfigurationKey) -> Bool = { _ in true }
+    ) -> ShownConfiguration {
+        ShownConfiguration(
+            entries: ConfigurationKey.all(for: executable).filter(isShown).map { key in
+                ShownConfiguration.Entry(
+                    key: key,
+                    text: key.shown(key.property.text(settings)),
+                    source: sources[key.name]
+                )
+            }
+        )
+    }
+}

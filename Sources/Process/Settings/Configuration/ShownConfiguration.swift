@@ -1,0 +1,32 @@
+internal import ConfigurationText
+
+/// Values of a configuration as text, with masked passwords.
+package struct ShownConfiguration: Sendable {
+    struct Entry: Sendable {
+        let key: ConfigurationKey
+        let text: String
+        /// nil for a default.
+        let source: ValueSource?
+    }
+
+    /// In the order of ``ConfigurationKey/all``.
+    let entries: [Entry]
+
+    /// YAML that the same executable accepts as a file.
+    ///
+    /// A comment after each value names its place, unless it is the default.
+    package var yaml: String {
+        var text = ""
+        var section = ""
+        for entry in entries {
+            if entry.key.section != section {
+                section = entry.key.section
+                text += "\(section):\n"
+            }
+            text += "  \(entry.key.nameInSection): \(YAMLScalar.text(entry.text))"
+            if let source = entry.source { text += "  # \(source)" }
+            text += "\n"
+        }
+        return text
+    }
+}

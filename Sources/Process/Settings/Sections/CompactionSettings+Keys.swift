@@ -1,0 +1,35 @@
+internal import Assembly
+internal import Compaction
+internal import ConfigurationText
+
+extension CompactionSettings {
+    private static let compactors: [Executable] = [.engram, .querier]
+
+    /// The section `compactor`.
+    static let keys = [
+        ConfigurationKey(
+            "compactor.interval",
+            \.roles.compactor.interval,
+            .duration(.seconds(1)...Duration.seconds(86_400)),
+            for: compactors,
+            "How often the compactor looks for blocks to merge or to remove."
+        ),
+        ConfigurationKey(
+            "compactor.concurrency",
+            \.roles.compactor.concurrency,
+            .integer(1...64),
+            for: compactors,
+            "Merges that one process runs at the same time; each takes about one core and up to 500 MiB."
+        ),
+        ConfigurationKey(
+            "compactor.grace",
+            \.roles.compactor.grace,
+            .duration(.seconds(1)...Duration.seconds(7 * 86_400)),
+            for: compactors,
+            """
+            How long the bytes of merged and expired blocks stay for queries that have already begun. It must be \
+            longer than `querier.timeout` of every querier.
+            """
+        ),
+    ]
+}

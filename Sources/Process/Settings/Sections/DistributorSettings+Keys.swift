@@ -1,0 +1,45 @@
+internal import Assembly
+internal import ConfigurationText
+internal import Distribution
+internal import RemoteWrite
+
+extension DistributorSettings {
+    private static let writers: [Executable] = [.engram, .distributor]
+    private static let sizes = ByteCount(bytes: 1024)...ByteCount.mebibytes(1024)
+
+    /// The section `distributor`.
+    static let keys = [
+        ConfigurationKey(
+            "distributor.maxRequestSize",
+            \.roles.distributor.maximumRequestSize,
+            .byteCount(sizes),
+            for: writers,
+            "Largest body of a write request as it arrives, which is compressed."
+        ),
+        ConfigurationKey(
+            "distributor.maxDecodedSize",
+            \.roles.distributor.requestLimits.maximumBodySize,
+            .byteCount(sizes),
+            for: writers,
+            "Largest body of a write request after decompression."
+        ),
+        ConfigurationKey(
+            "distributor.pushTimeout",
+            \.roles.writeTimeout,
+            .duration(.milliseconds(100)...Duration.seconds(300)),
+            for: writers + [.ingester],
+            "How long a write waits for a quorum of ingesters before it is answered with status 503. An ingester "
+                + "with a new disk waits as long for writes that were under way."
+        ),
+        ConfigurationKey(
+            "distributor.maxInflightRequests",
+            \.roles.distributor.maximumInFlightRequests,
+            .integer(1...1_000_000),
+            for: writers,
+            """
+            Write requests that are received and processed at the same time; further ones are answered \
+            with status 503 and a `Retry-After` header.
+            """
+        ),
+    ]
+}

@@ -1,0 +1,90 @@
+package import ConfigurationText
+
+/// The HTTP server of every executable.
+package struct HTTPSettings: Sendable, Equatable {
+    /// `engram` listens on loopback only, the other executables on every interface.
+    package var listen = NetworkAddress(host: "127.0.0.1", port: 9009)
+    /// The names that `Host` may have; empty for the rule in `HostPolicy`.
+    package var hostNames: [String] = []
+    /// Origins of web pages that may read responses; `*` is every origin.
+    package var corsOrigins: [String] = []
+    /// How long requests are served while `/ready` already says that the process stops.
+    ///
+    /// `engram` is usually alone, so its clients have no other server to go to.
+    package var drainDelay = Duration.zero
+    /// This and the next one are set together, or not at all.
+    package var tlsCertificateFile = ""
+    package var tlsKeyFile = ""
+    /// The authorities whose clients may connect; empty if clients need no certificate.
+    package var tlsTrustRootsFile = ""
+
+    /// How URLs of the server begin.
+    package var scheme: String { tlsCertificateFile.isEmpty ? "http" : "https" }
+
+    static let keys = [
+        ConfigurationKey(
+            "http.listen",
+            \.http.listen,
+            .address,
+            """
+            Address and port of the HTTP server. `:9009` is that port on every interface; port 0 is any \
+            free port.
+            """
+        ),
+        ConfigurationKey(
+            "http.hostNames",
+            \.http.hostNames,
+            .hostNames,
+            """
+            The names of this server. Requests whose `Host` has another name are answered 421, except those for IP \
+            addresses and `localhost`; `*` allows every name. Without this list, a server that listens on loopback only \
+            refuses names with a dot and its own port, because a web page of another site could use such a name to read \
+            from it.
+            """
+        ),
+        ConfigurationKey(
+            "http.corsOrigin",
+            \.http.corsOrigins,
+            .origins,
+            """
+            Origins whose web pages may read responses in a browser (CORS); `*` is every page. Pages of other \
+            sites can never change anything.
+            """
+        ),
+        ConfigurationKey(
+            "http.drainDelay",
+            \.http.drainDelay,
+            .duration(.zero...Duration.seconds(300)),
+            for: [.engram, .distributor, .querier],
+            """
+            How long the process serves requests after SIGTERM, while `/ready` answers 503. It should be longer than \
+            a load balancer takes to notice.
+            """
+        ),
+        ConfigurationKey(
+            "http.tlsCertificateFile",
+            \.http.tlsCertificateFile,
+            .optionalPath,
+            """
+            PEM file with the certificate of the HTTP server, and with any intermediate certificates. Together \
+            with `http.tlsKeyFile` it turns on TLS; see docs/tls.md. Changed files are loaded within seconds, \
+            without a restart.
+            """
+        ),
+        ConfigurationKey(
+            "http.tlsKeyFile",
+            \.http.tlsKeyFile,
+            .optionalPath,
+            "PEM file with the private key of the certificate, without a passphrase."
+        ),
+        ConfigurationKey(
+            "http.tlsTrustRootsFile",
+            \.http.tlsTrustRootsFile,
+            .optionalPath,
+            """
+            PEM file with certificate authorities. If it is set, every client needs a certificate from one of \
+            them, also for `/ready`.
+            """
+        ),
+    ]
+}

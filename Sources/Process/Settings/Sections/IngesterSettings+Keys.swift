@@ -1,0 +1,74 @@
+internal import Assembly
+internal import ConfigurationText
+internal import Ingestion
+
+extension IngesterSettings {
+    private static let ingesters: [Executable] = [.engram, .ingester]
+
+    /// The section `ingester`.
+    static let keys = [
+        ConfigurationKey(
+            "ingester.blockDuration",
+            \.roles.ingestion.blockDuration,
+            .milliseconds(.seconds(60)...Duration.seconds(86_400)),
+            for: ingesters,
+            "Time range of a block. 24h must be a multiple of it. It must be the same in every ingester."
+        ),
+        ConfigurationKey(
+            "ingester.walSync",
+            \.roles.ingester.walSync,
+            .choice,
+            for: ingesters,
+            """
+            When the write-ahead log is synced to disk: `batch` before a write is acknowledged, \
+            `interval` every `ingester.walSyncInterval`, `off` never. All but `batch` can lose \
+            acknowledged samples when the machine fails.
+            """
+        ),
+        ConfigurationKey(
+            "ingester.walSyncInterval",
+            \.roles.ingester.walSyncInterval,
+            .duration(.milliseconds(10)...Duration.seconds(60)),
+            for: ingesters,
+            "How often the log is synced to disk if `ingester.walSync` is `interval`."
+        ),
+        ConfigurationKey(
+            "ingester.flushDelay",
+            \.roles.ingestion.flushDelay,
+            .milliseconds(.zero...Duration.seconds(3600)),
+            for: ingesters,
+            """
+            How long after its end a window is flushed, so that delayed samples are still included. The flushes \
+            of tenants are spread over a 24th of `ingester.blockDuration`, at most 5 min.
+            """
+        ),
+        ConfigurationKey(
+            "ingester.keepFlushed",
+            \.roles.ingester.keeping.duration,
+            .milliseconds(.zero...Duration.seconds(86_400)),
+            for: ingesters,
+            """
+            How long flushed blocks stay on the local disk, so that they can be stored again if PostgreSQL \
+            loses them in a failover. It should be longer than standbys lag; 0 keeps none.
+            """
+        ),
+        ConfigurationKey(
+            "ingester.keepFlushedSize",
+            \.roles.ingester.keeping.maximumSize,
+            .integer(0...17_592_186_044_416),
+            for: ingesters,
+            "Most bytes of blocks that stay for `ingester.keepFlushed`; the oldest go first."
+        ),
+        ConfigurationKey(
+            "ingester.maxMemory",
+            \.roles.ingester.maxMemory,
+            .integer(0...17_592_186_044_416),
+            for: ingesters,
+            """
+            Bytes of memory that recent samples and their series may use; 0 is half of the memory of the machine \
+            or control group. From four fifths of it on, the oldest samples of the largest tenants are flushed \
+            early; near the limit, writes of tenants with more than their share are answered with status 503.
+            """
+        ),
+    ]
+}

@@ -1,0 +1,26 @@
+internal import ConfigurationText
+internal import Limits
+
+extension OverridesSettings {
+    static let keys = [
+        ConfigurationKey(
+            "limits.overridesFile",
+            \.overrides.file,
+            .optionalPath,
+            """
+            YAML file with limits of single tenants, `overrides: {tenant: {limit: value}}`. With a mistake in \
+            it, the process does not start. If the mistake comes later, the tenant keeps its previous limits, \
+            and `engram_overrides_reload_failed` is 1.
+            """
+        ),
+        ConfigurationKey(
+            "limits.overridesReloadInterval",
+            \.overrides.reloadInterval,
+            .duration(.milliseconds(100)...Duration.seconds(3600)),
+            """
+            How often the overrides file is checked for changes. Limits that the overrides API has changed are \
+            read from the store at least as often.
+            """
+        ),
+    ]
+}

@@ -1,0 +1,106 @@
+internal import Assembly
+internal import ConfigurationText
+internal import Querying
+
+extension QuerierSettings {
+    private static let queriers: [Executable] = [.engram, .querier]
+
+    /// The section `querier`.
+    static let keys = [
+        ConfigurationKey(
+            "querier.roles",
+            \.roles.querier.roles,
+            .list(of: allRoles),
+            for: [.querier],
+            """
+            What the process does: `query` answers queries, `compact` merges blocks and removes those that are \
+            no longer needed, `rules` evaluates recording and alerting rules. `--roles` is short for \
+            `--querier-roles`.
+            """
+        ),
+        ConfigurationKey(
+            "querier.timeout",
+            \.roles.querying.timeout,
+            .milliseconds(.seconds(1)...Duration.seconds(3600)),
+            for: queriers,
+            "Longest time of a query; the `timeout` parameter of a request can only shorten it."
+        ),
+        ConfigurationKey(
+            "querier.lookbackDelta",
+            \.roles.querying.lookbackDelta,
+            .milliseconds(.seconds(1)...Duration.seconds(86_400)),
+            for: queriers,
+            "How far back an instant selector looks for the newest sample of a series."
+        ),
+        ConfigurationKey(
+            "querier.maxSamples",
+            \.roles.querying.maximumSamples,
+            .integer(1000...10_000_000_000),
+            for: queriers,
+            "Samples that one query may have in memory at the same time."
+        ),
+        ConfigurationKey(
+            "querier.maxQueryMemory",
+            \.roles.querying.maximumQueryMemory,
+            .integer(1_048_576...1_099_511_627_776),
+            for: queriers,
+            "Bytes of memory that one query may use; a query that needs more fails with status 422."
+        ),
+        ConfigurationKey(
+            "querier.maxMemory",
+            \.roles.querying.maximumMemory,
+            .integer(1_048_576...17_592_186_044_416),
+            for: queriers,
+            "Bytes of memory that all queries of the process together may use."
+        ),
+        ConfigurationKey(
+            "querier.cacheSize",
+            \.roles.querying.cacheSize,
+            .integer(0...1_099_511_627_776),
+            for: queriers,
+            """
+            Bytes of decompressed pages of blocks that stay in memory for later queries. The directories of \
+            blocks take up to a quarter as much in addition, and so do the cached results of range queries. Filters \
+            that tell which pages have a label value take up to an eighth.
+            """
+        ),
+        ConfigurationKey(
+            "querier.diskCacheSize",
+            \.roles.querier.diskCacheSize,
+            .integer(0...17_592_186_044_416),
+            for: queriers,
+            """
+            Bytes of blocks, as stored, that stay in files of `data.directory`/block-cache, also after a \
+            restart; 0 is no such cache, and otherwise it is at least 16777216. Data of deleted tenants \
+            leaves it by age.
+            """
+        ),
+        ConfigurationKey(
+            "querier.maxConcurrent",
+            \.roles.querying.maximumConcurrent,
+            .integer(1...10_000),
+            for: queriers,
+            """
+            Queries that one process runs at the same time; further ones wait. A tenant without a running query \
+            does not wait for those of others.
+            """
+        ),
+        ConfigurationKey(
+            "querier.tenantFederation",
+            \.roles.querier.allowsFederation,
+            .boolean,
+            for: queriers,
+            """
+            Whether a request may read the data of several tenants, which the header `X-Scope-OrgID` names as `a|b`. \
+            If clients can choose the header themselves, switch it off.
+            """
+        ),
+        ConfigurationKey(
+            "querier.slowQuery",
+            \.roles.querier.slowQuery,
+            .duration(.zero...Duration.seconds(3600)),
+            for: queriers,
+            "Queries that take at least this long get a line in the log, with what took the time; 0 logs none."
+        ),
+    ]
+}

@@ -1,0 +1,84 @@
+package import ConfigurationText
+
+/// RPC between the processes of a cluster.
+package struct RPCSettings: Sendable, Equatable {
+    package var listen = NetworkAddress(host: "0.0.0.0", port: 9021)
+    /// This and the next two are set together, or not at all.
+    package var tlsCertificateFile = ""
+    package var tlsKeyFile = ""
+    package var tlsTrustRootsFile = ""
+    /// The expected name in certificates; empty expects the host of the address.
+    package var tlsServerName = ""
+    /// Whether calls without TLS may leave the machine.
+    package var plaintext = false
+
+    /// Whether calls use TLS.
+    package var hasTLS: Bool { !tlsCertificateFile.isEmpty }
+
+    /// What an operator has to do before calls can leave the machine.
+    package static let remedy =
+        "set rpc.tlsCertificateFile, rpc.tlsKeyFile and rpc.tlsTrustRootsFile; or set rpc.plaintext to true "
+        + "if no one else has access to the network"
+
+    static let keys = [
+        ConfigurationKey(
+            "rpc.listen",
+            \.rpc.listen,
+            .address,
+            for: [.ingester],
+            """
+            Address and port on which distributors and queriers reach this ingester. An address other than \
+            loopback needs the TLS files, or `rpc.plaintext`.
+            """
+        ),
+        ConfigurationKey(
+            "rpc.tlsCertificateFile",
+            \.rpc.tlsCertificateFile,
+            .optionalPath,
+            for: Executable.cluster,
+            """
+            PEM file with the certificate of this process, and with any intermediate certificates. Together \
+            with `rpc.tlsKeyFile` and `rpc.tlsTrustRootsFile` it turns on TLS 1.3 with certificates on both \
+            ends; see docs/tls.md. Changed files are loaded within seconds, without a restart.
+            """
+        ),
+        ConfigurationKey(
+            "rpc.tlsKeyFile",
+            \.rpc.tlsKeyFile,
+            .optionalPath,
+            for: Executable.cluster,
+            "PEM file with the private key of the certificate, without a passphrase."
+        ),
+        ConfigurationKey(
+            "rpc.tlsTrustRootsFile",
+            \.rpc.tlsTrustRootsFile,
+            .optionalPath,
+            for: Executable.cluster,
+            """
+            PEM file with the certificate authorities that are trusted. Anyone with a certificate from one of \
+            them can write and read, so use an authority that issues certificates for this cluster only.
+            """
+        ),
+        ConfigurationKey(
+            "rpc.tlsServerName",
+            \.rpc.tlsServerName,
+            .name(orEmpty: true),
+            for: [.distributor, .querier],
+            """
+            The name that the certificate of every ingester must have; useful if their addresses change. \
+            Without it, a certificate must have the host or the IP address of `ring.advertise`.
+            """
+        ),
+        ConfigurationKey(
+            "rpc.plaintext",
+            \.rpc.plaintext,
+            .boolean,
+            for: Executable.cluster,
+            """
+            Whether calls without TLS may leave this machine. If it is false and there are no TLS files, \
+            ingesters can only be reached on loopback. If it is true and there are TLS files, an ingester \
+            accepts calls with and without TLS, so that a running cluster can change to TLS.
+            """
+        ),
+    ]
+}

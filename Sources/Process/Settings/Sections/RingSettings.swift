@@ -1,0 +1,72 @@
+internal import Assembly
+internal import ClusterMembership
+package import ConfigurationText
+
+/// Where an ingester is; the settings of the whole ring are `MembershipSettings`.
+package struct RingSettings: Sendable, Equatable {
+    /// Empty if the ingester is in no zone.
+    package var zone = ""
+    /// Always set in a loaded configuration.
+    ///
+    /// Port 0 is the port that the system chose for ``RPCSettings/listen``.
+    package var advertise: NetworkAddress?
+
+    static let keys = [
+        ConfigurationKey(
+            "ring.replicationFactor",
+            \.roles.membership.replicationFactor,
+            .integer(1...8),
+            """
+            Ingesters that have a copy of each series; more than half of them must acknowledge a write. It must \
+            be the same in every process. `engram` has only one ingester, so it accepts only 1.
+            """
+        ),
+        ConfigurationKey(
+            "ring.instanceID",
+            \.roles.instanceID,
+            .name(orEmpty: false),
+            for: [.engram, .ingester],
+            default: "the host name",
+            "Name of this ingester in the ring. It must be unique, and the same after a restart."
+        ),
+        ConfigurationKey(
+            "ring.zone",
+            \.ring.zone,
+            .name(orEmpty: true),
+            for: [.ingester],
+            "Failure domain of this ingester; copies of a series go to different zones."
+        ),
+        ConfigurationKey(
+            "ring.advertise",
+            \.ring.advertise,
+            .optionalAddress,
+            for: [.ingester],
+            default: "the host of `rpc.listen`, or of the first network interface, and its port",
+            "Address at which other processes reach this ingester."
+        ),
+        ConfigurationKey(
+            "ring.heartbeatInterval",
+            \.roles.membership.heartbeatInterval,
+            .duration(.milliseconds(100)...Duration.seconds(60)),
+            for: [.ingester],
+            "How often an ingester sends a heartbeat to the ring."
+        ),
+        ConfigurationKey(
+            "ring.heartbeatTimeout",
+            \.roles.membership.heartbeatTimeout,
+            .duration(.seconds(1)...Duration.seconds(3600)),
+            for: Executable.cluster,
+            """
+            An ingester whose last heartbeat is older than this, by the clock of the database, gets no writes. \
+            It must be at least three times `ring.heartbeatInterval`.
+            """
+        ),
+        ConfigurationKey(
+            "ring.pollInterval",
+            \.roles.membership.pollInterval,
+            .duration(.milliseconds(100)...Duration.seconds(60)),
+            for: Executable.cluster,
+            "How often the ring is read from the store."
+        ),
+    ]
+}

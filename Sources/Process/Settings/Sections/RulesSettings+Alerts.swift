@@ -1,0 +1,76 @@
+internal import AlertSending
+internal import ConfigurationText
+
+extension RulesSettings {
+    /// The keys of what sends alerts.
+    static let alertKeys = [
+        ConfigurationKey(
+            "rules.externalLabels",
+            \.rules.externalLabels,
+            .labels,
+            for: rulers,
+            """
+            Labels that alerts get before they are sent, unless they have them; templates see them as \
+            `$externalLabels`. `limits.externalLabels` adds labels for single tenants.
+            """
+        ),
+        ConfigurationKey(
+            "rules.alertmanagers",
+            \.alerts.alertmanagers,
+            .alertmanagers,
+            for: rulers,
+            holdsSecret: true,
+            """
+            URLs of Alertmanagers, such as `http://alertmanager:9093`, perhaps with a path, a user and a password. \
+            Each gets all alerts, also each address behind a name. `dns+HOST:PORT` is the same; \
+            `dnssrv+_web._tcp.alertmanager` finds hosts and ports in SRV records. Names are looked up again every 15 \
+            seconds. Alerts wait while an Alertmanager does not answer.
+            """
+        ),
+        ConfigurationKey(
+            "rules.alertmanagerTokenFile",
+            \.alerts.alertmanagerTokenFile,
+            .optionalPath,
+            for: rulers,
+            "File with the bearer token for all Alertmanagers. It is read again when it changes."
+        ),
+        ConfigurationKey(
+            "rules.webhooks",
+            \.alerts.webhooks,
+            .webhooks,
+            for: rulers,
+            holdsSecret: true,
+            """
+            URLs that get alerts without an Alertmanager, in the JSON of its webhooks. Each is told when an alert \
+            begins to fire or is resolved.
+            """
+        ),
+        ConfigurationKey(
+            "rules.tlsTrustRootsFile",
+            \.alerts.tlsTrustRootsFile,
+            .optionalPath,
+            for: rulers,
+            """
+            PEM file with certificate authorities that are trusted beside those of the system when alerts are sent. \
+            Changed files are loaded without a restart.
+            """
+        ),
+        ConfigurationKey(
+            "rules.tlsCertificateFile",
+            \.alerts.tlsCertificateFile,
+            .optionalPath,
+            for: rulers,
+            """
+            PEM file with the certificate for Alertmanagers and webhooks that ask for one, and with any intermediate \
+            certificates.
+            """
+        ),
+        ConfigurationKey(
+            "rules.tlsKeyFile",
+            \.alerts.tlsKeyFile,
+            .optionalPath,
+            for: rulers,
+            "PEM file with the private key of the certificate, without a passphrase."
+        ),
+    ]
+}

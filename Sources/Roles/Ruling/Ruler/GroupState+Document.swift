@@ -1,0 +1,67 @@
+internal import ClusterInterface
+internal import Foundation
+internal import Logging
+internal import MetricsModel
+
+/// The JSON in which the store keeps what the evaluation of a group remembers.
+extension GroupState {
+    init(document: String) throws {
+        let decoder = JSONDecoder()
+        // Values of alerts may be infinite or NaN.
+        decoder.nonConformingFloatDecodingStrategy = .convertFromString(
+            positiveInfinity: "+Inf",
+            negativeInfinity: "-Inf",
+            nan: "NaN"
+        )
+        self = try decoder.decode(GroupState.self, from: Data(document.utf8))
+    }
+
+    var document: String {
+        get throws {
+            let encoder = JSONEncoder()
+            encoder.nonConformingFloatEncodingStrategy = .convertToString(
+                positiveInfinity: "+Inf",
+                negativeInfinity: "-Inf",
+                nan: "NaN"
+            )
+            return String(decoding: try encoder.encode(self), as: UTF8.self)
+        }
+    }
+}
+
+extension RuleStore {
+    /// What the evaluations of groups remember; states that are not understood are logged and left out.
+    ///
+    /// - Parameters:
+    ///   - tenant: nil for the groups of all tenants.
+    ///   - isWanted: Says which groups are read.
+    func groupStates(
+        of tenant: TenantID?,
+        logger: Logger,
+        where isWanted: (RuleGroupKey) -> Bool
+    ) async throws -> [RuleGroupKey: GroupState] {
+        var states: [RuleGroupKey: GroupState] = [:]
+        for row in try await ruleStates(of: tenant) where isWanted(row.key) {
+            do {
+                states[row.key] = try GroupState(document: row.document)
+            } catch {
+                logger.warning(
+                    "the stored state of a rule group is not understood and ignored",
+                    metadata: row.key.metadata(error)
+                )
+            }
+        }
+        return states
+    }
+}
+
+extension RuleGroupKey {
+    /// The group, and an error if there is one, for a line in the log.
+    func metadata(_ error: Any? = nil) -> Logger.Metadata {
+        var metadata: Logger.Metadata = [
+            "tenant": "\(tenant.name)", "namespace": "\(namespace)", "group": "\(name)",
+        ]
+        if let error { metadata["error"] = "\(error)" }
+        return metadata
+    }
+}

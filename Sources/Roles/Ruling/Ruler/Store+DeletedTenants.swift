@@ -1,0 +1,30 @@
+internal import ClusterInterface
+package import MetricsModel
+
+extension DeletionStore {
+    /// How far the clock of a process that takes a deletion request may be behind that of the store, in milliseconds.
+    private static var clockTolerance: Int64 { 3_600_000 }
+
+    /// Whether the deletion of the whole tenant was requested at a time or later.
+    func isDeleted(_ tenant: TenantID, since time: Int64) async throws -> Bool {
+        // Such a deletion ends at the time of its request.
+        let range = TimeRange(start: time - Self.clockTolerance, end: .max)
+        return try await deletions(of: tenant, overlapping: range).contains {
+            $0.selectors.isEmpty && $0.requestedAt >= time
+        }
+    }
+}
+
+extension RuleStore {
+    /// Deletes all groups of a tenant; their history stays.
+    package func deleteRuleGroups(of tenant: TenantID) async throws {
+        let keys = try await ruleGroups(of: tenant).map(\.key)
+        guard !keys.isEmpty else { return }
+        try await writeRuleGroups(
+            keys.reduce(into: [:]) { $0[$1] = "" },
+            of: tenant,
+            author: "the deletion of the tenant",
+            maximumCount: 0
+        )
+    }
+}

@@ -1,0 +1,122 @@
+package import ClusterInterface
+package import Logging
+internal import MetricsModel
+internal import PromQL
+internal import Synchronization
+
+/// The rule groups in the store, as this process has last read them.
+package final class StoredRules: Sendable {
+    private struct State {
+        var groups: [RuleGroupKey: RuleGroup] = [:]
+        /// When each of them was written.
+        var storedAt: [RuleGroupKey: Int64] = [:]
+        /// The version of the newest row that was read.
+        var version: Int64 = 0
+        /// Whether all rows have been read once.
+        var isRead = false
+        var isChanged = false
+        var isAway = false
+        /// The store's term before all rows were last read.
+        var term: String?
+    }
+
+    /// Largest number of rows of one statement.
+    private static let pageSize = 1000
+
+    private let store: any RuleStore
+    private let logger: Logger
+    private let state = Mutex(State())
+
+    package init(store: any RuleStore, logger: Logger) {
+        self.store = store
+        self.logger = logger
+    }
+
+    var groups: [RuleGroupKey: RuleGroup] { state.withLock { $0.groups } }
+
+    /// The groups, and when each was written.
+    var snapshot: (groups: [RuleGroupKey: RuleGroup], storedAt: [RuleGroupKey: Int64]) {
+        state.withLock { ($0.groups, $0.storedAt) }
+    }
+
+    /// Whether ``groups`` has all groups that there were at some time.
+    var isRead: Bool { state.withLock { $0.isRead } }
+
+    /// Whether groups have changed since the last call.
+    func takeChange() -> Bool {
+        state.withLock { state in
+            defer { state.isChanged = false }
+            return state.isChanged
+        }
+    }
+
+    /// Reads changes; while the store does not answer, the groups stay as they are.
+    package func poll() async {
+        do {
+            try await readAllInNewTerm()
+            while true {
+                let version = state.withLock { $0.version }
+                let rows = try await store.ruleGroups(changedAfter: version, limit: Self.pageSize)
+                take(rows)
+                if rows.count < Self.pageSize { break }
+            }
+            state.withLock { state in
+                state.isAway = false
+                if !state.isRead { state.isChanged = true }
+                state.isRead = true
+            }
+        } catch {
+            let wasAway = state.withLock { state in
+                defer { state.isAway = true }
+                return state.isAway
+            }
+            guard !wasAway else { return }
+            logger.warning(
+                "rules cannot be read from the store, the known ones stay in force",
+                metadata: ["error": "\(error)"]
+            )
+        }
+    }
+
+    /// Replaces all groups if the store may have gone back, and lost some of them.
+    private func readAllInNewTerm() async throws {
+        let term = StoreTerm(of: store).current
+        guard state.withLock({ $0.term != term }) else { return }
+        var rows: [RuleGroupRow] = []
+        while true {
+            let version = rows.last?.version ?? 0
+            let page = try await store.ruleGroups(changedAfter: version, limit: Self.pageSize)
+            rows += page
+            if page.count < Self.pageSize { break }
+        }
+        take(rows, replacingAll: true)
+        state.withLock { $0.term = term }
+    }
+
+    private func take(_ rows: [RuleGroupRow], replacingAll: Bool = false) {
+        let groups = rows.map { row -> (RuleGroupRow, RuleGroup?) in
+            guard !row.document.isEmpty else { return (row, nil) }
+            do throws(RuleFileError) {
+                return (row, try RuleGroupDocument(yaml: row.document, features: .all).group)
+            } catch {
+                logger.warning(
+                    "a stored rule group is not understood and ignored",
+                    metadata: [
+                        "tenant": "\(row.key.tenant.name)", "namespace": "\(row.key.namespace)",
+                        "group": "\(row.key.name)", "error": "\(error)",
+                    ]
+                )
+                return (row, nil)
+            }
+        }
+        state.withLock { state in
+            if replacingAll { (state.groups, state.version, state.isChanged) = ([:], 0, true) }
+            for (row, group) in groups where row.version > state.version {
+                state.groups[row.key] = group
+                state.storedAt[row.key] = group == nil ? nil : row.changedAt
+                state.version = row.version
+                state.isChanged = true
+            }
+        }
+    }
+}

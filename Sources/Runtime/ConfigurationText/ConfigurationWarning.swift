@@ -1,0 +1,26 @@
+/// Something in a file that is accepted, but may not do what its author expects.
+package struct ConfigurationWarning: Sendable, Equatable, CustomStringConvertible {
+    /// The first place, such as `overrides.team-a.ingestion_rate`.
+    package let key: String
+    package let source: ValueSource
+    /// Further places of the file with the same.
+    package internal(set) var furtherPlaces = 0
+    /// What it means here, and the line to write instead.
+    package let text: String
+
+    package init(key: String, source: ValueSource, text: String) {
+        self.key = key
+        self.source = source
+        self.text = text
+    }
+
+    package var description: String {
+        let more =
+            switch furtherPlaces {
+            case 0: ""
+            case 1: " and 1 more place"
+            default: " and \(furtherPlaces) more places"
+            }
+        return "\(key) in \(source)\(more): \(text)"
+    }
+}

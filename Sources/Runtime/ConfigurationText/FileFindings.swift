@@ -1,0 +1,44 @@
+internal import YAMLCoding
+
+/// What is wrong with a file and what needs attention, collected so that people hear of everything at once.
+package struct FileFindings {
+    /// Further mistakes are only counted.
+    static let maximumCount = MessageLimits.maximumCount
+
+    package private(set) var warnings: [ConfigurationWarning] = []
+    /// All mistakes, also those that are only counted.
+    package private(set) var mistakeCount = 0
+    private var mistakes: [ConfigurationError] = []
+    /// Positions in ``warnings`` by their texts.
+    private var known: [String: Int] = [:]
+
+    package init() {}
+
+    package mutating func add(_ mistake: @autoclosure () -> ConfigurationError) {
+        mistakeCount += 1
+        if mistakes.count < Self.maximumCount { mistakes.append(mistake()) }
+    }
+
+    /// Adds a warning; the same text for several places of the file is one warning.
+    package mutating func warn(_ key: String, _ source: ValueSource, _ text: String) {
+        if let index = known[text] {
+            warnings[index].furtherPlaces += 1
+        } else {
+            known[text] = warnings.count
+            warnings.append(ConfigurationWarning(key: key, source: source, text: text))
+        }
+    }
+
+    /// One error for all mistakes; nil if there are none.
+    package var error: ConfigurationError? {
+        guard let first = mistakes.first else { return nil }
+        guard mistakeCount > 1 else { return first }
+        // Mistakes without a line, which are not of a file, come first.
+        let sorted = mistakes.enumerated()
+            .sorted { ($0.element.line ?? 0, $0.offset) < ($1.element.line ?? 0, $1.offset) }
+        return .several(sorted.map(\.element), count: mistakeCount)
+    }
+
+    /// - Throws: ``error``.
+    package func check() throws(ConfigurationError) { if let error { throw error } }
+}

@@ -1,0 +1,39 @@
+/// One property of some settings as text: how it is read, checked and written.
+package struct PropertyText<Settings>: Sendable {
+    /// The placeholder for the value in `--help`, such as `DURATION`.
+    package let placeholder: String
+    /// What is accepted: type and range.
+    package let expectation: String
+    package let form: ValueForm
+    /// Reads a text into the property.
+    package let assign: @Sendable (String, inout Settings) throws(ValueRefusal) -> Void
+    /// The value in some settings as text, without passwords.
+    package let text: @Sendable (Settings) -> String
+
+    package init<Value>(
+        _ path: any WritableKeyPath<Settings, Value> & Sendable,
+        _ type: ValueType<Value>
+    ) {
+        placeholder = type.placeholder
+        expectation = type.expectation
+        form = type.form
+        assign = { text, settings throws(ValueRefusal) in
+            settings[keyPath: path] = try type.parse(text)
+        }
+        text = { type.format($0[keyPath: path]) }
+    }
+
+    /// The same property of settings that are a part of others.
+    package init<Part>(
+        _ path: any WritableKeyPath<Settings, Part> & Sendable,
+        _ property: PropertyText<Part>
+    ) {
+        placeholder = property.placeholder
+        expectation = property.expectation
+        form = property.form
+        assign = { text, settings throws(ValueRefusal) in
+            try property.assign(text, &settings[keyPath: path])
+        }
+        text = { property.text($0[keyPath: path]) }
+    }
+}

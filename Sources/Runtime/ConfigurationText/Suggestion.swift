@@ -1,0 +1,38 @@
+/// Finds the name that a mistyped one was probably meant to be.
+package enum Suggestion {
+    /// Longest name that is compared, bytes: comparing takes time, and no real name is longer.
+    private static let maximumSize = 128
+
+    /// The closest candidate; nil if none is close.
+    ///
+    /// A candidate is close if its edit distance is at most 2 or a quarter of the length. A name that is the end of exactly
+    /// one candidate, such as a key without its section, finds that one.
+    package static func closest(to name: String, among candidates: [String]) -> String? {
+        guard name.utf8.count <= maximumSize else { return nil }
+        let limit = max(2, name.count / 4)
+        let near = candidates.map { (candidate: $0, distance: distance(name, $0)) }
+            .filter { $0.distance <= limit }
+            .min { ($0.distance, $0.candidate) < ($1.distance, $1.candidate) }
+        if let near { return near.candidate }
+        let bare = name.drop { $0 == "-" }
+        guard bare.count >= 4 else { return nil }
+        let endings = candidates.filter { $0.hasSuffix(bare) }
+        return endings.count == 1 ? endings[0] : nil
+    }
+
+    /// The Levenshtein distance, letter case ignored.
+    static func distance(_ left: String, _ right: String) -> Int {
+        let left = Array(left.lowercased().utf8)
+        let right = Array(right.lowercased().utf8)
+        var previous = Array(0...right.count)
+        for (row, byte) in left.enumerated() {
+            var current = [row + 1]
+            for (column, other) in right.enumerated() {
+                let substitution = previous[column] + (byte == other ? 0 : 1)
+                current.append(min(substitution, previous[column + 1] + 1, current[column] + 1))
+            }
+            previous = current
+        }
+        return previous[right.count]
+    }
+}

@@ -1,0 +1,88 @@
+internal import MetricsModel
+package import YAMLCoding
+
+/// Values of limits that are lists or mappings inside each other.
+///
+/// They are YAML in the overrides file, and one text (YAML or JSON) in the other sources of the configuration.
+package enum StructuredValue {
+    /// Largest depth of nesting.
+    package static let maximumDepth = 8
+    /// Largest size of a value as text, bytes.
+    private static let maximumSize = 1 << 20
+    /// A text in a file is read once for each tenant that has it, so its own aliases must not multiply it much.
+    private static let limits = YAMLLimits(
+        maximumNodeCount: 50_000,
+        maximumRepeatedSize: maximumSize
+    )
+
+    /// Why a value is refused, and where in it.
+    package static func refusal(_ place: String, _ problem: String) -> ValueRefusal {
+        ValueRefusal(reason: "\(place) \(problem)")
+    }
+
+    /// The entries of a list; none if the text is empty or null.
+    package static func list(of text: String) throws(ValueRefusal) -> [YAMLNode] {
+        guard let root = try root(of: text) else { return [] }
+        guard let sequence = root.sequence else {
+            throw ValueRefusal(reason: "expected a list")
+        }
+        return sequence
+    }
+
+    /// The outermost node; nil if the text is empty or null.
+    package static func root(of text: String) throws(ValueRefusal) -> YAMLNode? {
+        guard text.utf8.count <= maximumSize else {
+            throw ValueRefusal(reason: "it has more than \(maximumSize) bytes")
+        }
+        do throws(YAMLError) {
+            return try YAMLReader.document(in: text, limits: limits)
+        } catch {
+            throw refusal("it is not YAML:", error.description)
+        }
+    }
+
+    /// The entries of a mapping; none for null.
+    package static func mapping(
+        _ node: YAMLNode,
+        _ place: String
+    ) throws(ValueRefusal) -> [(name: String, value: YAMLNode)] {
+        guard let mapping = node.isNull ? [] : node.mapping else {
+            throw refusal(place, "is not a mapping of names to values")
+        }
+        return mapping.map { ($0.name, $0.value) }
+    }
+
+    /// The text of a scalar; empty for null.
+    package static func word(_ node: YAMLNode, _ place: String) throws(ValueRefusal) -> String {
+        guard let text = node.text else { throw refusal(place, "is not a single value") }
+        return text
+    }
+
+    /// A text in quotes that JSON and YAML read in the same way, whatever is in it.
+    package static func quoted(_ text: String) -> String {
+        text.jsonQuoted {
+            (0x7F...0x9F).contains($0.value) || [0x2028, 0x2029, 0xFEFF].contains($0.value)
+        }
+    }
+
+    /// A node of the overrides file as the one text that other sources have; nil if it is nested too deeply.
+    static func text(of node: YAMLNode, depth: Int = 0) -> String? {
+        guard depth <= maximumDepth else { return nil }
+        if let text = node.text {
+            // The whole value may be one text in the file too.
+            return depth == 0 ? text : node.isNull ? "null" : quoted(text)
+        }
+        if let sequence = node.sequence {
+            let items = sequence.map { text(of: $0, depth: depth + 1) }
+            guard items.allSatisfy({ $0 != nil }) else { return nil }
+            return "[" + items.compactMap(\.self).joined(separator: ",") + "]"
+        }
+        guard let mapping = node.mapping else { return nil }
+        var items: [String] = []
+        for entry in mapping {
+            guard let value = text(of: entry.value, depth: depth + 1) else { return nil }
+            items.append(quoted(entry.name) + ":" + value)
+        }
+        return "{" + items.joined(separator: ",") + "}"
+    }
+}

@@ -1,0 +1,74 @@
+/// How the text of one kind of value is read, checked and written.
+package struct ValueType<Value: Sendable>: Sendable {
+    /// The placeholder for the value in `--help`, such as `DURATION`.
+    package let placeholder: String
+    /// What is accepted, for the documentation and for refusals: `a duration from 0 to 30d`.
+    package let expectation: String
+    package let form: ValueForm
+    /// Reads a text, or says why it is refused.
+    package let parse: @Sendable (String) throws(ValueRefusal) -> Value
+    /// Writes a value as ``parse`` reads it.
+    package let format: @Sendable (Value) -> String
+
+    /// A type that gives its own reasons for refusals.
+    package init(
+        _ placeholder: String,
+        _ expectation: String,
+        _ form: ValueForm,
+        parse: @escaping @Sendable (String) throws(ValueRefusal) -> Value,
+        format: @escaping @Sendable (Value) -> String
+    ) {
+        self.placeholder = placeholder
+        self.expectation = expectation
+        self.form = form
+        self.parse = parse
+        self.format = format
+    }
+
+    /// A type whose refusals say what is expected.
+    package init(
+        _ placeholder: String,
+        _ expectation: String,
+        _ form: ValueForm = .text,
+        read: @escaping @Sendable (String) -> Value?,
+        format: @escaping @Sendable (Value) -> String
+    ) {
+        self.init(
+            placeholder,
+            expectation,
+            form,
+            parse: { text throws(ValueRefusal) in
+                guard let value = read(text) else {
+                    throw ValueRefusal(reason: "expected \(expectation)")
+                }
+                return value
+            },
+            format: format
+        )
+    }
+}
+
+/// How YAML and JSON write a kind of value.
+package enum ValueForm: Sendable {
+    case text
+    case number
+    /// A number of bytes, or a text with a unit.
+    case size
+    case boolean
+    /// A text; unlike other texts, durations have an order.
+    case duration
+    /// A list of words, or one text with commas between them.
+    case list
+    /// Lists and mappings inside each other.
+    case structure
+}
+
+/// Why a text is not a value of its type.
+package struct ValueRefusal: Error {
+    /// Follows the key and the value in the message.
+    package let reason: String
+
+    package init(reason: String) {
+        self.reason = reason
+    }
+}

@@ -1,0 +1,12 @@
+/// Whole numbers as people and programs write them: `1000000`, `1e+06`, `50000.0`.
+package enum WholeNumber {
+    /// - Parameter roundingUp: Whether a number with a fraction is read too, as the next whole one.
+    package static func parse(_ text: String, roundingUp: Bool = false) -> Int? {
+        if let number = Int(text) { return number }
+        // The type Double would also read hexadecimal numbers and words such as "infinity".
+        guard text.utf8.allSatisfy({ "0123456789.eE+-".utf8.contains($0) }),
+            let number = Double(text)
+        else { return nil }
+        return Int(exactly: roundingUp ? number.rounded(.up) : number)
+    }
+}

@@ -1,0 +1,62 @@
+internal import ClusterInterface
+internal import ConfigurationText
+
+/// Which limits the overrides API may change, and their greatest values: the sections `api_allowed_limits`,
+/// `hard_limits` and `hard_overrides` of the overrides file.
+package struct OverridesPolicy: Sendable, Equatable {
+    /// Names of the limits that may be changed.
+    var allowed: Set<String> = []
+    /// Greatest values for every tenant, as text, by name of the limit.
+    var hardLimits: [String: String] = [:]
+    /// Greatest values of single tenants, which replace those for every tenant.
+    var hardOverrides: [String: [String: String]] = [:]
+
+    /// The greatest value, if a tenant's value is beyond it.
+    ///
+    /// - Parameter text: A valid value of the limit.
+    func exceeded(by text: String, _ key: LimitKey, of tenant: String) -> String? {
+        guard let limit = hardOverrides[tenant]?[key.name] ?? hardLimits[key.name],
+            let greatest = Self.magnitude(limit, key), let value = Self.magnitude(text, key)
+        else { return nil }
+        return value > greatest ? limit : nil
+    }
+
+    /// The sections as the file has them; empty if there are none.
+    func yaml(_ names: LimitNames) -> String {
+        var text = ""
+        if !hardLimits.isEmpty {
+            text +=
+                names.section("hardLimits") + ":\n" + Self.lines(hardLimits, names, indent: "  ")
+        }
+        let tenants = hardOverrides.filter { !$0.value.isEmpty }.sorted { $0.key < $1.key }
+        if !tenants.isEmpty { text += names.section("hardOverrides") + ":\n" }
+        for (tenant, limits) in tenants {
+            text += "  \(YAMLScalar.text(tenant)):\n" + Self.lines(limits, names, indent: "    ")
+        }
+        let allowed = LimitKey.all.filter { self.allowed.contains($0.name) }
+            .map { names.name(of: $0) }
+        if !allowed.isEmpty {
+            text += names.section("apiAllowedLimits")
+            text += ": [" + allowed.joined(separator: ", ") + "]\n"
+        }
+        return text
+    }
+
+    private static func lines(
+        _ texts: [String: String],
+        _ names: LimitNames,
+        indent: String
+    ) -> String {
+        LimitKey.all.compactMap { key in
+            texts[key.name].map { "\(indent)\(names.name(of: key)): \(YAMLScalar.text($0))\n" }
+        }.joined()
+    }
+
+    /// A number or a duration for comparison; 0 is the greatest value if it means no limit.
+    private static func magnitude(_ text: String, _ key: LimitKey) -> Int64? {
+        let value =
+            key.property.form == .duration
+            ? DurationText.parse(text)?.milliseconds : Int64(text)
+        return value == 0 && key.definition.isUnlimitedAtZero ? .max : value
+    }
+}

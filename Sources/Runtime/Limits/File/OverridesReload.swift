@@ -1,0 +1,44 @@
+internal import ConfigurationText
+
+/// Decides what to do after the overrides file has been read again.
+///
+/// It compares the whole content, and so notices every change, whatever the file's time, size and symbolic links.
+struct OverridesReload {
+    /// The result of reading the file.
+    enum Look: Equatable {
+        case content([UInt8])
+        case unreadable(ConfigurationError)
+    }
+
+    enum Effect: Equatable {
+        /// Nothing has changed.
+        case none
+        /// Put the new limits in force.
+        case apply(TenantOverrides)
+        /// Keep the limits as they are, and report the error; this comes once for each change of the file.
+        case refuse(ConfigurationError)
+    }
+
+    private var last: Look?
+
+    /// - Parameter content: The content that the limits in force were read from.
+    init(content: [UInt8]?) { last = content.map(Look.content) }
+
+    /// - Parameter read: Reads and checks the bytes of a file.
+    mutating func handle(
+        _ look: Look,
+        read: ([UInt8]) throws(ConfigurationError) -> TenantOverrides
+    ) -> Effect {
+        guard look != last else { return .none }
+        last = look
+        switch look {
+        case .unreadable(let error): return .refuse(error)
+        case .content(let bytes):
+            do throws(ConfigurationError) {
+                return .apply(try read(bytes))
+            } catch {
+                return .refuse(error)
+            }
+        }
+    }
+}

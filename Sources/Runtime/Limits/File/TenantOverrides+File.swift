@@ -1,0 +1,76 @@
+package import ClusterInterface
+package import ConfigurationText
+package import YAMLCoding
+
+extension TenantOverrides {
+    /// Largest file that is read, bytes; ten thousand tenants take less than a tenth of it.
+    static let maxSize = 16 << 20
+    /// Enough for ten thousand tenants that each merge all limits, with rules for relabelling.
+    package static let yamlLimits = YAMLLimits(
+        maximumNodeCount: 5_000_000,
+        maximumRepeatedSize: 128 << 20
+    )
+    /// Bytes of the file's text that a message repeats.
+    private static let quotedSize = 100
+
+    /// Reads the file at a path; if that is empty, no tenant has limits of its own.
+    package static func load(
+        path: String,
+        defaults: TenantLimits,
+        executable: Executable,
+        isStrategySet: Bool
+    ) throws(ConfigurationError) -> TenantOverrides {
+        guard !path.isEmpty else {
+            return TenantOverrides(defaults: defaults, executable: executable)
+        }
+        return try TenantOverrides(
+            path: path,
+            bytes: YAMLFile.read(path, maxSize: maxSize),
+            defaults: defaults,
+            executable: executable,
+            isStrategySet: isStrategySet
+        )
+    }
+
+    /// Reads and checks the bytes of a file.
+    ///
+    /// Limits that other executables use are checked too, so that one file serves every process of a cluster.
+    ///
+    /// - Parameters:
+    ///   - path: For messages.
+    ///   - defaults: What a tenant has if the file does not say otherwise.
+    ///   - isStrategySet: Whether the configuration says what ingestion rates are for.
+    ///   - earlier: What the file said before. Tenants whose limits have a mistake now keep those; nil refuses the file.
+    /// - Throws: All mistakes, if the file changes nothing for tenants without one, or has some outside of tenants.
+    init(
+        path: String,
+        bytes: [UInt8],
+        defaults: TenantLimits,
+        executable: Executable,
+        isStrategySet: Bool = false,
+        after earlier: TenantOverrides? = nil
+    ) throws(ConfigurationError) {
+        var reader = OverridesReader(path: path, defaults: defaults, isStrategySet: isStrategySet)
+        if let root = try YAMLFile.document(in: bytes, path: path, limits: Self.yamlLimits) {
+            reader.read(root)
+        }
+        if earlier == nil || reader.isRefused { try reader.findings.check() }
+        var entries = reader.entries
+        for tenant in reader.refusedTenants { entries[tenant] = earlier?.fileEntry(of: tenant) }
+        self.init(
+            defaults: defaults,
+            executable: executable,
+            content: bytes,
+            entries: entries,
+            policy: reader.policy,
+            warnings: reader.findings.warnings,
+            mistakes: reader.findings.error
+        )
+        if let mistakes, let earlier, hasSameFile(as: earlier) { throw mistakes }
+    }
+
+    /// The start of a text for a message.
+    package static func short(_ text: String) -> String {
+        MessageLimits.excerpt(text, maximumSize: quotedSize)
+    }
+}

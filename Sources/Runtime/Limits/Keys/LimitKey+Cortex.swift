@@ -1,0 +1,56 @@
+internal import ClusterInterface
+internal import ConfigurationText
+
+/// Values that Cortex and Mimir accept, and that mean or allow something else here.
+extension LimitKey {
+    /// What a file says under a name of Cortex or Mimir.
+    struct CortexValue {
+        /// As the configuration writes it.
+        var text: String
+        /// What its author may not expect; nil if there is nothing.
+        var note: String?
+        /// What Cortex means by it, if that is another limit or none here.
+        var zero: LimitDefinition.CortexZero?
+    }
+
+    /// Reads a value as Cortex does; one that neither accepts stays as it is.
+    func cortexValue(_ text: String) -> CortexValue {
+        switch definition.value {
+        case .number(_, let range): number(text, in: range)
+        case .duration(_, let range): duration(text, in: range)
+        default: CortexValue(text: text)
+        }
+    }
+
+    private func number(_ text: String, in range: ClosedRange<Int>) -> CortexValue {
+        // Rates may have a fraction there.
+        guard let number = WholeNumber.parse(text, roundingUp: true) else {
+            return CortexValue(text: text)
+        }
+        if number < 0, definition.isNoneBelowZero { return CortexValue(text: "0") }
+        guard number <= range.upperBound else {
+            return greatest("\(range.upperBound)", insteadOf: text)
+        }
+        let zero = number == 0 ? definition.cortexZero : nil
+        return CortexValue(
+            text: "\(number)",
+            note: zero.map { zero in
+                let line = zero.instead.flatMap(Self.named)?.definition.externalName
+                return "0 means \(zero.here) here, and \(zero.inCortex) in Cortex; for that, "
+                    + (line.map { "write `\($0): true`" } ?? "delete the line")
+            },
+            zero: zero
+        )
+    }
+
+    private func duration(_ text: String, in range: ClosedRange<Duration>) -> CortexValue {
+        guard let duration = DurationText.parse(text), duration > range.upperBound else {
+            return CortexValue(text: text)
+        }
+        return greatest(DurationText.format(range.upperBound), insteadOf: text)
+    }
+
+    private func greatest(_ greatest: String, insteadOf text: String) -> CortexValue {
+        CortexValue(text: greatest, note: "\(text) counts as \(greatest), the greatest value here")
+    }
+}

@@ -1,0 +1,66 @@
+package import ClusterInterface
+package import ConfigurationText
+
+/// A limit of tenants as text: in the configuration, in overrides files and in the API.
+package struct LimitKey: Sendable {
+    package let definition: LimitDefinition
+    package let property: PropertyText<TenantLimits>
+
+    /// Every limit, in the order of the configuration.
+    package static let all = TenantLimits.definitions.map(LimitKey.init)
+
+    /// The limit that has a name in any of its spellings.
+    package static func named(_ name: String) -> LimitKey? { byName[name] }
+
+    /// All spellings of all limits, sorted.
+    package static let spellings = byName.keys.sorted()
+
+    private static let byName = Dictionary(
+        uniqueKeysWithValues: all.flatMap { key in key.definition.names.map { ($0, key) } }
+    )
+
+    private init(_ definition: LimitDefinition) {
+        self.definition = definition
+        property =
+            switch definition.value {
+            case .number(let path, let range): PropertyText(path, .integer(range))
+            case .duration(let path, let range): PropertyText(path, .milliseconds(range))
+            case .boolean(let path): PropertyText(path, .boolean)
+            case .choice(let path, let whenFalse, let whenTrue):
+                PropertyText(path, .choice(whenFalse: whenFalse, whenTrue: whenTrue))
+            case .words(let path, let allowed): PropertyText(path, .list(of: allowed))
+            case .labelName(let path): PropertyText(path, .labelName)
+            case .labelNames(let path): PropertyText(path, .labelNames)
+            case .labels(let path): PropertyText(path, .labels)
+            case .relabelRules(let path): PropertyText(path, .relabelRules)
+            case .labelSetLimits(let path): PropertyText(path, .labelSetLimits)
+            case .queryRejection(let path): PropertyText(path, .queryRejection)
+            }
+    }
+
+    /// The key in the section `limits`.
+    package var name: String { definition.name }
+
+    /// The executables that use the limit, `engram` first.
+    var executables: [Executable] {
+        [.engram]
+            + definition.roles.map { role in
+                switch role {
+                case .distributor: .distributor
+                case .ingester: .ingester
+                case .querier: .querier
+                }
+            }
+    }
+
+    /// The executables whose configuration has the limit: queriers need those on writes for the results of rules.
+    package var readers: [Executable] {
+        Executable.allCases.filter { executable in
+            executables.contains(executable)
+                || executable == .querier && executables.contains(.distributor)
+        }
+    }
+
+    /// Whether one value can be greater than another.
+    var isOrdered: Bool { property.form == .number || property.form == .duration }
+}

@@ -1,0 +1,24 @@
+internal import ClusterInterface
+
+/// The spelling of limits and sections in an overrides file; both are read.
+package enum LimitNames: Sendable {
+    /// As in the configuration: `ingestionRate`.
+    case own
+    /// As in Cortex: `ingestion_rate`.
+    case cortex
+
+    func name(of key: LimitKey) -> String {
+        switch self {
+        case .own: key.name
+        case .cortex: key.definition.externalName
+        }
+    }
+
+    /// - Parameter name: In our spelling.
+    func section(_ name: String) -> String {
+        switch self {
+        case .own: name
+        case .cortex: name.replacing(/[A-Z]/) { "_" + $0.output.lowercased() }
+        }
+    }
+}

@@ -1,0 +1,161 @@
+package import ClusterInterface
+internal import CoreMetrics
+package import MetricsModel
+internal import Synchronization
+internal import Telemetry
+
+/// The limits that are in force: the table that the roles read, and the overrides behind it.
+///
+/// Overrides come from the file and from the store. A change of one keeps what the other has.
+package final class LimitsInForce: Sendable {
+    /// Stored limits that this version does not fully understand.
+    struct Refused {
+        var tenant: TenantID
+        var version: Int64
+        var reasons: [String]
+    }
+
+    /// The state that changes work on, one after the other.
+    ///
+    /// Readers use a copy and do not wait.
+    private struct Work {
+        var overrides: TenantOverrides
+        var limits: [TenantID: TenantLimits]
+        var refused: Set<TenantID> = []
+    }
+
+    package let table: LimitsTable
+    private let work: Mutex<Work>
+    private let current: Mutex<TenantOverrides>
+    private let certainty = Mutex(Certainty())
+    private let hash = Gauge(
+        label: "engram_overrides_hash",
+        help:
+            "A number for the limits of single tenants; equal in all processes that have the same."
+    )
+
+    /// Whether the retention of a tenant is certain, which it must be before anything is deleted.
+    private struct Certainty {
+        /// Whether the limits in the store have been read.
+        var isStoreRead = false
+        var refused: Set<TenantID> = []
+    }
+
+    package init(_ overrides: TenantOverrides) {
+        let limits = Self.limits(of: overrides)
+        table = LimitsTable(defaults: overrides.defaults, overrides: limits)
+        work = Mutex(Work(overrides: overrides, limits: limits))
+        current = Mutex(overrides)
+        hash.record(Self.hash(of: overrides))
+    }
+
+    /// Whether the limits in the store have ever been read.
+    package var isStoreRead: Bool { certainty.withLock { $0.isStoreRead } }
+
+    package var overrides: TenantOverrides { current.withLock { $0 } }
+
+    /// The number of tenants with stored limits that this version does not fully understand.
+    var refusedTenants: Int { work.withLock { $0.refused.count } }
+
+    /// How long a tenant's samples are kept, in milliseconds; 0 keeps them for ever.
+    ///
+    /// Nothing is deleted before the limits in the store have been read, nor while those of the tenant are not fully
+    /// understood: they may ask for a longer retention.
+    package func retention(of tenant: TenantID) -> Int64 {
+        let isCertain = certainty.withLock { $0.isStoreRead && !$0.refused.contains(tenant) }
+        return isCertain ? table.limits(for: tenant).retentionMilliseconds : 0
+    }
+
+    /// Puts the overrides of a changed file in force, and keeps those of the store.
+    @Sendable package func apply(_ file: TenantOverrides) {
+        work.withLock { work in
+            var overrides = file
+            overrides.takeStored(of: work.overrides)
+            work.overrides = overrides
+            work.limits = Self.limits(of: overrides)
+            publish(work)
+        }
+    }
+
+    /// Puts rows of the store in force, unless newer ones are.
+    ///
+    /// - Parameter version: nil if these are only some rows of the store. If they are all rows, limits that came from
+    ///   the store up to this version are replaced, even by older rows, and removed if they have no row.
+    /// - Returns: Rows that are not fully understood.
+    func apply(
+        stored rows: [TenantOverridesRow],
+        replacingThrough version: Int64?
+    ) -> [Refused] {
+        work.withLock { work in
+            var refused: [Refused] = []
+            var isChanged = false
+            for row in rows {
+                let known = work.overrides.storedVersion(of: row.tenant.name)
+                guard row.version > known || known <= version ?? 0 && row.version != known else {
+                    continue
+                }
+                let reasons = work.overrides.setStored(
+                    row.document,
+                    version: row.version,
+                    of: row.tenant.name
+                )
+                work.refused.remove(row.tenant)
+                if !reasons.isEmpty {
+                    work.refused.insert(row.tenant)
+                    refused.append(
+                        Refused(tenant: row.tenant, version: row.version, reasons: reasons)
+                    )
+                }
+                Self.update(&work, row.tenant)
+                isChanged = true
+            }
+            if let version {
+                let present = Set(rows.map(\.tenant.name))
+                for name in work.overrides.storedTenants where !present.contains(name) {
+                    guard work.overrides.storedVersion(of: name) <= version,
+                        let tenant = try? TenantID(name)
+                    else { continue }
+                    work.overrides.removeStored(of: name)
+                    work.refused.remove(tenant)
+                    Self.update(&work, tenant)
+                    isChanged = true
+                }
+            }
+            if isChanged { publish(work) }
+            certainty.withLock { certainty in
+                certainty.isStoreRead = certainty.isStoreRead || version != nil
+                certainty.refused = work.refused
+            }
+            return refused
+        }
+    }
+
+    private static func update(_ work: inout Work, _ tenant: TenantID) {
+        work.limits[tenant] = work.overrides.limits(of: tenant.name)
+    }
+
+    private func publish(_ work: Work) {
+        table.replace(overrides: work.limits)
+        current.withLock { $0 = work.overrides }
+        hash.record(Self.hash(of: work.overrides))
+    }
+
+    /// A number that a metric can hold without loss.
+    private static func hash(of overrides: TenantOverrides) -> Int64 {
+        var text = overrides.yaml()
+        let fingerprint = text.withUTF8 {
+            Fingerprint(seed: TenantSeed(.anonymous), key: UnsafeRawBufferPointer($0))
+        }
+        return Int64(fingerprint.high >> 12)
+    }
+
+    private static func limits(of overrides: TenantOverrides) -> [TenantID: TenantLimits] {
+        var limits: [TenantID: TenantLimits] = [:]
+        for (name, own) in overrides.limits {
+            // The file was checked by the same rules for names.
+            guard let tenant = try? TenantID(name) else { continue }
+            limits[tenant] = own
+        }
+        return limits
+    }
+}

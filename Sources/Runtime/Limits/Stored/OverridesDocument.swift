@@ -1,0 +1,65 @@
+/// The stored limits of one tenant: a JSON object with the names that Cortex gives them.
+package struct OverridesDocument: Sendable, Equatable {
+    /// A limit with different values in two documents.
+    package struct Change: Sendable, Equatable {
+        package var name: String
+        /// The value in the earlier document as JSON; nil if it does not have the limit.
+        package var before: String?
+        /// The value in the later document, likewise.
+        package var after: String?
+    }
+
+    /// Largest size of a document, bytes.
+    package static let maximumSize = 1 << 20
+
+    var values: [String: JSONValue]
+
+    /// No limits.
+    package init() { values = [:] }
+
+    /// Reads a document of a client or of the store, without checking its names.
+    package init(json: String) throws(OverridesRefusal) {
+        guard json.utf8.count <= Self.maximumSize else {
+            throw OverridesRefusal(
+                "the limits have \(json.utf8.count) bytes as JSON, limit \(Self.maximumSize)"
+            )
+        }
+        let value: JSONValue
+        do {
+            value = try JSONValue(parsing: json)
+        } catch {
+            throw OverridesRefusal(
+                "expected a JSON object of limits with their values, such as "
+                    + #"{"ingestion_rate":5000}; this is not JSON"#
+            )
+        }
+        guard case .object(let values) = value else {
+            throw OverridesRefusal(
+                #"expected a JSON object of limits with their values, such as {"ingestion_rate":5000}"#
+            )
+        }
+        self.values = values
+    }
+
+    /// The document with sorted names, so that equal documents have equal texts.
+    package var json: String { JSONValue.object(values).text }
+
+    /// The differences from an earlier document, by name.
+    package func changes(from earlier: OverridesDocument) -> [Change] {
+        Set(values.keys).union(earlier.values.keys).sorted().compactMap { name in
+            guard values[name] != earlier.values[name] else { return nil }
+            return Change(
+                name: name,
+                before: earlier.values[name]?.text,
+                after: values[name]?.text
+            )
+        }
+    }
+}
+
+/// Why limits are refused.
+package struct OverridesRefusal: Error, Equatable, CustomStringConvertible {
+    package let description: String
+
+    init(_ description: String) { self.description = description }
+}

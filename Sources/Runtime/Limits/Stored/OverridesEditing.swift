@@ -1,0 +1,89 @@
+package import MetricsModel
+
+/// Changes limits of tenants, and keeps their history.
+package protocol OverridesEditing: Sendable {
+    /// - Parameter expectedVersion: The version that the edit expects, 0 for no limits yet; nil for any.
+    /// - Returns: The version that is now in force.
+    /// - Throws: ``OverridesError``.
+    func edit(
+        _ edit: OverridesEdit,
+        of tenant: TenantID,
+        expectedVersion: Int64?,
+        author: String,
+        comment: String
+    ) async throws -> Int64
+
+    /// A tenant's versions, newest first.
+    ///
+    /// - Parameter before: Only versions before this one; nil for all.
+    func history(
+        of tenant: TenantID,
+        before: Int64?,
+        limit: Int
+    ) async throws -> [OverridesVersion]
+}
+
+/// A change of a tenant's limits.
+package enum OverridesEdit: Sendable, Equatable {
+    /// Sets the limits of a JSON object, removes those with null, and leaves the others unchanged.
+    case merge(json: String)
+    /// Removes every limit that may be changed.
+    case removeAll
+    /// Restores an earlier version.
+    case restore(version: Int64)
+}
+
+/// A tenant's limits after one change.
+package struct OverridesVersion: Sendable, Equatable {
+    /// The values of a limit before and after.
+    package struct Change: Sendable, Equatable {
+        package var name: String
+        /// As JSON; nil if it was not set.
+        package var before: String?
+        package var after: String?
+
+        package init(name: String, before: String?, after: String?) {
+            self.name = name
+            self.before = before
+            self.after = after
+        }
+    }
+
+    package var version: Int64
+    /// Milliseconds since the Unix epoch.
+    package var changedAt: Int64
+    /// Empty if it is unknown.
+    package var author: String
+    package var comment: String
+    /// All limits that are set in this version, as a JSON object.
+    package var document: String
+    package var changes: [Change]
+
+    package init(
+        version: Int64,
+        changedAt: Int64,
+        author: String,
+        comment: String,
+        document: String,
+        changes: [Change]
+    ) {
+        self.version = version
+        self.changedAt = changedAt
+        self.author = author
+        self.comment = comment
+        self.document = document
+        self.changes = changes
+    }
+}
+
+/// Limits cannot be changed or read.
+package enum OverridesError: Error, Equatable {
+    /// The edit is wrong or not allowed.
+    case refused(String)
+    /// Another change came first; `current` is the version in force.
+    case conflict(current: Int64)
+    /// The tenant never had the version.
+    case unknownVersion(Int64)
+    /// The store does not answer, or other changes come first again and again.
+    case unavailable(String)
+}

@@ -1,0 +1,182 @@
+package import ClusterInterface
+internal import CoreMetrics
+package import Logging
+internal import Machine
+internal import ServiceLifecycle
+internal import Synchronization
+internal import Telemetry
+
+/// Keeps the limits that the overrides API has set in force: reads changes from the store at a regular interval.
+///
+/// While the store is unavailable, the limits stay as they are.
+package final class StoredOverrides: Service {
+    private struct State {
+        /// The version of the newest row that was read.
+        var version: Int64 = 0
+        /// Successful polls.
+        var polls = 0
+        var isAway = false
+        /// The store's term before the last successful poll.
+        var term: String?
+    }
+
+    private let store: any OverridesStore
+    private let term: StoreTerm
+    private let limits: LimitsInForce
+    private let interval: Duration
+    private let logger: Logger
+    private let state = Mutex(State())
+    private let metrics = Metrics()
+
+    /// One of this many polls reads all rows, not only changed ones: after a restore from a backup, versions may be
+    /// lower than before.
+    private static let pollsForAll = 60
+    /// Largest number of rows of one statement.
+    private static let pageSize = 1000
+    /// The wait after a failed poll, if it is shorter than the interval.
+    private static let retryInterval = Duration.seconds(2)
+    /// How often a wait looks whether the store's term has changed.
+    private static let termInterval = Duration.milliseconds(500)
+
+    /// - Parameter interval: The longest time between two polls.
+    package init(
+        store: any OverridesStore,
+        limits: LimitsInForce,
+        interval: Duration,
+        logger: Logger
+    ) {
+        self.store = store
+        term = StoreTerm(of: store)
+        self.limits = limits
+        self.interval = interval
+        self.logger = logger
+    }
+
+    func run() async throws {
+        await cancelWhenGracefulShutdown { [self] in
+            // The first poll came when the store became ready.
+            while (try? await waitForNextPoll()) != nil { await poll() }
+        }
+    }
+
+    /// Ends early in a new term, in which the store may have other limits than before.
+    private func waitForNextPoll() async throws {
+        let end = ContinuousClock.now + pause
+        repeat {
+            try await Task.sleep(until: min(end, .now + Self.termInterval), clock: .continuous)
+        } while .now < end
+            && state.withLock({ $0.isAway || $0.polls == 0 || $0.term == term.current })
+    }
+
+    /// Reads changes once, and logs errors.
+    package func poll() async {
+        do {
+            try await load()
+            let wasAway = state.withLock { state in
+                defer { state.isAway = false }
+                return state.isAway
+            }
+            if wasAway { logger.info("limits can be read from the store again") }
+        } catch is CancellationError {
+            return
+        } catch {
+            metrics.failures.increment()
+            let wasAway = state.withLock { state in
+                defer { state.isAway = true }
+                return state.isAway
+            }
+            guard !wasAway else { return }
+            logger.warning(
+                "limits cannot be read from the store, the known ones stay in force",
+                metadata: ["error": "\(error)"]
+            )
+        }
+    }
+
+    /// Reads changes once.
+    ///
+    /// - Throws: An error of the store; the limits are then unchanged.
+    package func load() async throws {
+        let term = term.current
+        let (known, polls, isNewTerm) = state.withLock { ($0.version, $0.polls, $0.term != term) }
+        let isWhole = isNewTerm || polls % Self.pollsForAll == 0
+        let rows = try await read(after: isWhole ? 0 : known)
+        // A new term may also lack rows that this process has written since the last poll.
+        let replaced = isNewTerm ? .max : known
+        let refused = limits.apply(stored: rows, replacingThrough: isWhole ? replaced : nil)
+        let newest = rows.last?.version ?? (isWhole ? 0 : known)
+        state.withLock { state in
+            state.version = newest
+            state.polls += 1
+            state.term = term
+        }
+        metrics.noteRead(of: newest, refusedTenants: limits.refusedTenants)
+        note(refused)
+    }
+
+    /// Puts a row that this process has written in force at once.
+    package func take(_ row: TenantOverridesRow) {
+        note(limits.apply(stored: [row], replacingThrough: nil))
+    }
+
+    /// - Returns: Rows by version.
+    private func read(after version: Int64) async throws -> [TenantOverridesRow] {
+        var rows: [TenantOverridesRow] = []
+        while true {
+            let page = try await store.tenantOverrides(
+                changedAfter: rows.last?.version ?? version,
+                limit: Self.pageSize
+            )
+            rows += page
+            if page.count < Self.pageSize { return rows }
+        }
+    }
+
+    private func note(_ refused: [LimitsInForce.Refused]) {
+        for row in refused {
+            logger.warning(
+                "stored limits are not understood and ignored",
+                metadata: [
+                    "tenant": "\(row.tenant)", "version": "\(row.version)",
+                    "errors": "\(row.reasons.prefix(10).joined(separator: "; "))",
+                ]
+            )
+        }
+    }
+
+    /// Random, so that processes that started together do not poll together, and never longer than the interval.
+    private var pause: Duration {
+        let isAway = state.withLock { $0.isAway }
+        let longest = isAway ? min(interval, Self.retryInterval) : interval
+        return longest * Double.random(in: 0.7...0.95)
+    }
+}
+
+extension StoredOverrides {
+    /// Metrics of the polls.
+    private struct Metrics {
+        let version = Gauge(
+            label: "engram_overrides_store_version",
+            help: "Newest version of the limits in the store that applies."
+        )
+        let lastRead = Gauge(
+            label: "engram_overrides_store_last_read_timestamp_seconds",
+            help: "Time at which changed limits were last read from the store."
+        )
+        let failures = Counter(
+            label: "engram_overrides_store_failures_total",
+            help: "Failed reads of limits from the store."
+        )
+        let refusedTenants = Gauge(
+            label: "engram_overrides_store_refused_tenants",
+            help:
+                "Tenants whose limits in the store are ignored because this version does not know them."
+        )
+
+        func noteRead(of newest: Int64, refusedTenants count: Int) {
+            version.record(newest)
+            lastRead.record(Double(SystemClock.now()) / 1000)
+            refusedTenants.record(count)
+        }
+    }
+}

@@ -1,0 +1,214 @@
+package import ClusterInterface
+package import ConfigurationText
+
+/// The limits that single tenants have: those of the overrides file, and over them those of the overrides API.
+package struct TenantOverrides: Sendable, Equatable {
+    /// A value for a program that reads it.
+    package enum Value: Sendable, Equatable {
+        case number(Int)
+        case boolean(Bool)
+        case text(String)
+        case list([String])
+        /// Lists and objects inside each other, as JSON.
+        case json(String)
+    }
+
+    /// Where a tenant's value of a limit comes from.
+    package enum Source: String, Sendable, Equatable {
+        /// The configuration of this process, or the built-in default.
+        case standard = "default"
+        case file
+        /// The overrides API.
+        case api
+        /// The overrides API, which set more than the hard limit.
+        case hardLimit = "hard_limit"
+    }
+
+    /// One limit of a tenant.
+    package struct ShownLimit: Sendable, Equatable {
+        /// In the spelling of Cortex.
+        package var name: String
+        package var value: Value
+        package var source: Source
+    }
+
+    /// What one tenant has.
+    package struct Entry: Sendable, Equatable {
+        /// All limits of the tenant, defaults included.
+        var limits: TenantLimits
+        /// Names of the limits that are set for it, such as `lateWindow`.
+        var names: Set<String>
+        /// The sources of the limits that are not from the file.
+        var sources: [String: Source] = [:]
+    }
+
+    /// What the store has for one tenant, as far as this version understands it.
+    struct Stored: Sendable, Equatable {
+        var version: Int64
+        /// Valid values as text, by name of the limit.
+        var texts: [String: String]
+    }
+
+    /// The limits of tenants that have no entry.
+    package let defaults: TenantLimits
+    /// The bytes that were read, to notice a change; nil without a file.
+    let content: [UInt8]?
+    let policy: OverridesPolicy
+    /// What in the file may not do what its author expects.
+    package let warnings: [ConfigurationWarning]
+    /// What is wrong with the limits of single tenants, which therefore keep those that they had; nil if nothing is.
+    let mistakes: ConfigurationError?
+    /// What the file has.
+    private let fileEntries: [String: Entry]
+    /// What is in force.
+    private(set) var entries: [String: Entry]
+    /// What the store has, by tenant.
+    private(set) var stored: [String: Stored] = [:]
+    let executable: Executable
+
+    /// - Parameters:
+    ///   - content: The bytes that the entries were read from.
+    ///   - entries: What the file has; by default, no tenant has limits of its own.
+    package init(
+        defaults: TenantLimits,
+        executable: Executable,
+        content: [UInt8]? = nil,
+        entries: [String: Entry] = [:],
+        policy: OverridesPolicy = OverridesPolicy(),
+        warnings: [ConfigurationWarning] = [],
+        mistakes: ConfigurationError? = nil
+    ) {
+        self.defaults = defaults
+        self.executable = executable
+        self.content = content
+        self.policy = policy
+        self.warnings = warnings
+        self.mistakes = mistakes
+        fileEntries = entries
+        self.entries = entries
+    }
+
+    /// The limits that the file has for a tenant.
+    func fileEntry(of tenant: String) -> Entry? { fileEntries[tenant] }
+
+    /// Whether the file of other overrides says the same.
+    func hasSameFile(as other: TenantOverrides) -> Bool {
+        fileEntries == other.fileEntries && policy == other.policy
+    }
+
+    /// The version of what the store has for a tenant; 0 if it has nothing.
+    package func storedVersion(of tenant: String) -> Int64 { stored[tenant]?.version ?? 0 }
+
+    /// Puts what the store has for a tenant in force, over what the file has.
+    ///
+    /// - Parameter new: nil if the store has nothing for the tenant.
+    mutating func setStored(_ new: Stored?, of tenant: String) {
+        stored[tenant] = new
+        combine(tenant)
+    }
+
+    /// Keeps what the store has when the file has changed.
+    ///
+    /// - Parameter earlier: The overrides before the change.
+    package mutating func takeStored(of earlier: TenantOverrides) {
+        stored = earlier.stored
+        for tenant in stored.keys { combine(tenant) }
+    }
+
+    private mutating func combine(_ tenant: String) {
+        guard let own = stored[tenant], !own.texts.isEmpty else {
+            entries[tenant] = fileEntries[tenant]
+            return
+        }
+        var entry = fileEntries[tenant] ?? Entry(limits: defaults, names: [])
+        for key in LimitKey.all {
+            guard let text = own.texts[key.name] else { continue }
+            let limit = policy.exceeded(by: text, key, of: tenant)
+            do throws(ValueRefusal) {
+                try key.property.assign(limit ?? text, &entry.limits)
+            } catch {
+                preconditionFailure("the checked value \"\(text)\" of \(key.name): \(error.reason)")
+            }
+            entry.names.insert(key.name)
+            entry.sources[key.name] = limit == nil ? .api : .hardLimit
+        }
+        entries[tenant] = entry
+    }
+
+    /// All limits of each tenant that has some of its own, by tenant.
+    package var limits: [String: TenantLimits] { entries.mapValues(\.limits) }
+
+    /// All limits of a tenant that has some of its own.
+    package func limits(of tenant: String) -> TenantLimits? { entries[tenant]?.limits }
+
+    /// What is set for single tenants, in the form of the file; comments name values that are not from the file.
+    ///
+    /// It includes limits that other executables use: one file serves every process of a cluster.
+    ///
+    /// - Parameters:
+    ///   - onlyDifferences: Leaves out values that equal the default of this process.
+    ///   - names: The spelling of the names.
+    package func yaml(onlyDifferences: Bool = false, names: LimitNames = .own) -> String {
+        var text = ""
+        for (tenant, entry) in entries.sorted(by: { $0.key < $1.key }) {
+            var lines = ""
+            for key in LimitKey.all where entry.names.contains(key.name) {
+                let value = key.property.text(entry.limits)
+                guard !onlyDifferences || value != key.property.text(defaults) else { continue }
+                lines += "    \(names.name(of: key)): \(YAMLScalar.text(value))"
+                lines += comment(on: key, of: tenant, entry) + "\n"
+            }
+            guard !lines.isEmpty else { continue }
+            text += "  \(YAMLScalar.text(tenant)):\n" + lines
+        }
+        return (text.isEmpty ? "overrides: {}\n" : "overrides:\n" + text) + policy.yaml(names)
+    }
+
+    /// The limits of tenants without an entry, as far as the executable uses them; in the form of the configuration.
+    package func defaultsYAML(names: LimitNames = .own) -> String {
+        "limits:\n"
+            + LimitKey.all.filter { $0.executables.contains(executable) }.map { key in
+                "  \(names.name(of: key)): \(YAMLScalar.text(key.property.text(defaults)))\n"
+            }.joined()
+    }
+
+    private func comment(on key: LimitKey, of tenant: String, _ entry: Entry) -> String {
+        switch entry.sources[key.name] {
+        case .api: "  # overrides API, version \(storedVersion(of: tenant))"
+        case .hardLimit:
+            "  # hard limit; version \(storedVersion(of: tenant)) of the overrides API has more"
+        case nil, .standard, .file: ""
+        }
+    }
+
+    /// The limits of a tenant, with the names that Cortex gives them.
+    ///
+    /// This includes the limits that the executable uses, and all that are set for the tenant. It leaves out the
+    /// others, because the process does not know which defaults other executables have.
+    ///
+    /// - Parameter onlyOverrides: Leaves out what is not set for the tenant.
+    package func values(of tenant: String, onlyOverrides: Bool) -> [ShownLimit] {
+        let entry = entries[tenant] ?? Entry(limits: defaults, names: [])
+        return LimitKey.all.compactMap { key in
+            let isUsed = !onlyOverrides && key.executables.contains(executable)
+            let isSet = entry.names.contains(key.name)
+            guard isUsed || isSet else { return nil }
+            return ShownLimit(
+                name: key.definition.externalName,
+                value: Self.value(of: key, key.property.text(entry.limits)),
+                source: entry.sources[key.name] ?? (isSet ? .file : .standard)
+            )
+        }
+    }
+
+    /// A valid value of a limit for programs.
+    static func value(of key: LimitKey, _ text: String) -> Value {
+        switch key.property.form {
+        case .structure: .json(text)
+        case .list: .list(text.split(separator: ",").map(String.init))
+        case .boolean: .boolean(text == "true")
+        case .number: Int(text).map(Value.number) ?? .text(text)
+        case .text, .size, .duration: .text(text)
+        }
+    }
+}

@@ -1,0 +1,24 @@
+import Glibc
+
+/// The exit status of a process.
+package enum ExitCode: Int32, Sendable {
+    /// A graceful stop, or printed text such as that of `--help`.
+    case success = 0
+    /// A failure while running.
+    case failure = 1
+    /// Bad flags (`EX_USAGE` of sysexits).
+    case usage = 64
+    /// Bad configuration (`EX_CONFIG` of sysexits).
+    case configuration = 78
+
+    /// Ends the process.
+    package func exit() -> Never { Self.exit(status: rawValue) }
+
+    /// Writes what is buffered, and ends the process without the clean-up of libraries.
+    ///
+    /// That of OpenSSL frees what other threads may still use, such as one that connects to PostgreSQL.
+    package static func exit(status: Int32) -> Never {
+        fflush(nil)
+        _exit(status)
+    }
+}

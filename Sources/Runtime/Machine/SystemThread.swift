@@ -1,0 +1,37 @@
+internal import Glibc
+
+/// Starts threads for work that blocks.
+package enum SystemThread {
+    /// The system has no room for another thread.
+    package struct Failure: Error {
+        /// As `errno`.
+        package let code: Int32
+    }
+
+    private final class Body {
+        let run: () -> Void
+
+        init(_ run: @escaping () -> Void) { self.run = run }
+    }
+
+    /// Runs a closure on a new thread, which ends with the closure.
+    package static func start(_ run: sending @escaping () -> Void) throws(Failure) {
+        let body = Unmanaged.passRetained(Body(run))
+        var thread = pthread_t()
+        let code = pthread_create(
+            &thread,
+            nil,
+            { argument in
+                guard let argument else { return nil }
+                Unmanaged<Body>.fromOpaque(argument).takeRetainedValue().run()
+                return nil
+            },
+            body.toOpaque()
+        )
+        guard code == 0 else {
+            body.release()
+            throw Failure(code: code)
+        }
+        pthread_detach(thread)
+    }
+}

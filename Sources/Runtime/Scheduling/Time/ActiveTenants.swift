@@ -1,0 +1,18 @@
+internal import MetricsModel
+
+/// Knows whether several tenants send requests.
+struct ActiveTenants {
+    private var latest: TenantID?
+    /// When requests last changed from one tenant to another.
+    private var changed: ContinuousClock.Instant?
+
+    /// Longer than the usual time between two scrapes.
+    static let quietTime = Duration.seconds(90)
+
+    /// Notes a request, and returns whether only its tenant has sent any lately.
+    mutating func isAlone(_ tenant: TenantID, at now: ContinuousClock.Instant) -> Bool {
+        if let latest, latest != tenant { changed = now }
+        latest = tenant
+        return changed.map { now - $0 > Self.quietTime } ?? true
+    }
+}

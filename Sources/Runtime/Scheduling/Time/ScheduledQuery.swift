@@ -1,0 +1,167 @@
+package import ClusterInterface
+internal import Glibc
+internal import Machine
+package import MetricsModel
+internal import PromQL
+internal import Synchronization
+
+/// The threads of one query that compute, or wait until they may.
+///
+/// The ``Scheduler`` calls its methods under its own lock.
+package final class ScheduledQuery: EvaluationWorkers {
+    private struct State {
+        /// Threads that compute.
+        var running = 0
+        /// Up to this time, what they computed is counted; nanoseconds.
+        var counted: Int64 = 0
+        /// Nanoseconds of all threads.
+        var computed: Int64 = 0
+        /// Nanoseconds that were not taken yet.
+        var untaken: Int64 = 0
+
+        mutating func count(_ now: Int64) {
+            let time = Int64(running) * (now - counted)
+            counted = now
+            computed += time
+            untaken += time
+        }
+
+        mutating func take(_ now: Int64) -> Int64 {
+            count(now)
+            defer { untaken = 0 }
+            return untaken
+        }
+    }
+
+    package let tenant: TenantID
+    let isForRule: Bool
+    private let scheduler: Scheduler
+    private let helpers: any EvaluationWorkers
+    private let state = Mutex(State())
+    /// When to look whether somebody else waits; never while the query does not compute.
+    private let nextLook = Atomic(Int64.max)
+    private let sizeOfWork = Atomic(0)
+    private let isSlowedDown = Atomic(false)
+
+    /// Samples of a query that computes for some ten milliseconds.
+    private static let smallSize = 1 << 20
+
+    init(
+        _ tenant: TenantID,
+        isForRule: Bool,
+        _ scheduler: Scheduler,
+        _ helpers: any EvaluationWorkers
+    ) {
+        self.tenant = tenant
+        self.isForRule = isForRule
+        self.scheduler = scheduler
+        self.helpers = helpers
+    }
+
+    /// Runs the body on a thread of the pool when it is the query's turn, unless the task is cancelled before.
+    ///
+    /// - Parameter size: About as many samples are processed; small queries go before others of the tenant.
+    package func run<Value: Sendable>(
+        on workers: any WorkerPool,
+        size: Int = 0,
+        _ body: @escaping @Sendable () throws -> Value
+    ) async throws -> Value {
+        sizeOfWork.store(size, ordering: .relaxed)
+        return try await withTaskCancellationHandler {
+            try await withCheckedThrowingContinuation { continuation in
+                scheduler.enter(self) { [scheduler] mayCompute in
+                    guard mayCompute else {
+                        continuation.resume(throwing: SchedulingError.cancelled)
+                        return
+                    }
+                    workers.submit { mayRun in
+                        let result = Result { () throws -> Value in
+                            guard mayRun else { throw CancellationError() }
+                            return try body()
+                        }
+                        scheduler.leave(self)
+                        continuation.resume(with: result)
+                    }
+                }
+                if Task.isCancelled { scheduler.abandon(self) }
+            }
+        } onCancel: {
+            scheduler.abandon(self)
+        }
+    }
+
+    /// Lets others compute first if it is their turn; call it often, from threads that compute and hold no lock.
+    package func giveWay() {
+        let now = Self.now
+        guard now >= nextLook.load(ordering: .relaxed) else { return }
+        nextLook.store(now + Scheduler.slice, ordering: .relaxed)
+        scheduler.giveWay(self)
+    }
+
+    var count: Int { min(scheduler.cores, helpers.count) }
+
+    /// Computes on the cores that are idle now, besides the one of the calling thread.
+    func forEach(_ count: Int, _ body: @escaping @Sendable (Int) -> Void) {
+        let more = scheduler.takeIdle(max(0, min(self.count, count) - 1), self)
+        guard more > 0 else { return SerialWorkers().forEach(count, body) }
+        let next = NextIndex()
+        // Each call has a core and leaves it, so that no thread has one while it waits for others.
+        helpers.forEach(1 + more) { [scheduler] _ in
+            while let index = next.take(below: count) { body(index) }
+            scheduler.leave(self)
+        }
+        let own = Semaphore()
+        scheduler.enter(self, isParked: true) { _ in own.signal() }
+        own.wait()
+    }
+
+    /// How long all threads have computed, except for the last moments.
+    package var computed: Duration { .nanoseconds(state.withLock { $0.computed }) }
+
+    /// Lets the query compute only while no other one waits for a core.
+    package func slowDown() { isSlowedDown.store(true, ordering: .relaxed) }
+
+    var isSlow: Bool { isSlowedDown.load(ordering: .relaxed) }
+
+    var isSmall: Bool { sizeOfWork.load(ordering: .relaxed) <= Self.smallSize }
+
+    func start() {
+        let now = Self.now
+        state.withLock { state in
+            state.count(now)
+            state.running += 1
+            nextLook.store(now + Scheduler.slice, ordering: .relaxed)
+        }
+    }
+
+    /// Counts a thread out.
+    ///
+    /// - Returns: The nanoseconds that the threads have computed since the last call of this or ``take()``.
+    func stop() -> Int64 {
+        state.withLock { state in
+            let time = state.take(Self.now)
+            state.running -= 1
+            if state.running == 0 { nextLook.store(.max, ordering: .relaxed) }
+            return time
+        }
+    }
+
+    /// - Returns: As ``stop()`` does.
+    func take() -> Int64 { state.withLock { $0.take(Self.now) } }
+
+    private static var now: Int64 {
+        var time = timespec()
+        clock_gettime(CLOCK_MONOTONIC, &time)
+        return Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)
+    }
+}
+
+/// Hands out the indices of a loop to several threads.
+private final class NextIndex: Sendable {
+    private let next = Atomic(0)
+
+    func take(below count: Int) -> Int? {
+        let index = next.wrappingAdd(1, ordering: .relaxed).oldValue
+        return index < count ? index : nil
+    }
+}

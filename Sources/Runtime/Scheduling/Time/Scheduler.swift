@@ -1,0 +1,155 @@
+internal import ClusterInterface
+internal import Machine
+package import MetricsModel
+package import PromQL
+internal import Synchronization
+
+/// Lets as many threads of queries compute at the same time as there are cores.
+///
+/// The others wait. The next time slice goes to the tenant that has computed the least lately; there to its rules or its
+/// clients, whichever have computed less, and among these to small queries. Queries that are slowed down come after all
+/// others. A long query yields to those of others when it checks whether it has to stop.
+package final class Scheduler: Sendable {
+    private struct Waiting {
+        let query: ScheduledQuery
+        /// Whether a thread waits that has computed before.
+        let isParked: Bool
+        /// Called with false if the query was abandoned.
+        let wake: @Sendable (Bool) -> Void
+    }
+
+    private struct State {
+        /// Cores on which no query computes; then nobody waits.
+        var idle: Int
+        /// In the order of their arrival.
+        var waiting: [Waiting] = []
+        var balance = RuleBalance()
+
+        var parkedCount: Int { waiting.reduce(0) { $0 + ($1.isParked ? 1 : 0) } }
+    }
+
+    /// How long a thread computes before it looks for others that wait, in nanoseconds.
+    static let slice: Int64 = 2_000_000
+
+    package let cores: Int
+    /// Most threads that wait in the middle of their work; beyond, nobody gives way.
+    private let maximumParked: Int
+    private let use: TenantUse
+    private let state: Mutex<State>
+
+    package init(cores: Int, maximumParked: Int, use: TenantUse) {
+        self.cores = cores
+        self.maximumParked = maximumParked
+        self.use = use
+        state = Mutex(State(idle: cores))
+    }
+
+    var waitingCount: Int { state.withLock { $0.waiting.count } }
+
+    /// Schedules a query, which computes nothing yet.
+    ///
+    /// - Parameter helpers: Threads that compute with the query's own.
+    package func query(
+        of tenant: TenantID,
+        isForRule: Bool = false,
+        helpers: any EvaluationWorkers
+    ) -> ScheduledQuery {
+        ScheduledQuery(tenant, isForRule: isForRule, self, helpers)
+    }
+
+    /// Calls `wake` with true when the query may compute on another core.
+    func enter(
+        _ query: ScheduledQuery,
+        isParked: Bool = false,
+        wake: @escaping @Sendable (Bool) -> Void
+    ) {
+        let mayStart = state.withLock { state in
+            guard state.idle > 0 else {
+                state.waiting.append(Waiting(query: query, isParked: isParked, wake: wake))
+                return false
+            }
+            state.idle -= 1
+            query.start()
+            return true
+        }
+        if mayStart { wake(true) }
+    }
+
+    /// Ends the wait of a query that does not compute yet.
+    func abandon(_ query: ScheduledQuery) {
+        let abandoned = state.withLock { state -> Waiting? in
+            let index = state.waiting.firstIndex { $0.query === query && !$0.isParked }
+            return index.map { state.waiting.remove(at: $0) }
+        }
+        abandoned?.wake(false)
+    }
+
+    /// Takes up to `count` idle cores for more threads of a query.
+    func takeIdle(_ count: Int, _ query: ScheduledQuery) -> Int {
+        state.withLock { state in
+            let taken = min(count, state.idle)
+            state.idle -= taken
+            for _ in 0..<taken { query.start() }
+            return taken
+        }
+    }
+
+    func leave(_ query: ScheduledQuery) {
+        let next = state.withLock { state -> Waiting? in
+            count(query.stop(), of: query, &state)
+            guard let index = best(state) else {
+                state.idle += 1
+                return nil
+            }
+            return begin(index, &state)
+        }
+        next?.wake(true)
+    }
+
+    /// Lets another thread compute first if it comes before the query, and blocks until this one may go on.
+    func giveWay(_ query: ScheduledQuery) {
+        let own = Semaphore()
+        let next = state.withLock { state -> Waiting? in
+            count(query.take(), of: query, &state)
+            guard let index = best(state),
+                rank(state.waiting[index].query, state) < rank(query, state),
+                state.parkedCount < maximumParked
+            else { return nil }
+            let next = begin(index, &state)
+            count(query.stop(), of: query, &state)
+            state.waiting.append(Waiting(query: query, isParked: true, wake: { _ in own.signal() }))
+            return next
+        }
+        guard let next else { return }
+        next.wake(true)
+        own.wait()
+    }
+
+    private func begin(_ index: Int, _ state: inout State) -> Waiting {
+        let next = state.waiting.remove(at: index)
+        next.query.start()
+        return next
+    }
+
+    /// Notes that a query has computed for some nanoseconds.
+    private func count(_ time: Int64, of query: ScheduledQuery, _ state: inout State) {
+        use.add(time, to: query.tenant)
+        state.balance.add(time, of: query.tenant, byRule: query.isForRule)
+    }
+
+    /// The first of those that wait with the lowest rank.
+    private func best(_ state: State) -> Int? {
+        let ranks = state.waiting.map { rank($0.query, state) }
+        return ranks.indices.min { ranks[$0] < ranks[$1] }
+    }
+
+    private func rank(
+        _ query: ScheduledQuery,
+        _ state: State
+    ) -> (slow: Int, tenant: Int64, side: Int, query: Int) {
+        let isAhead = state.balance.areRulesAhead(of: query.tenant) == query.isForRule
+        return (
+            query.isSlow ? 1 : 0, use.time(of: query.tenant), isAhead ? 1 : 0, query.isSmall ? 0 : 1
+        )
+    }
+}

@@ -1,0 +1,85 @@
+package import MetricsModel
+
+/// Decides whose work is next when tenants share a limit on the work that runs at the same time.
+///
+/// Work of one tenant keeps its order. A tenant of which nothing runs does not wait for those of others.
+package struct TenantQueue<Work> {
+    /// Most work that runs while a tenant has more than one piece of it.
+    private let softLimit: Int
+    /// Most work that runs at all.
+    private let hardLimit: Int
+    private var running = 0
+    /// What runs, by tenant; none are left out.
+    private var runningOfTenant: [TenantID: Int] = [:]
+    /// What waits, by tenant; none are left out.
+    private var waiting: [TenantID: [Work]] = [:]
+
+    package init(softLimit: Int, hardLimit: Int) {
+        self.softLimit = softLimit
+        self.hardLimit = hardLimit
+    }
+
+    package var waitingCount: Int { waiting.values.reduce(0) { $0 + $1.count } }
+
+    package func waitingCount(of tenant: TenantID) -> Int { waiting[tenant]?.count ?? 0 }
+
+    /// Counts work as running, if the tenant may run more and none of its work waits.
+    ///
+    /// - Parameter limit: Most running work of the tenant.
+    package mutating func begin(_ tenant: TenantID, atMost limit: Int = .max) -> Bool {
+        guard waiting[tenant] == nil, mayRun(tenant, atMost: limit) else { return false }
+        take(tenant)
+        return true
+    }
+
+    /// Adds work that waits for ``next(limit:time:)``.
+    package mutating func add(_ work: Work, of tenant: TenantID) {
+        waiting[tenant, default: []].append(work)
+    }
+
+    /// Ends a piece of running work.
+    package mutating func end(_ tenant: TenantID) {
+        running -= 1
+        runningOfTenant[tenant, default: 1] -= 1
+        if runningOfTenant[tenant] == 0 { runningOfTenant[tenant] = nil }
+    }
+
+    /// Starts work of the tenant that has computed the least, if the limits allow it.
+    ///
+    /// - Parameters:
+    ///   - limit: Most running work of a tenant.
+    ///   - time: How long a tenant has computed.
+    package mutating func next(
+        limit: (TenantID) -> Int = { _ in .max },
+        time: (TenantID) -> Int64
+    ) -> (tenant: TenantID, work: Work)? {
+        guard !waiting.isEmpty else { return nil }
+        let tenants = waiting.keys.filter { mayRun($0, atMost: limit($0)) }
+        guard let tenant = tenants.min(by: { time($0) < time($1) }),
+            let work = remove(0, of: tenant)
+        else { return nil }
+        take(tenant)
+        return (tenant, work)
+    }
+
+    /// Removes the first work that waits and meets a condition.
+    package mutating func remove(of tenant: TenantID, where condition: (Work) -> Bool) -> Work? {
+        waiting[tenant]?.firstIndex(where: condition).flatMap { remove($0, of: tenant) }
+    }
+
+    private func mayRun(_ tenant: TenantID, atMost limit: Int) -> Bool {
+        guard let own = runningOfTenant[tenant] else { return running < hardLimit }
+        return running < softLimit && own < limit
+    }
+
+    private mutating func take(_ tenant: TenantID) {
+        running += 1
+        runningOfTenant[tenant, default: 0] += 1
+    }
+
+    private mutating func remove(_ index: Int, of tenant: TenantID) -> Work? {
+        let removed = waiting[tenant]?.remove(at: index)
+        if waiting[tenant]?.isEmpty == true { waiting[tenant] = nil }
+        return removed
+    }
+}

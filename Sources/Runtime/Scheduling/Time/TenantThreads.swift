@@ -1,0 +1,86 @@
+package import ClusterInterface
+internal import Glibc
+package import MetricsModel
+internal import Synchronization
+
+/// Shares threads among the requests of tenants.
+///
+/// Tasks run here in short parts, from one suspension to the next. The next part is that of the tenant that has computed
+/// the least lately. A tenant of which nothing runs gets a thread at once: then there are more threads than cores, and the
+/// operating system shares the cores.
+package final class TenantThreads: Sendable {
+    private struct Part {
+        let job: UnownedJob
+        let executor: TenantExecutor
+    }
+
+    private let threads: any WorkerPool
+    private let use: TenantUse
+    private let queue: Mutex<TenantQueue<Part>>
+    private let active = Mutex(ActiveTenants())
+
+    /// Tenants that can compute at the same time, beyond one for each core.
+    package static let spareCount = 14
+
+    /// - Parameter threads: One for each core, and ``spareCount`` more.
+    package init(cores: Int, threads: any WorkerPool, use: TenantUse) {
+        self.threads = threads
+        self.use = use
+        queue = Mutex(TenantQueue(softLimit: cores, hardLimit: cores + Self.spareCount))
+    }
+
+    /// Where tasks for a tenant run.
+    func executor(of tenant: TenantID) -> any TaskExecutor { TenantExecutor(tenant, self) }
+
+    /// The same; nil while no other tenant sends requests, as changing threads costs a tenth of a write.
+    @Sendable package func executorBesideOthers(of tenant: TenantID) -> (any TaskExecutor)? {
+        let isAlone = active.withLock { $0.isAlone(tenant, at: .now) }
+        return isAlone ? nil : executor(of: tenant)
+    }
+
+    fileprivate func enqueue(_ job: UnownedJob, on executor: TenantExecutor) {
+        use.begin(executor.tenant)
+        queue.withLock { $0.add(Part(job: job, executor: executor), of: executor.tenant) }
+        guard let first = next() else { return }
+        // A pool that has stopped runs it on this thread: a task has to end.
+        threads.submit { _ in self.run(first) }
+    }
+
+    /// Runs a part, and then others that wait.
+    private func run(_ first: Part) {
+        var next: Part? = first
+        while let part = next {
+            let tenant = part.executor.tenant
+            let began = Self.threadTime
+            part.job.runSynchronously(on: part.executor.asUnownedTaskExecutor())
+            use.add(Self.threadTime - began, to: tenant)
+            use.end(tenant)
+            queue.withLock { $0.end(tenant) }
+            next = self.next()
+        }
+    }
+
+    private func next() -> Part? {
+        queue.withLock { $0.next(time: use.time)?.work }
+    }
+
+    /// Nanoseconds that this thread has computed.
+    private static var threadTime: Int64 {
+        var time = timespec()
+        clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
+        return Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)
+    }
+}
+
+/// Runs the tasks of one tenant.
+private final class TenantExecutor: TaskExecutor {
+    let tenant: TenantID
+    private let threads: TenantThreads
+
+    init(_ tenant: TenantID, _ threads: TenantThreads) {
+        self.tenant = tenant
+        self.threads = threads
+    }
+
+    func enqueue(_ job: consuming ExecutorJob) { threads.enqueue(UnownedJob(job), on: self) }
+}

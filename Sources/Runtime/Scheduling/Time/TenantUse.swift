@@ -1,0 +1,72 @@
+package import ClusterInterface
+package import MetricsModel
+internal import Synchronization
+
+/// How long each tenant has computed lately, to choose whose work is next.
+///
+/// Only differences between tenants count. A tenant that returns after a pause starts level with the others: it did
+/// not save up time, and does not have to make up for what it used when nobody else wanted it.
+package final class TenantUse: Sendable {
+    private struct State {
+        /// Nanoseconds, divided by the weight; by tenant.
+        var time: [TenantID: Int64] = [:]
+        /// The tenants whose work runs or waits.
+        var active: [TenantID: Active] = [:]
+
+        /// The least time among tenants with work.
+        var floor: Int64? { active.keys.lazy.map { time[$0] ?? 0 }.min() }
+    }
+
+    private struct Active {
+        /// Pieces of work that run or wait; more than 0.
+        var count = 0
+        var weight: Int64 = 1
+    }
+
+    private let state = Mutex(State())
+    private let limits: LimitsTable?
+
+    /// - Parameter limits: The weights of tenants; nil if all are the same.
+    package init(limits: LimitsTable? = nil) { self.limits = limits }
+
+    /// Nanoseconds that the tenant has computed, divided by its weight; only comparisons with other tenants have a
+    /// meaning.
+    package func time(of tenant: TenantID) -> Int64 { state.withLock { $0.time[tenant] ?? 0 } }
+
+    package func add(_ nanoseconds: Int64, to tenant: TenantID) {
+        state.withLock { state in
+            state.time[tenant, default: 0] += nanoseconds / (state.active[tenant]?.weight ?? 1)
+        }
+    }
+
+    /// Counts work of the tenant, which runs or waits.
+    package func begin(_ tenant: TenantID) {
+        let weight = Int64(limits?.limits(for: tenant).tenantWeight ?? 1)
+        state.withLock { state in
+            if state.active[tenant] == nil, let floor = state.floor {
+                state.time[tenant] = max(state.time[tenant] ?? floor, floor)
+            }
+            state.active[tenant, default: Active()].count += 1
+            state.active[tenant]?.weight = weight
+        }
+    }
+
+    /// Counts work out, and forgets tenants that are level with the others.
+    package func end(_ tenant: TenantID) {
+        state.withLock { state in
+            guard let active = state.active[tenant] else { return }
+            guard active.count == 1 else {
+                state.active[tenant]?.count -= 1
+                return
+            }
+            state.active[tenant] = nil
+            guard let floor = state.floor else {
+                state.time.removeAll(keepingCapacity: true)
+                return
+            }
+            if state.time[tenant] ?? 0 <= floor { state.time[tenant] = nil }
+            guard state.time.count > 2 * state.active.count + 64 else { return }
+            state.time = state.time.filter { $0.value > floor || state.active[$0.key] != nil }
+        }
+    }
+}

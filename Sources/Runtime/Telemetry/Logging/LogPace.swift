@@ -1,0 +1,24 @@
+internal import Synchronization
+
+/// Decides which of many equal events are logged: one in 10 s.
+package final class LogPace: Sendable {
+    private let state = Mutex<(quietUntil: ContinuousClock.Instant, silent: Int)>((.now, 0))
+
+    /// Shortest time between two log messages.
+    private static let quietTime = Duration.seconds(10)
+
+    package init() {}
+
+    /// - Returns: The number of events since the last message; nil if this one is not logged.
+    package func next() -> Int? {
+        let now = ContinuousClock.now
+        return state.withLock { state in
+            guard now >= state.quietUntil else {
+                state.silent += 1
+                return nil
+            }
+            defer { state = (now + Self.quietTime, 0) }
+            return state.silent
+        }
+    }
+}

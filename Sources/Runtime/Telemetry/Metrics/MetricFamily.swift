@@ -1,0 +1,67 @@
+/// All series of one metric name at one moment, as they are exposed and stored.
+package struct MetricFamily: Sendable, Equatable {
+    /// The type in the `# TYPE` line.
+    package enum Kind: String, Sendable {
+        case counter
+        case gauge
+        case histogram
+    }
+
+    /// The value of one series.
+    package enum Value: Sendable, Equatable {
+        /// Separate from ``double(_:)``, so that counters above 2⁵³ are written exactly.
+        case integer(Int64)
+        case double(Double)
+
+        /// The nearest float64.
+        package var asDouble: Double {
+            switch self {
+            case .integer(let value): Double(value)
+            case .double(let value): value
+            }
+        }
+    }
+
+    /// One line of the exposition.
+    package struct Series: Sendable, Equatable {
+        /// Empty, or `_bucket`, `_sum`, `_count` of a histogram.
+        package var suffix: String
+        /// Sorted by name, names distinct.
+        package var labels: [MetricLabel]
+        package var value: Value
+
+        package init(suffix: String = "", labels: [MetricLabel] = [], value: Value) {
+            self.suffix = suffix
+            self.labels = labels
+            self.value = value
+        }
+    }
+
+    package var name: String
+    /// One sentence; empty if there is no description.
+    package var help: String
+    package var kind: Kind
+    package var series: [Series]
+
+    package init(name: String, help: String, kind: Kind, series: [Series]) {
+        self.name = name
+        self.help = help
+        self.kind = kind
+        self.series = series
+    }
+}
+
+/// A label of a metric that this process exposes.
+package struct MetricLabel: Sendable, Hashable, Comparable {
+    package var name: String
+    package var value: String
+
+    package init(_ name: String, _ value: String) {
+        self.name = name
+        self.value = value
+    }
+
+    package static func < (left: Self, right: Self) -> Bool {
+        (left.name, left.value) < (right.name, right.value)
+    }
+}

@@ -1,0 +1,66 @@
+package import CoreMetrics
+internal import Synchronization
+
+/// The help texts of the metrics that this process has made; swift-metrics has no place for them.
+enum MetricHelp {
+    private static let texts = Mutex<[String: String]>([:])
+
+    /// Empty for a metric of a library.
+    static func text(of name: String) -> String { texts.withLock { $0[name] ?? "" } }
+
+    fileprivate static func set(_ text: String, of name: String) {
+        texts.withLock { $0[name] = text }
+    }
+}
+
+extension Counter {
+    /// - Parameter help: One sentence for the `# HELP` line.
+    package convenience init(
+        label: String,
+        help: String,
+        dimensions: [(String, String)] = [],
+        factory: any MetricsFactory = MetricsSystem.factory
+    ) {
+        MetricHelp.set(help, of: label)
+        self.init(label: label, dimensions: dimensions, factory: factory)
+    }
+}
+
+extension Gauge {
+    /// - Parameter help: One sentence for the `# HELP` line.
+    package convenience init(
+        label: String,
+        help: String,
+        dimensions: [(String, String)] = [],
+        factory: any MetricsFactory = MetricsSystem.factory
+    ) {
+        MetricHelp.set(help, of: label)
+        self.init(label: label, dimensions: dimensions, factory: factory)
+    }
+}
+
+extension Meter {
+    /// - Parameter help: One sentence for the `# HELP` line.
+    package convenience init(
+        label: String,
+        help: String,
+        dimensions: [(String, String)] = [],
+        factory: any MetricsFactory = MetricsSystem.factory
+    ) {
+        MetricHelp.set(help, of: label)
+        self.init(label: label, dimensions: dimensions, factory: factory)
+    }
+}
+
+extension Timer {
+    /// - Parameter help: One sentence for the `# HELP` line.
+    package convenience init(
+        label: String,
+        help: String,
+        dimensions: [(String, String)] = [],
+        factory: any MetricsFactory = MetricsSystem.factory
+    ) {
+        MetricHelp.set(help, of: label)
+        self.init(label: label, dimensions: dimensions, factory: factory)
+    }
+}

@@ -1,0 +1,58 @@
+import Synchronization
+
+/// Whether the process is ready: it is when all of its named conditions are.
+package final class Readiness: Sendable {
+    /// The state of one condition.
+    package enum Condition: Sendable, Equatable {
+        case ready
+        /// The reason is one line for operators.
+        case notReady(reason: String)
+    }
+
+    private let conditions: Mutex<[String: @Sendable () -> Condition]>
+
+    /// - Parameter names: Conditions that are not ready until they are set.
+    package init(waitingFor names: [String] = []) {
+        conditions = Mutex([:])
+        for name in names { set(name, .notReady(reason: "starting")) }
+    }
+
+    /// Sets a condition, which may be a new one.
+    package func set(_ name: String, _ condition: Condition) { follow(name) { condition } }
+
+    /// Finds out the state of a condition each time that somebody asks; the closure must return at once.
+    package func follow(_ name: String, _ condition: @escaping @Sendable () -> Condition) {
+        conditions.withLock { $0[name] = condition }
+    }
+
+    private var current: [String: Condition] {
+        conditions.withLock { $0 }.mapValues { $0() }
+    }
+
+    /// The condition that a process has only while it stops.
+    private static let stopping = "process"
+
+    /// The process stops, so it is not ready from here on.
+    package func beginStop() { set(Self.stopping, .notReady(reason: "stopping")) }
+
+    /// Whether ``beginStop()`` was called.
+    package var isStopping: Bool { conditions.withLock { $0[Self.stopping] != nil } }
+
+    /// Whether every condition is ready.
+    package var isReady: Bool { current.values.allSatisfy { $0 == .ready } }
+
+    /// The response of `/ready`, with status 200 if the process is ready, and 503 otherwise.
+    ///
+    /// The body is `ready`, or one line for each condition that is not ready.
+    package func report() -> (isReady: Bool, body: String) {
+        let failing = current.sorted { $0.key < $1.key }
+            .compactMap { name, condition -> String? in
+                guard case .notReady(let reason) = condition else { return nil }
+                return "\(name): \(reason)\n"
+            }
+        return failing.isEmpty ? (true, "ready\n") : (false, failing.joined())
+    }
+
+    /// The body of `/live`, whose status is always 200.
+    package static let liveBody = "live\n"
+}

@@ -1,0 +1,21 @@
+internal import ClusterInterface
+internal import HashRing
+internal import StorageSchema
+
+/// The record of lost samples, for commands.
+extension StoreAccess {
+    /// All losses, acknowledged ones included, by number.
+    func losses() async throws -> [DataLoss] { try await database.allLosses() }
+
+    /// - Returns: Whether there is a loss with this number.
+    func acknowledge(loss number: Int64) async throws -> Bool {
+        try await database.acknowledge(loss: number)
+    }
+
+    /// Records what is lost by the removal of dead ingesters.
+    func recordLoss(byRemoving gap: LogGap) async throws -> DataLoss {
+        let loss = DataLoss(removing: gap, at: try await database.wallClock())
+        try await database.record(loss)
+        return loss
+    }
+}

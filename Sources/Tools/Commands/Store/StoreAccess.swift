@@ -1,0 +1,152 @@
+internal import Assembly
+internal import ClusterInterface
+internal import Compaction
+internal import ConfigurationText
+internal import EmbeddedStorage
+internal import Glibc
+internal import Limits
+internal import Machine
+internal import PostgresStorage
+internal import Services
+internal import Settings
+internal import StorageSchema
+
+/// The store that the configuration names, for commands that work on it without a server.
+struct StoreAccess: Sendable {
+    /// The file of the embedded store does not exist.
+    struct Missing: Error, CustomStringConvertible {
+        let path: String
+
+        var description: String {
+            "there is no store at \(path); choose one with --data-directory or --store-url"
+        }
+    }
+
+    /// Another process compacts the embedded store.
+    struct Compacted: Error, CustomStringConvertible {
+        let path: String
+
+        var description: String {
+            """
+            another process is writing to the store at \(path)
+            A running engram compacts its store itself, every compactor.interval; its page \
+            /compactor/status shows what is due. To use this command, stop that process first.
+            """
+        }
+    }
+
+    private let configuration: LoadedConfiguration
+    private let telemetry: ProcessTelemetry
+    private let limitsInForce: LimitsInForce
+    private let opened: Store
+
+    /// Reads the configuration, and runs `body` with the store that it names.
+    ///
+    /// Ends the process if the configuration is invalid, or after options such as `--check-config`.
+    ///
+    /// - Parameters:
+    ///   - isNew: Whether to create an embedded store that does not exist.
+    ///   - compacts: Whether `body` compacts, which only one process can do in an embedded store.
+    static func open(
+        _ arguments: [String],
+        isNew: Bool = false,
+        compacts: Bool = false,
+        _ body: (StoreAccess) async throws -> Void
+    ) async throws {
+        let configuration = ServiceMain.load(.engram, arguments)
+        if case .sqlite(let path) = configuration.settings.store.url {
+            if isNew {
+                try DataDirectory.create(configuration.settings, for: .engram)
+            } else if access(path, R_OK) != 0 {
+                // Opening it would create an empty one.
+                throw Missing(path: path)
+            }
+        }
+        let store: Store
+        do {
+            store = try Store(configuration.settings.store, isAlone: compacts)
+        } catch let error as StoreInUse {
+            throw Compacted(path: error.path)
+        }
+        let access = StoreAccess(
+            configuration: configuration,
+            telemetry: ProcessTelemetry(configuration),
+            limitsInForce: LimitsInForce(configuration.overrides),
+            opened: store
+        )
+        try await body(access)
+        await access.opened.close()
+    }
+
+    /// The URL of the store; its description has no password.
+    var url: StoreURL { configuration.settings.store.url }
+
+    var store: any BlockStore & BlockCatalog & RingStore { opened.kind }
+
+    /// The store for commands that look after the database itself.
+    var database: any SQLStore { opened.kind }
+
+    /// Where a server with this configuration answers.
+    var serverURL: String {
+        "\(configuration.settings.http.scheme)://\(configuration.settings.http.listen)"
+    }
+
+    var accessTokens: any AccessTokenStore { opened.kind }
+
+    /// The limits in the configuration and the overrides file, without those in the store.
+    var limits: LimitsTable { limitsInForce.table }
+
+    /// Changes limits in the store; every limit may be changed.
+    var overridesEditor: some OverridesEditing {
+        OverridesEditor(
+            store: opened.kind,
+            overrides: { [configuration] in configuration.overrides },
+            isOperator: true,
+            onWrite: { _ in }
+        )
+    }
+
+    /// Brings the schema up to date.
+    ///
+    /// - Returns: The new version.
+    func migrate() async throws -> Int {
+        try await opened.prepare(migrating: true, logger: telemetry.logger)
+        return try await opened.schemaVersion()
+    }
+
+    /// Creates the schema in an empty database; an older schema stays as it is.
+    func prepareIfEmpty() async throws {
+        if try await opened.schemaVersion() == 0 { _ = try await migrate() }
+    }
+
+    /// Prepares a restored database for processes that have seen a later state of it.
+    ///
+    /// - Returns: The number of deletion requests that ingesters had repeated since the restore, and that are withdrawn.
+    func acceptAsRestored() async throws -> Int {
+        try await opened.kind.skipKnownNumbers()
+        return try await (opened.kind as? PostgresStore)?.acceptAsRestored() ?? 0
+    }
+
+    /// A compactor that knows the retention of each tenant.
+    func compactor(
+        onEvent: @escaping @Sendable (CompactionEvent) -> Void
+    ) async throws -> Compactor {
+        let settings = configuration.settings
+        try await opened.check()
+        try await StoredOverrides(
+            store: opened.kind,
+            limits: limitsInForce,
+            interval: settings.overrides.reloadInterval,
+            logger: telemetry.logger
+        ).load()
+        return Compactor(
+            settings: settings.roles.compactor,
+            store: opened.kind,
+            workers: BackgroundThreads(WorkerThreads(count: settings.roles.compactor.concurrency)),
+            retention: Retention(now: SystemClock.now) { limitsInForce.retention(of: $0) },
+            deletions: DeletionSupport.parsing(storeSamples: nil),
+            now: SystemClock.now,
+            onEvent: onEvent
+        )
+    }
+}

@@ -1,0 +1,48 @@
+internal import AccessControl
+internal import ConfigurationText
+internal import Credentials
+internal import Logging
+internal import Machine
+internal import Services
+internal import Settings
+
+/// Tells an operator what a server with some configuration thinks of a JSON Web Token.
+enum WebTokenCheck {
+    /// Finds out who presents a token.
+    ///
+    /// The token is sent nowhere; only the key set is read. Ends the process if the configuration is invalid.
+    ///
+    /// - Parameter arguments: Flags of the configuration.
+    /// - Throws: ``AccessRefusal`` with the reason, or an error if the key set cannot be read.
+    /// - Returns: nil if it is not a JSON Web Token.
+    static func caller(
+        presenting token: String,
+        _ arguments: [String]
+    ) async throws -> Caller? {
+        let auth = ServiceMain.load(.engram, arguments).settings.auth
+        guard !auth.jwtKeySet.isEmpty else { throw NoKeySet() }
+        let source = KeySetSource(auth)
+        let bytes = await Task { try await source.read() }.result
+        return try caller(presenting: token, auth, bytes)
+    }
+
+    /// A function of its own, as Swift 6.3 cannot optimise these errors within an asynchronous one.
+    @inline(never)
+    private static func caller(
+        presenting token: String,
+        _ auth: AuthSettings,
+        _ keySet: Result<[UInt8], any Error>
+    ) throws -> Caller? {
+        let verifier = JWTVerifier.parsingSelectors(auth.jwt)
+        do {
+            verifier.replace(try JWTKeySet(try keySet.get()))
+        } catch {
+            throw KeySetUnavailable("cannot read \(auth.jwtKeySet): \(error)")
+        }
+        return try verifier.caller(presenting: token, at: SystemClock.now())
+    }
+
+    private struct NoKeySet: Error, CustomStringConvertible {
+        var description: String { "set auth.jwtKeySet, for example with --config FILE" }
+    }
+}

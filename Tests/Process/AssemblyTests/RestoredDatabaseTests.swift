@@ -1,0 +1,255 @@
+import ClusterInterface
+import Foundation
+import HashRing
+import Ingestion
+import LocalFiles
+import MetricsModel
+import PostgresStorage
+import StorageSchema
+import Synchronization
+import TestSupport
+import Testing
+
+@testable import Assembly
+
+/// An ingester's keeper and a querier's follower on a real database that is replaced by an earlier copy.
+@Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil))
+final class RestoredDatabaseTests {
+    private let postgres: ThrowawayPostgres
+    private let url: String
+    private let store: PostgresStore
+    private let directory = NSTemporaryDirectory() + "engram-flushed-\(UUID().uuidString)"
+    private let workers = WorkerThreads(count: 1)
+    private let uptime = Uptime()
+
+    init() async throws {
+        postgres = try ThrowawayPostgres.start(settings: ["fsync=off"])
+        url = try postgres.freshDatabase()
+        var settings = PostgresSettings()
+        // A stall of some seconds must not count as an outage.
+        settings.maximumWait = .seconds(60)
+        settings.connectTimeout = .seconds(60)
+        settings.answerTimeout = .seconds(60)
+        store = try PostgresStore(url: url, settings: settings)
+        try await store.migrate()
+        let member = RingMember(
+            instance: "a",
+            address: "a:1",
+            zone: "",
+            state: .active,
+            tokens: [1]
+        )
+        _ = try await store.register(member)
+    }
+
+    deinit { try? FileManager.default.removeItem(atPath: directory) }
+
+    private var name: Substring { url.split(separator: "/").last ?? "" }
+
+    private func backUp() throws {
+        try postgres.queryAsSuperuser(
+            "select pg_terminate_backend(pid, 30000) from pg_stat_activity where datname = '\(name)'"
+        )
+        try postgres.queryAsSuperuser("create database backup template \(name) owner engram")
+    }
+
+    private func restore() throws {
+        try postgres.queryAsSuperuser("drop database \(name) with (force)")
+        try postgres.queryAsSuperuser("alter database backup rename to \(name)")
+    }
+
+    /// Each call is a new run on the same disk.
+    private func keeper(keeping duration: Int64 = 900_000) throws -> FlushKeeper {
+        var settings = FlushKeeper.Settings()
+        settings.duration = duration
+        return try FlushKeeper(
+            settings: settings,
+            instance: "a",
+            store: store,
+            history: store,
+            losses: store,
+            archive: FlushDirectory(path: directory),
+            workers: workers
+        )
+    }
+
+    private func follower(timeout: Int64 = 3_600_000) -> (StoreFollower, any BlockStore) {
+        let follower = StoreFollower(history: store, losses: store, timeout: timeout) { [uptime] in
+            uptime.now.load(ordering: .relaxed)
+        }
+        let blocks = follower.guarding(store) { [uptime] _ in
+            uptime.now.add(1000, ordering: .relaxed)
+        }
+        return (follower, blocks)
+    }
+
+    private static func block(_ number: Int64) -> NewBlock {
+        let start = 1_767_000_000_000 + number * 10
+        let record = BlockRecord(
+            tenant: .anonymous,
+            id: BlockID(high: 0, low: UInt64(number)),
+            range: TimeRange(start: start, end: start + 10),
+            level: 0,
+            seriesCount: 1,
+            sampleCount: 1,
+            size: 1,
+            directory: 0..<1
+        )
+        return NewBlock(record: record, metrics: [], body: [UInt8(number)])
+    }
+
+    private func numbers(in blocks: any BlockStore) async throws -> [UInt64] {
+        try await blocks.blocks(of: .anonymous, overlapping: .all).map(\.id.low)
+    }
+
+    @Test(arguments: [false, true])
+    func `lost blocks are stored again, and until then queries do not use the catalog`(
+        restarting: Bool
+    ) async throws {
+        var keeper = try keeper()
+        let (follower, guarded) = follower()
+        _ = try await keeper.check()
+        _ = try await keeper.publish(Self.block(1))
+        _ = try await keeper.check()
+        try backUp()
+        _ = try await keeper.publish(Self.block(2))
+        _ = try await keeper.check()
+        _ = try await follower.look()
+        // It gets no receipt.
+        _ = try await keeper.publish(Self.block(3))
+        try restore()
+
+        #expect(try await follower.look().lostMark != nil)
+        let error = await #expect(throws: StoreError.self) { try await self.numbers(in: guarded) }
+        #expect(error?.refusal?.hasSuffix("again yet: a") == true)
+        if restarting { keeper = try self.keeper() }
+        let report = try await keeper.check()
+        #expect(report.wentBack && report.blocksStoredAgain == 2 && report.losses.isEmpty)
+        #expect(try await follower.look().status.wentBackAt != nil)
+        #expect(try await numbers(in: guarded) == [1, 2, 3])
+        #expect(try await store.read(Self.block(3).record, ranges: [0..<1]) == [[3]])
+        #expect(try await store.unacknowledgedLosses().isEmpty)
+        #expect(try await keeper.check().wentBack == false)
+        await store.close()
+    }
+
+    @Test func `a restart of the database is no loss, even if an ingester is away`() async throws {
+        let keeper = try keeper()
+        let (follower, guarded) = follower(timeout: 0)
+        _ = try await keeper.check()
+        _ = try await keeper.publish(Self.block(1))
+        _ = try await follower.look()
+        postgres.stopImmediately()
+        try postgres.startAgain()
+        let report = try await follower.look()
+        #expect(report.isNewTerm && report.lostMark == nil && report.givenUp.isEmpty)
+        #expect(try await numbers(in: guarded) == [1])
+        #expect(try await keeper.check().wentBack == false)
+        #expect(try await follower.look().status.unchecked.isEmpty)
+        await store.close()
+    }
+
+    @Test func `blocks that are no longer kept are a loss with tenant and times`() async throws {
+        let keeper = try keeper(keeping: 0)
+        _ = try await keeper.check()
+        for number: Int64 in 1...3 {
+            _ = try await keeper.publish(Self.block(number))
+            _ = try await keeper.check()
+            if number == 1 { try backUp() }
+        }
+        try restore()
+        #expect(try await self.keeper(keeping: 0).check().losses.count == 1)
+        let losses = try await store.unacknowledgedLosses()
+        #expect(losses.map(\.tenant) == [.anonymous])
+        #expect(
+            losses.map(\.range) == [Self.block(2).record.range.union(Self.block(3).record.range)]
+        )
+        await store.close()
+    }
+
+    @Test(arguments: [false, true])
+    func `an ingester that is silent or has a new disk is a loss of all tenants`(
+        hasNewDisk: Bool
+    ) async throws {
+        let keeper = try keeper()
+        let (follower, guarded) = follower(timeout: hasNewDisk ? 3_600_000 : 0)
+        _ = try await keeper.check()
+        try backUp()
+        _ = try await keeper.publish(Self.block(1))
+        _ = try await keeper.check()
+        _ = try await follower.look()
+        try restore()
+        if hasNewDisk {
+            try FileManager.default.removeItem(atPath: directory)
+            _ = try await self.keeper().check()
+        }
+        #expect(try await follower.look().givenUp.map(\.instance) == ["a"])
+        #expect(try await store.unacknowledgedLosses().map(\.tenant) == [nil])
+        #expect(try await numbers(in: guarded).isEmpty)
+        await store.close()
+    }
+
+    @Test func `an ingester with an older copy of its disk does not vouch for its flushes`()
+        async throws
+    {
+        let keeper = try keeper()
+        let (follower, _) = follower()
+        _ = try await keeper.check()
+        try backUp()
+        // The copy does not have this block.
+        _ = try await store.publish(Self.block(1))
+        _ = try await store.status(advancing: .always)
+        _ = try await follower.look()
+        try restore()
+        let restarted = try self.keeper()
+        restarted.doubtPast()
+        _ = try await restarted.check()
+        #expect(try await follower.look().givenUp.map(\.instance) == ["a"])
+        await store.close()
+    }
+
+    @Test func `a lost deletion is repeated, unless an operator has restored the database`()
+        async throws
+    {
+        let keeper = try keeper()
+        _ = try await store.order(["old"], of: .anonymous, in: TimeRange(start: 0, end: 1))
+        _ = try await keeper.check()
+        try backUp()
+        let lost = try await store.order(["up"], of: .anonymous, in: .all)
+        _ = try await keeper.publish(Self.block(1))
+        _ = try await keeper.check()
+        try restore()
+
+        #expect(try await keeper.check().deletionsOrderedAgain.map(\.selectors) == [["up"]])
+        let repeated = try #require(try await store.deletions(of: .anonymous, limit: 1).first)
+        let block = try #require(try await store.blocks(of: .anonymous, overlapping: .all).first)
+        #expect(
+            repeated.selectors == ["up"] && repeated.number > max(lost.number, block.deletionsSeen)
+        )
+        #expect(try await store.orderAgain(lost) == false)
+
+        #expect(try await store.acceptAsRestored() == 1)
+        #expect(try await store.orderAgain(lost) == false)
+        #expect(try await store.deletions(of: .anonymous, limit: 9).map(\.selectors) == [["old"]])
+        await store.close()
+    }
+
+    @Test func `a deletion that was processed before a block came back applies to it`() async throws
+    {
+        let keeper = try keeper()
+        _ = try await keeper.check()
+        try backUp()
+        _ = try await keeper.publish(Self.block(1))
+        try restore()
+        let deletion = try await store.order([], of: .anonymous, in: .all)
+        #expect(try await store.advance(deletion, to: .done))
+        #expect(try await keeper.check().blocksStoredAgain == 1)
+        let inForce = try await store.deletionsInForce(of: .anonymous, overlapping: .all)
+        #expect(inForce.map(\.number) == [deletion.number])
+        await store.close()
+    }
+
+    private final class Uptime: Sendable {
+        let now = Atomic<Int64>(0)
+    }
+}

@@ -1,0 +1,151 @@
+import MetricsModel
+import PromQL
+import TestSupport
+import Testing
+
+@testable import Querying
+
+/// Queries that end before they are complete.
+@Suite(.timeLimit(.minutes(1))) struct QueryEndTests {
+    private let calls = CallList()
+
+    private var hanging: FixedDirectory {
+        FixedDirectory(ingesters: [
+            MemoryIngester(name: "slow", mood: .hanging, calls: calls)
+        ])
+    }
+
+    @Test func `a query ends when its time is over`() async throws {
+        let querier = Querier(hanging) { $0.timeout = 20 }
+        await expect(.timeout, of: Task { _ = try await querier.query(QueryRequest("up", at: 0)) })
+    }
+
+    @Test func `a request can shorten its time`() async throws {
+        let querier = Querier(hanging)
+        let request = QueryRequest("up", at: 0, timeout: 20)
+        await expect(.timeout, of: Task { _ = try await querier.query(request) })
+    }
+
+    @Test func `a request cannot prolong its time`() async throws {
+        let querier = Querier(hanging) { $0.timeout = 20 }
+        let request = QueryRequest("up", at: 0, timeout: 3_600_000)
+        await expect(.timeout, of: Task { _ = try await querier.query(request) })
+    }
+
+    @Test func `metadata requests have a time limit too`() async throws {
+        let querier = Querier(hanging) { $0.timeout = 20 }
+        await expect(
+            .timeout,
+            of: Task {
+                _ = try await querier.labelNames(
+                    of: TenantSet(.anonymous),
+                    matching: [],
+                    in: .all
+                )
+            }
+        )
+    }
+
+    @Test func `a cancelled query ends as cancelled`() async throws {
+        let querier = Querier(hanging)
+        for _ in 0..<20 {
+            let before = calls.all.count
+            let task = Task { _ = try await querier.query(QueryRequest("up", at: 0)) }
+            await eventually { calls.all.count > before }
+            task.cancel()
+            await expect(.cancelled, of: task)
+        }
+    }
+
+    @Test func `a query that is cancelled before it begins ends as cancelled`() async throws {
+        let querier = Querier(hanging)
+        let task = Task {
+            while !Task.isCancelled { await Task.yield() }
+            _ = try await querier.query(QueryRequest("up", at: 0))
+        }
+        task.cancel()
+        await expect(.cancelled, of: task)
+    }
+
+    @Test func `the time limit includes waiting for other queries`() async throws {
+        let querier = Querier(hanging) { $0.maximumConcurrent = 1 }
+        let first = Task { _ = try await querier.query(QueryRequest("up", at: 0)) }
+        await eventually { !calls.all.isEmpty }
+        let second = QueryRequest("up", at: 0, timeout: 20)
+        await expect(.timeout, of: Task { _ = try await querier.query(second) })
+        #expect(calls.all.count == 1)
+        first.cancel()
+        await expect(.cancelled, of: first)
+    }
+
+    @Test func `queries above the limit are refused`() async throws {
+        let querier = Querier(hanging) {
+            $0.maximumConcurrent = 1
+            $0.maximumWaiting = 0
+        }
+        let first = Task { _ = try await querier.query(QueryRequest("up", at: 0)) }
+        await eventually { !calls.all.isEmpty }
+        await expect(
+            .tooManyWaiting,
+            of: Task { _ = try await querier.query(QueryRequest("up", at: 0)) }
+        )
+        first.cancel()
+        await expect(.cancelled, of: first)
+    }
+
+    @Test func `a rule does not wait for the queries of clients`() async throws {
+        let querier = Querier(hanging) {
+            $0.maximumConcurrent = 1
+            $0.maximumWaiting = 0
+        }
+        let client = Task { _ = try await querier.query(QueryRequest("up", at: 0)) }
+        await eventually { !calls.all.isEmpty }
+        let rule = Task {
+            var request = QueryRequest("up", at: 0)
+            request.isForRule = true
+            _ = try await querier.query(request)
+        }
+        await eventually { calls.all.count == 2 }
+        for task in [client, rule] {
+            task.cancel()
+            await expect(.cancelled, of: task)
+        }
+    }
+
+    @Test func `a query in the list can be cancelled by those who may`() async throws {
+        let querier = Querier(hanging) { $0.maximumConcurrent = 1 }
+        let first = Task { _ = try await querier.query(QueryRequest("up", at: 7)) }
+        await eventually { !calls.all.isEmpty && querier.activeQueries.count == 1 }
+        let second = Task { _ = try await querier.query(QueryRequest("down", at: 7)) }
+        await eventually { querier.activeQueries.count == 2 }
+        let active = querier.activeQueries
+        #expect(active.map(\.subject.text) == ["up", "down"])
+        #expect(active[0].queued != nil && active[1].queued == nil)
+        #expect(active[0].subject.start == 7 && active[0].subject.kind == "instant")
+
+        #expect(!querier.cancel(active[0].id) { _ in false })
+        for (task, query) in zip([second, first], active.reversed()) {
+            #expect(querier.cancel(query.id) { $0 == TenantSet(.anonymous) })
+            await expect(.cancelled, of: task)
+            #expect(!querier.cancel(query.id) { _ in true })
+        }
+        #expect(querier.activeQueries.isEmpty)
+        #expect(querier.costs { _ in true }.map(\.count) == [1, 1])
+    }
+
+    private enum End {
+        case timeout
+        case cancelled
+        case tooManyWaiting
+    }
+
+    private func expect(_ end: End, of task: Task<Void, any Error>) async {
+        switch (end, await task.result) {
+        case (.timeout, .failure(QueryError.timeout(let text))):
+            #expect(text == "query timed out in query execution")
+        case (.cancelled, .failure(QueryError.cancelled)): break
+        case (.tooManyWaiting, .failure(QueryError.tooManyWaiting(limit: 0))): break
+        case (_, let result): Issue.record("\(result) instead of \(end)")
+        }
+    }
+}

@@ -1,0 +1,195 @@
+import ClusterInterface
+import MetricsModel
+import PromQL
+import Synchronization
+import TestSupport
+import Testing
+
+@testable import Querying
+
+@Suite(.timeLimit(.minutes(1))) struct QueryMemoryTests {
+    private let store = MemoryStore()
+    private let ingesters: FixedDirectory
+
+    init() throws {
+        let series = (0..<50).map { number in
+            MemoryIngester.Series(
+                labels: ["__name__": "m_total", "n": "\(number)"],
+                samples: (0..<100).map { (Int64($0) * 1000, Double($0 * number)) }
+            )
+        }
+        try store.add(.anonymous, Array(series[0..<25]))
+        ingesters = FixedDirectory(ingesters: [MemoryIngester(data: [.anonymous: series])])
+    }
+
+    private let request = QueryRequest("rate(m_total[10s])", at: 0, to: 99_000, step: 1000)
+
+    @Test(arguments: [0, 1, 2000, 10_000, 50_000])
+    func `a query above its memory limit is refused with the size that it needed`(
+        limit: Int
+    ) async throws {
+        let querier = Querier(ingesters, store) { $0.maximumQueryMemory = limit }
+        let error = try #require(await exceeded(querier))
+        #expect(error.name == "querier.maxQueryMemory")
+        #expect(error.limit == limit)
+        #expect(error.needed > limit)
+        #expect("\(QueryError.evaluation(.outOfMemory(error)))".contains("\(error.needed) bytes"))
+        await eventually { querier.memory.current == 0 }
+    }
+
+    @Test func `a query releases all memory when it succeeds`() async throws {
+        let querier = Querier(ingesters, store) { $0.maximumQueryMemory = 1 << 20 }
+        for _ in 0..<5 {
+            let result = try await querier.query(request)
+            #expect(!result.text.isEmpty)
+            await eventually { querier.memory.current == 0 }
+        }
+        #expect(querier.memory.peak > 10_000)
+    }
+
+    @Test func `a query releases all memory when it fails`() async throws {
+        let querier = Querier(ingesters, store)
+        let duplicates = QueryRequest("label_replace(m_total, \"n\", \"\", \"\", \"\")", at: 0)
+        await #expect(throws: QueryError.self) { _ = try await querier.query(duplicates) }
+        await eventually { querier.memory.current == 0 }
+        #expect(querier.memory.peak > 0)
+        store.fail(with: .unavailable("gone"))
+        await #expect(throws: QueryError.self) { _ = try await querier.query(request) }
+        await eventually { querier.memory.current == 0 }
+    }
+
+    @Test func `a query releases all memory when it is cancelled`() async throws {
+        let workers = PatientWorkers()
+        let querier = Querier(
+            settings: QueryingSettings(),
+            directory: ingesters,
+            store: store,
+            workers: workers
+        )
+        let task = Task { _ = try await querier.query(request) }
+        await eventually { workers.waitingCount == 1 }
+        #expect(querier.memory.current > 0)
+        task.cancel()
+        workers.begin()
+        guard case .failure(QueryError.cancelled) = await task.result else {
+            Issue.record("\(await task.result)")
+            return
+        }
+        await eventually { querier.memory.current == 0 }
+    }
+
+    @Test func `all queries together have a limit too`() async throws {
+        let querier = Querier(ingesters, store) { $0.maximumMemory = 1 << 20 }
+        do {
+            let other = MemoryAccount(name: "other", limit: .max, parent: querier.memory)
+            try other.charge((1 << 20) - 1000)
+            let error = try #require(await exceeded(querier))
+            #expect(error.name == "querier.maxMemory")
+            #expect(error.limit == 1 << 20)
+            await eventually { querier.memory.current == (1 << 20) - 1000 }
+        }
+        #expect(try await !querier.query(request).text.isEmpty)
+        await eventually { querier.memory.current == 0 }
+    }
+
+    @Test func `a tenant below its share of the memory gets it from one that has more`()
+        async throws
+    {
+        let (a, b) = (TenantID.known("a"), TenantID.known("b"))
+        let series = (0..<50).map { number in
+            MemoryIngester.Series(
+                labels: ["__name__": "m_total", "n": "\(number)"],
+                samples: (0..<100).map { (Int64($0) * 1000, Double($0 * number)) }
+            )
+        }
+        let directory = FixedDirectory(ingesters: [MemoryIngester(data: [a: series, b: series])])
+        /// The result is much smaller than the samples.
+        func ask(_ tenant: TenantID) -> QueryRequest {
+            QueryRequest(
+                "rate(m_total[50s])",
+                TenantSet(tenant),
+                at: 50_000,
+                to: 99_000,
+                step: 49_000
+            )
+        }
+        /// Runs queries one after the other until each waits for a thread with its samples in memory.
+        func start(
+            _ tenants: [TenantID],
+            limit: Int
+        ) async -> (Querier, [Task<Void, any Error>], PatientWorkers) {
+            let workers = PatientWorkers()
+            var settings = QueryingSettings()
+            settings.maximumMemory = limit
+            let querier = Querier(
+                settings: settings,
+                directory: directory,
+                store: store,
+                workers: workers
+            )
+            var tasks: [Task<Void, any Error>] = []
+            for tenant in tenants {
+                // Of this tenant alone: its query may end one of the other tenant.
+                let before = querier.readyCount(of: tenant)
+                tasks.append(Task { _ = try await querier.query(ask(tenant)) })
+                await eventually { querier.readyCount(of: tenant) > before }
+            }
+            return (querier, tasks, workers)
+        }
+        let (alone, single, patience) = await start([a], limit: .max)
+        let size = alone.memory.current
+        patience.begin()
+        try await single[0].value
+
+        let (querier, tasks, workers) = await start([a, a, b], limit: size * 29 / 10)
+        workers.begin()
+        var failures = 0
+        for task in tasks.prefix(2) {
+            guard case .failure(let error) = await task.result else { continue }
+            #expect(error is MemoryShareExceeded)
+            failures += 1
+        }
+        #expect(failures > 0)
+        try await tasks[2].value
+        await eventually { querier.memory.current == 0 }
+    }
+
+    private func exceeded(_ querier: Querier) async -> MemoryLimitExceeded? {
+        let error = await #expect(throws: QueryError.self) { _ = try await querier.query(request) }
+        guard case .evaluation(.outOfMemory(let exceeded)) = error else {
+            Issue.record("\(String(describing: error))")
+            return nil
+        }
+        return exceeded
+    }
+}
+
+extension Querier {
+    /// The number of a tenant's queries that have their samples.
+    fileprivate func readyCount(of tenant: TenantID) -> Int {
+        activeQueries.count { $0.samples > 0 && $0.subject.tenants.tenants == [tenant] }
+    }
+}
+
+/// Keeps work until it is told to begin.
+private final class PatientWorkers: WorkerPool {
+    /// nil once it has begun.
+    private let waiting = Mutex<[@Sendable (Bool) -> Void]?>([])
+
+    var waitingCount: Int { waiting.withLock { $0?.count ?? 0 } }
+
+    func run<Value: Sendable>(
+        _ work: @escaping @Sendable () throws -> Value
+    ) async throws -> Value {
+        try work()
+    }
+
+    func submit(_ work: @escaping @Sendable (_ mayRun: Bool) -> Void) {
+        let isKept = waiting.withLock { $0?.append(work) != nil }
+        if !isKept { work(true) }
+    }
+
+    func begin() {
+        for work in waiting.withLock({ $0.take() }) ?? [] { work(true) }
+    }
+}

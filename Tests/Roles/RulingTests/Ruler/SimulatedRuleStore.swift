@@ -1,0 +1,127 @@
+import ClusterInterface
+import MetricsModel
+import Synchronization
+
+@testable import Ruling
+
+/// The leases and states of rule groups in memory, with a clock of its own; can be away.
+final class SimulatedRuleStore: RuleStore {
+    struct State {
+        /// Milliseconds.
+        var now: Int64 = 0
+        var isAway = false
+        var leases: [String: (lease: Lease, holder: String, end: Int64)] = [:]
+        var epoch: Int64 = 0
+        var rows: [RuleGroupKey: RuleStateRow] = [:]
+        /// Evaluations that were stored although they, or later ones, had been stored before.
+        var repeated: [String] = []
+    }
+
+    let state = Mutex(State())
+
+    private func perform<Value: Sendable>(_ body: (inout State) throws -> Value) throws -> Value {
+        try state.withLock { state in
+            if state.isAway { throw StoreError.unavailable("simulated") }
+            return try body(&state)
+        }
+    }
+
+    /// Who may evaluate a group; nil if nobody may.
+    func worker(of group: RuleGroupKey) -> String? {
+        state.withLock { state in
+            let lease = state.leases["rules/partitions/\(group.partition)"]
+            return lease.flatMap { $0.end > state.now ? $0.holder : nil }
+        }
+    }
+
+    // MARK: LeaseStore
+
+    func acquireLease(
+        _ name: String,
+        of tenant: TenantID,
+        holder: String,
+        lasting: Duration
+    ) async throws -> Lease? {
+        try perform { state in
+            if let held = state.leases[name], held.end >= state.now { return nil }
+            state.epoch += 1
+            let lease = Lease(tenant: tenant, name: name, epoch: state.epoch)
+            state.leases[name] = (lease, holder, state.now + Int64(lasting / .milliseconds(1)))
+            return lease
+        }
+    }
+
+    func renewLease(_ lease: Lease, lasting: Duration) async throws {
+        guard try await renewRuleLeases([lease], lasting: lasting).contains(lease) else {
+            throw StoreError.leaseLost(lease.name)
+        }
+    }
+
+    func releaseLease(_ lease: Lease) async throws {
+        try perform { state in
+            if state.leases[lease.name]?.lease == lease { state.leases[lease.name] = nil }
+        }
+    }
+
+    func renewRuleLeases(_ leases: [Lease], lasting: Duration) async throws -> [Lease] {
+        try perform { state in
+            for lease in leases where state.leases[lease.name]?.lease == lease {
+                state.leases[lease.name]?.end = state.now + Int64(lasting / .milliseconds(1))
+            }
+            return state.leases.values.filter { $0.end >= state.now }.map(\.lease)
+                .sorted { $0.name < $1.name }
+        }
+    }
+
+    // MARK: States
+
+    func ruleStates(of tenant: TenantID?) async throws -> [RuleStateRow] {
+        try perform { state in
+            state.rows.values.filter { tenant == nil || $0.key.tenant == tenant }
+        }
+    }
+
+    func write(_ row: RuleStateRow, under lease: Lease?) async throws {
+        try perform { state in
+            try Self.require(lease, state)
+            let isDone = try GroupState(document: row.document).rules.allSatisfy {
+                $0.health == .good
+            }
+            // The mark before an evaluation has the time of the one before.
+            let isMark = row.document.contains(#""evaluator":"#)
+            if let last = state.rows[row.key]?.evaluatedAt,
+                row.evaluatedAt < last || row.evaluatedAt == last && isDone && !isMark
+            {
+                state.repeated.append("\(row.key.name) at \(row.evaluatedAt)")
+            }
+            state.rows[row.key] = row
+        }
+    }
+
+    func removeRuleState(of group: RuleGroupKey, under lease: Lease?) async throws {
+        try perform { state in
+            try Self.require(lease, state)
+            state.rows[group] = nil
+        }
+    }
+
+    private static func require(_ lease: Lease?, _ state: State) throws {
+        guard let lease, state.leases[lease.name]?.lease != lease else { return }
+        throw StoreError.leaseLost(lease.name)
+    }
+
+    // MARK: Groups, which rulers are given in other ways
+
+    func ruleGroups(changedAfter version: Int64, limit: Int) async throws -> [RuleGroupRow] { [] }
+
+    func ruleGroups(of tenant: TenantID) async throws -> [RuleGroupRow] { [] }
+
+    func ruleGroupHistory(_ group: RuleGroupKey, limit: Int) async throws -> [RuleGroupRow] { [] }
+
+    func writeRuleGroups(
+        _ documents: [RuleGroupKey: String],
+        of tenant: TenantID,
+        author: String,
+        maximumCount: Int
+    ) async throws -> Int { 0 }
+}

@@ -1,0 +1,89 @@
+import ClusterInterface
+import Glibc
+import MetricsModel
+import Synchronization
+import Testing
+
+@testable import Scheduling
+
+@Suite(.timeLimit(.minutes(5))) struct TenantThreadsTests {
+    private let flood: TenantID
+    private let small: TenantID
+
+    init() throws {
+        flood = try TenantID("flood")
+        small = try TenantID("small")
+    }
+
+    @Test func `a tenant does not wait for the long work of another one`() async {
+        let threads = TenantThreads(cores: 1, threads: OwnThreads(), use: TenantUse())
+        let (begun, isOver) = (Flag(), Flag())
+        await withTaskGroup(of: Void.self) { group in
+            for _ in 0..<10 {
+                group.addTask(executorPreference: threads.executor(of: flood)) {
+                    begun.set()
+                    while !isOver.isSet { usleep(1000) }
+                }
+            }
+            while !begun.isSet { await Task.yield() }
+            // If this waited for the others, it would never end.
+            await withTaskExecutorPreference(threads.executor(of: small)) { isOver.set() }
+        }
+    }
+
+    @Test func `a tenant is alone until another one sends something, and some time later again`() {
+        var active = ActiveTenants()
+        let start = ContinuousClock.now
+        let later = start + ActiveTenants.quietTime + .seconds(1)
+        let requests = [
+            (flood, start), (flood, start), (small, start), (flood, start),
+            (flood, start + ActiveTenants.quietTime), (flood, later),
+        ]
+        var answers: [Bool] = []
+        for (tenant, time) in requests { answers.append(active.isAlone(tenant, at: time)) }
+        #expect(answers == [true, true, false, false, false, true])
+    }
+
+    @Test func `everything runs, and no more of a tenant at the same time than there are cores`()
+        async
+    {
+        let threads = TenantThreads(cores: 2, threads: OwnThreads(), use: TenantUse())
+        let counts = Counts()
+        await withTaskGroup(of: Void.self) { group in
+            for _ in 0..<50 {
+                group.addTask(executorPreference: threads.executor(of: flood)) {
+                    for _ in 0..<20 {
+                        counts.enter()
+                        sched_yield()
+                        counts.leave()
+                        await Task.yield()
+                    }
+                }
+            }
+        }
+        #expect(counts.total == 1000)
+        #expect((1...2).contains(counts.most))
+    }
+}
+
+/// How many tasks are inside at the same time.
+private final class Counts: Sendable {
+    private let state = Mutex((inside: 0, most: 0, total: 0))
+
+    var most: Int { state.withLock { $0.most } }
+    var total: Int { state.withLock { $0.total } }
+
+    func enter() {
+        state.withLock { state in
+            state.inside += 1
+            state.most = max(state.most, state.inside)
+        }
+    }
+
+    func leave() {
+        state.withLock { state in
+            state.inside -= 1
+            state.total += 1
+        }
+    }
+}
