@@ -61,7 +61,7 @@ let core = layer("Core") {
 
 let formats = layer("Formats") {
     fast("RemoteWrite", ["CHashing", "CSnappy", "MetricsModel"])
-    plain("YAMLCoding", ["MetricsModel"])
+    plain("YAMLCoding", ["MetricsModel", yams])
     tests("RemoteWriteTests", ["MetricsModel", "RemoteWrite"])
     tests("YAMLCodingTests", ["MetricsModel", "YAMLCoding"])
 }

@@ -40,7 +40,7 @@ struct SecurityTests {
             // It trusts the ingester, but has nothing to show: openssl as a client without -cert.
             let answer = try OpenSSL.connect(address, authority.trustRoots, ["-ign_eof"])
             #expect(answer.contains("certificate required"), "\(answer)")
-            try await eventually { ingester.refusals.contains { $0.side == .server } }
+            try await waitUntil { ingester.refusals.contains { $0.side == .server } }
         }
     }
 
@@ -52,7 +52,7 @@ struct SecurityTests {
         )
         try await ingester.serve { address in
             try await stranger.expectRefusal(address)
-            try await eventually { ingester.refusals.contains { $0.side == .server } }
+            try await waitUntil { ingester.refusals.contains { $0.side == .server } }
         }
     }
 
@@ -68,7 +68,7 @@ struct SecurityTests {
                 let cause = try #require(client.unreachableCause)
                 #expect(cause == "TLS handshake failed: certificate verify failed")
             }
-            try await eventually { caller.refusals.contains { $0.side == .client } }
+            try await waitUntil { caller.refusals.contains { $0.side == .client } }
         }
     }
 
@@ -77,11 +77,11 @@ struct SecurityTests {
         let caller = try Identity(authority, "distributor")
         try await ingester.serve { address in
             try await ended.expectRefusal(address)
-            try await eventually { ingester.refusals.contains { $0.side == .server } }
+            try await waitUntil { ingester.refusals.contains { $0.side == .server } }
         }
         try await ended.serve { address in
             try await caller.expectRefusal(address)
-            try await eventually { caller.refusals.contains { $0.side == .client } }
+            try await waitUntil { caller.refusals.contains { $0.side == .client } }
         }
     }
 
@@ -468,6 +468,6 @@ private enum OpenSSL {
 }
 
 /// Waits until something holds; the suite's time limit bounds it.
-private func eventually(_ condition: () -> Bool) async throws {
+private func waitUntil(_ condition: () -> Bool) async throws {
     while !condition() { try await Task.sleep(for: .milliseconds(5)) }
 }

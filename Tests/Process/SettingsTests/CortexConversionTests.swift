@@ -1,5 +1,6 @@
 import ClusterInterface
 import Foundation
+import TestSupport
 import Testing
 
 @testable import Assembly
@@ -9,9 +10,7 @@ import Testing
 
 @Suite struct CortexConversionTests {
     private static func file(_ name: String) throws -> CortexConversion.File {
-        let folder = URL(filePath: #filePath).deletingLastPathComponent()
-            .deletingLastPathComponent()
-        let path = folder.appending(path: "Cortex/\(name)")
+        let path = Checkout.file("Tests/Process/SettingsTests/Cortex/\(name)")
         return CortexConversion.File(path: name, bytes: [UInt8](try Data(contentsOf: path)))
     }
 

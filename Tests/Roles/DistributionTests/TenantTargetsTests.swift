@@ -102,9 +102,4 @@ import Testing
         let ring = HashRing(members: members.filter { $0.instance != gone }) { _ in true }
         return WriteTargets(ring: ring) { _ in FakeIngester() }
     }
-
-    /// Waits for replica writes that take longer than the request, up to the time limit of the test.
-    private func eventually(_ condition: () -> Bool) async {
-        while !condition(), !Task.isCancelled { await Task.yield() }
-    }
 }

@@ -129,7 +129,7 @@ import Testing
             let error = await #expect(throws: SchedulingError.self) {
                 try await limiter.run(for: a) {}
             }
-            #expect(error?.description == "too many outstanding requests: 1 queries wait already")
+            #expect(error == .tooManyWaiting(limit: 1))
             #expect(try await limiter.run(for: b) { 7 } == 7)
             door.open()
             try await group.waitForAll()
@@ -147,7 +147,7 @@ import Testing
             let error = await #expect(throws: SchedulingError.self) {
                 try await limiter.run(for: a) { Issue.record("it ran") }
             }
-            #expect(error?.description == "too many outstanding requests: 1 queries wait already")
+            #expect(error == .tooManyWaiting(limit: 1))
             door.open()
             try await group.waitForAll()
         }

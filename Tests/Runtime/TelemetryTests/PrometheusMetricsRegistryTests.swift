@@ -21,7 +21,7 @@ import Testing
 
     @Test func `metrics are exposed in the text format`() {
         let registry = PrometheusMetricsRegistry(buckets: [0.1, 1, 2.5])
-        let received = "engram_distributor_samples_received_total"
+        let received = "example_distributor_samples_received_total"
         Counter(label: received, dimensions: [("tenant", "b\"\\\n")], factory: registry)
             .increment(by: 3)
         Counter(
@@ -30,10 +30,10 @@ import Testing
             dimensions: [("tenant", "a")],
             factory: registry
         ).increment()
-        Gauge(label: "engram_ring_members", dimensions: [("state", "ACTIVE")], factory: registry)
+        Gauge(label: "example_ring_members", dimensions: [("state", "ACTIVE")], factory: registry)
             .record(3)
         let timer = Timer(
-            label: "engram_querier_query_duration_seconds",
+            label: "example_querier_query_duration_seconds",
             help: "How long queries take.",
             dimensions: [("status", "ok"), ("kind", "range")],
             factory: registry
@@ -44,21 +44,21 @@ import Testing
         Meter(label: "ratio", factory: registry).set(-0.25)
         #expect(
             rendered(registry) == """
-                # HELP engram_distributor_samples_received_total Samples received;\\nwith "quotes" \
+                # HELP example_distributor_samples_received_total Samples received;\\nwith "quotes" \
                 and a \\\\.
-                # TYPE engram_distributor_samples_received_total counter
-                engram_distributor_samples_received_total{tenant="a"} 1
-                engram_distributor_samples_received_total{tenant="b\\"\\\\\\n"} 3
-                # HELP engram_querier_query_duration_seconds How long queries take.
-                # TYPE engram_querier_query_duration_seconds histogram
-                engram_querier_query_duration_seconds_bucket{kind="range",status="ok",le="0.1"} 1
-                engram_querier_query_duration_seconds_bucket{kind="range",status="ok",le="1"} 1
-                engram_querier_query_duration_seconds_bucket{kind="range",status="ok",le="2.5"} 2
-                engram_querier_query_duration_seconds_bucket{kind="range",status="ok",le="+Inf"} 3
-                engram_querier_query_duration_seconds_sum{kind="range",status="ok"} 102.1
-                engram_querier_query_duration_seconds_count{kind="range",status="ok"} 3
-                # TYPE engram_ring_members gauge
-                engram_ring_members{state="ACTIVE"} 3
+                # TYPE example_distributor_samples_received_total counter
+                example_distributor_samples_received_total{tenant="a"} 1
+                example_distributor_samples_received_total{tenant="b\\"\\\\\\n"} 3
+                # HELP example_querier_query_duration_seconds How long queries take.
+                # TYPE example_querier_query_duration_seconds histogram
+                example_querier_query_duration_seconds_bucket{kind="range",status="ok",le="0.1"} 1
+                example_querier_query_duration_seconds_bucket{kind="range",status="ok",le="1"} 1
+                example_querier_query_duration_seconds_bucket{kind="range",status="ok",le="2.5"} 2
+                example_querier_query_duration_seconds_bucket{kind="range",status="ok",le="+Inf"} 3
+                example_querier_query_duration_seconds_sum{kind="range",status="ok"} 102.1
+                example_querier_query_duration_seconds_count{kind="range",status="ok"} 3
+                # TYPE example_ring_members gauge
+                example_ring_members{state="ACTIVE"} 3
                 # TYPE ratio gauge
                 ratio -0.25
 

@@ -8,23 +8,22 @@ import Testing
 
 @Suite(.disabled(if: TestDatabase.isMissing, TestDatabase.skipReason))
 struct OutageTests {
-    private func expectUnavailable(
-        within limit: Duration = .seconds(10),
-        _ call: () async throws -> Void
-    ) async {
-        let start = ContinuousClock.now
+    /// Expects that a call fails for a cause of its own, and not because it has waited as long as it may.
+    private func expectUnavailable(_ call: () async throws -> Void) async {
         let error = await #expect(throws: StoreError.self) { try await call() }
         guard case .unavailable(let cause)? = error, !cause.isEmpty else {
             Issue.record("\(String(describing: error))")
             return
         }
-        #expect(ContinuousClock.now - start < limit)
+        #expect(!cause.hasPrefix("no connection came free"))
     }
 
     @Test func `calls fail fast while the database is gone and work when it is back`() async throws
     {
         let postgres = try ThrowawayPostgres.start()
-        let store = try PostgresStore(url: try postgres.freshDatabase())
+        var settings = PostgresSettings()
+        settings.maximumWait = .seconds(120)
+        let store = try PostgresStore(url: try postgres.freshDatabase(), settings: settings)
         try await store.migrate()
         let member = RingMember(instance: "i", address: "a:1", state: .active, tokens: [1, 2])
         let registered = try await store.register(member)

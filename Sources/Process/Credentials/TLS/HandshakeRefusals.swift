@@ -14,7 +14,9 @@ final class HandshakeRefusals: Sendable {
         self.logger = logger
         counters = RefusedHandshake.Side.allCases.reduce(into: [:]) { counters, side in
             let counter = Counter(
-                label: "engram_\(port.rawValue)_tls_handshake_failures_total",
+                label: port == .rpc
+                    ? "engram_rpc_tls_handshake_failures_total"
+                    : "engram_http_tls_handshake_failures_total",
                 help: port == .rpc
                     ? "Failed TLS handshakes, by the side that this process was on."
                     : "Failed TLS handshakes of HTTP clients; the side is always server.",

@@ -21,16 +21,19 @@ package struct IdentityWatch: Service {
     }
 
     func run() async throws {
-        let prefix = "engram_\(identity.purpose.rawValue)_tls"
+        let isRPC = identity.purpose == .rpc
         let failures = Counter(
-            label: prefix + "_reload_failures_total",
-            help: identity.purpose == .rpc
+            label: isRPC
+                ? "engram_rpc_tls_reload_failures_total" : "engram_http_tls_reload_failures_total",
+            help: isRPC
                 ? "Changed TLS files that were refused; the certificate before them stays in use."
                 : "Changed TLS files of the HTTP server that were refused; the certificate before them stays in use."
         )
         let notAfter = Gauge(
-            label: prefix + "_certificate_not_after_seconds",
-            help: identity.purpose == .rpc
+            label: isRPC
+                ? "engram_rpc_tls_certificate_not_after_seconds"
+                : "engram_http_tls_certificate_not_after_seconds",
+            help: isRPC
                 ? "Time at which the certificate chain in use expires, in seconds since 1970."
                 : "Time at which the certificate chain of the HTTP server expires, in seconds since 1970."
         )

@@ -111,7 +111,7 @@ extension IntegrationTests.LimitsTests {
 
     /// The path of a file of an operator of Cortex.
     static func cortexFile(_ name: String) -> String {
-        Checkout.file("Tests/Process/ServiceSupportTests/Cortex/\(name)").path
+        Checkout.file("Tests/Process/SettingsTests/Cortex/\(name)").path
     }
 
     @Test func `a runtime file of Cortex runs unchanged, and a mistake holds up only its tenant`()
