@@ -24,5 +24,8 @@ public struct WriteRequestLimits: Sendable, Equatable {
     /// Labels may then be hashed, and stay unread until ``DecodedSeries/confirmLabels(ofRows:limits:)``.
     package var lookupSeed: TenantSeed?
 
+    /// Whether appended histograms have to pass the checks of remote write; results of rules do not.
+    package var isFromClient = false
+
     public init() {}
 }

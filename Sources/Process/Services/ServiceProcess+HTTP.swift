@@ -26,10 +26,7 @@ extension ServiceProcess {
 
     func addWrites(to parts: inout HTTPServer.Parts, _ distributor: Distributor) {
         parts.push = PushAPI(
-            distributor: distributor,
-            limits: limits.table,
-            maximumBodySize: settings.roles.distributor.maximumRequestSize,
-            now: SystemClock.now
+            WriteEndpoint(distributor: distributor, limits: limits.table, now: SystemClock.now)
         )
         parts.discards = DiscardsAPI(distributor: distributor)
         parts.haTracker = HATrackerAPI(distributor: distributor, now: SystemClock.now)

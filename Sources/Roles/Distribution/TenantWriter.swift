@@ -24,13 +24,24 @@ public struct TenantWriter: SampleWriter {
         _ series: [SampledSeries],
         of tenant: TenantID
     ) async throws -> SampleWriteAnswer {
+        try await write(series, of: tenant, isFromClient: false)
+    }
+
+    /// - Parameter isFromClient: Whether histograms are checked as in remote write.
+    package func write(
+        _ series: [SampledSeries],
+        of tenant: TenantID,
+        isFromClient: Bool
+    ) async throws -> SampleWriteAnswer {
+        var bounds = distributor.settings.requestLimits
+        bounds.isFromClient = isFromClient
         var decoded = DecodedSeries()
         do throws(WriteRequestError) {
             for one in series {
                 try decoded.append(
                     one.labels,
                     one.samples,
-                    limits: distributor.settings.requestLimits
+                    limits: bounds
                 )
             }
         } catch {

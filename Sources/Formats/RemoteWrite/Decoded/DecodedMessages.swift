@@ -11,6 +11,7 @@ struct DecodedMessages: Sendable {
     var metadataCount = 0
     var droppedMetadataCount = 0
     var forbidsMixedSeries = false
+    var unreadable: UnreadableSamples?
 
     /// Bytes held from the system, without the memory of single entries.
     var capacity: Int {
@@ -25,18 +26,27 @@ struct DecodedMessages: Sendable {
         return histograms.count * 300 + buckets * 12 + (exemplars.count + metadata.count) * 200
     }
 
-    mutating func append(_ samples: HistogramColumns) {
+    mutating func append(_ samples: HistogramColumns, areObserved: Bool) {
         for (index, timestamp) in samples.timestamps.enumerated() {
             let start = samples.startTimestamps.isEmpty ? 0 : samples.startTimestamps[index]
             histograms.append(
                 DecodedHistogram(
                     timestamp: timestamp,
                     startTimestamp: DecodedWriteRequest.start(start, at: timestamp),
-                    content: .success(samples.values[index])
+                    content: Result { () throws(HistogramFault) in
+                        try samples.values[index].check(isObserved: areObserved)
+                        return samples.values[index]
+                    }
                 )
             )
         }
     }
+}
+
+/// The samples of a request that its format could not read.
+package struct UnreadableSamples: Sendable, Equatable {
+    package let count: Int
+    package let firstReason: String
 }
 
 /// A native histogram of a request.

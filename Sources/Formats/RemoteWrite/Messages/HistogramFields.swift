@@ -151,14 +151,9 @@ struct HistogramFields {
     }
 
     private func check(_ histogram: Histogram) throws(HistogramFault) {
-        guard !(histogram.zeroCount < 0), !(histogram.count < 0) else { throw .negativeCount }
-        guard histogram.zeroThreshold >= 0 else {
-            throw .invalidZeroThreshold(histogram.zeroThreshold)
-        }
-        if histogram.usesCustomBounds {
-            try checkCustom(histogram)
-        } else {
-            guard histogram.customBounds.isEmpty else { throw .invalidCustomBuckets }
+        try histogram.checkValues()
+        guard !histogram.usesCustomBounds || negative.spans.isEmpty else {
+            throw .invalidCustomBuckets
         }
         // In a staleness marker only the sum matters, and the counts of float histograms differ by rounding.
         guard !isFloat, !histogram.isStaleMarker else { return }
@@ -192,16 +187,6 @@ struct HistogramFields {
             }
         }
         return sum
-    }
-
-    private func checkCustom(_ histogram: Histogram) throws(HistogramFault) {
-        let bounds = histogram.customBounds
-        guard bounds.allSatisfy(\.isFinite), zip(bounds, bounds.dropFirst()).allSatisfy(<),
-            histogram.zeroCount == 0, histogram.zeroThreshold == 0, histogram.negative.isEmpty,
-            negative.spans.isEmpty,
-            // The last bucket has no bound and ends at +Inf.
-            histogram.positive.indexes.allSatisfy({ $0 >= 0 && Int($0) <= bounds.count })
-        else { throw .invalidCustomBuckets }
     }
 }
 

@@ -8,19 +8,25 @@ enum WriteContent {
         let description: String
     }
 
-    /// The version of remote write of a body, which has to be a snappy block.
+    /// The version of remote write of a body.
     ///
     /// Without a type it is 1.0, as old clients send none. The header with the protocol version is ignored.
     static func version(_ headers: HTTPFields) throws(Unsupported) -> WriteVersion {
-        let version = try headers[.contentType].map(version(ofType:)) ?? .one
-        if let encoding = headers[.contentEncoding], encoding != "snappy",
-            encoding.lowercased() != "snappy"
-        {
+        try headers[.contentType].map(version(ofType:)) ?? .one
+    }
+
+    /// The compression of a body; snappy if the headers name none.
+    static func compression(_ headers: HTTPFields) throws(Unsupported) -> BodyCompression {
+        guard let encoding = headers[.contentEncoding] else { return .snappy }
+        guard
+            let compression = BodyCompression(rawValue: encoding)
+                ?? BodyCompression(rawValue: encoding.lowercased())
+        else {
             throw Unsupported(
                 description: "unsupported Content-Encoding \"\(encoding)\", expected \"snappy\""
             )
         }
-        return version
+        return compression
     }
 
     private static func version(ofType type: String) throws(Unsupported) -> WriteVersion {

@@ -92,7 +92,8 @@ public final class PreparedWrite: Sendable {
         refusals = preparation.refusals
         exemplarRefusals = preparation.exemplarRefusals
         metadataRefusals = preparation.metadataRefusals
-        received = request.scratch.series.sampleCount
+        received =
+            request.scratch.series.sampleCount + (request.scratch.series.unreadable?.count ?? 0)
         histogramCount = request.scratch.series.histograms.count
         exemplarCount = request.scratch.series.exemplarCount
         metadataCount = request.scratch.series.metadataCount

@@ -77,6 +77,9 @@ struct WritePreparation {
         masks: [UInt64],
         lookUp: (Fingerprint) -> UInt64
     ) throws(WireError) {
+        if let unreadable = scratch.series.unreadable {
+            refusals.add(.invalidSeriesKey, count: unreadable.count, fault: unreadable.firstReason)
+        }
         takeMetadata(of: scratch)
         noteExemplars(of: scratch)
         guard !takeAll(of: scratch, masks: masks) else { return }

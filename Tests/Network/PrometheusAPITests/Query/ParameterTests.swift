@@ -129,6 +129,7 @@ import Testing
         var headers = HTTPFields()
         headers[.contentType] = type
         headers[.contentEncoding] = encoding
-        #expect((try? WriteContent.version(headers)) == version)
+        let isSnappy = (try? WriteContent.compression(headers)) == .snappy
+        #expect((isSnappy ? try? WriteContent.version(headers) : nil) == version)
     }
 }

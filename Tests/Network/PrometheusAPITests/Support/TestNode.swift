@@ -86,6 +86,7 @@ struct TestNode: RingView, IngesterDirectory {
     ) -> HTTPServer.Parts {
         var settings = DistributorSettings()
         settings.replicationFactor = 1
+        settings.maximumRequestSize = maximumBodySize
         var querying = QueryingSettings()
         querying.limits = limits
         change(&querying)
@@ -93,12 +94,7 @@ struct TestNode: RingView, IngesterDirectory {
         let distributor = Distributor(settings: settings, ring: self, tracker: tracker)
         parts.discards = DiscardsAPI(distributor: distributor)
         parts.haTracker = HATrackerAPI(distributor: distributor, now: { Self.now })
-        parts.push = PushAPI(
-            distributor: distributor,
-            limits: limits,
-            maximumBodySize: maximumBodySize,
-            now: { Self.now }
-        )
+        parts.push = PushAPI(WriteEndpoint(distributor: distributor, limits: limits) { Self.now })
         parts.query = QueryAPI(
             querier: Querier(
                 settings: querying,

@@ -107,11 +107,9 @@ import Testing
         }
         var settings = DistributorSettings()
         settings.replicationFactor = 1
+        let distributor = Distributor(settings: settings, ring: OneIngester(targets: targets))
         return PushAPI(
-            distributor: Distributor(settings: settings, ring: OneIngester(targets: targets)),
-            limits: LimitsTable(),
-            maximumBodySize: 1 << 20,
-            now: { TestNode.now }
+            WriteEndpoint(distributor: distributor, limits: LimitsTable()) { TestNode.now }
         )
     }
 }

@@ -5,7 +5,7 @@ extension Distributor {
     /// Requests with fewer bytes, as they arrive, take less time than a change of threads saves.
     private static let smallSize = 4 << 10
 
-    /// Runs the work for a request: where it was called if the request is small, and else where tenants take turns.
+    /// Runs the work for a request: where it was called if the request is small, and else on the threads that tenants share.
     ///
     /// - Parameter size: Bytes of the request as it arrived.
     public func inTurn<Value>(

@@ -1,0 +1,125 @@
+public import MetricsModel
+
+/// Filling a request item by item, as a ``WriteFormat`` or a program does.
+extension DecodedSeries {
+    /// Adds a series, if the request then stays within the limits; its samples may be in any order.
+    public mutating func append(
+        _ labels: Labels,
+        _ samples: SampleColumns,
+        limits: WriteRequestLimits = WriteRequestLimits()
+    ) throws(WriteRequestError) {
+        guard samples.hasEqualColumns else {
+            throw .malformed("the timestamps and values of \(labels) differ in number")
+        }
+        try check(limits, adding: labels, samples)
+        let first = columns.timestamps.count
+        let offset = columns.bodySize + columns.sideSize
+        labels.key.withUnsafeBytes { columns.sideBuffer.append(contentsOf: $0) }
+        let starts = samples.startTimestamps
+        for (index, timestamp) in samples.timestamps.enumerated() {
+            let start = starts.isEmpty ? 0 : starts[index]
+            columns.appendStart(DecodedWriteRequest.start(start, at: timestamp))
+            columns.timestamps.append(timestamp)
+            columns.values.append(samples.values[index])
+        }
+        if !columns.startTimestamps.isEmpty { columns.padStarts() }
+        if zip(samples.timestamps, samples.timestamps.dropFirst()).contains(where: >) {
+            columns.sortSamples(from: first)
+        }
+        messages.append(samples.histograms, areObserved: limits.isFromClient)
+        columns.rows.append(
+            Row(
+                keyOffset: UInt32(offset),
+                keySize: UInt32(labels.key.count),
+                sampleEnd: UInt32(columns.timestamps.count),
+                histogramCount: UInt32(samples.histograms.timestamps.count),
+                isNormalised: true
+            )
+        )
+    }
+
+    /// Adds an exemplar to the series that was appended last; one that cannot be stored is refused later.
+    package mutating func append(_ exemplar: Exemplar, limits: WriteRequestLimits) {
+        precondition(!rows.isEmpty, "an exemplar without a series")
+        messages.exemplarCount += 1
+        guard messages.exemplars.count < limits.maximumExemplars else { return }
+        let content = Result { () throws(ExemplarFault) in
+            try ExemplarMessage(
+                labels: exemplar.labels.key,
+                timestamp: exemplar.timestamp,
+                value: exemplar.value
+            ).exemplar
+        }
+        messages.exemplars.append(DecodedExemplar(row: rows.count - 1, content: content))
+    }
+
+    /// Adds the metadata of a metric; an entry that cannot be stored is refused later.
+    package mutating func append(_ entry: MetricMetadata, limits: WriteRequestLimits) {
+        messages.metadataCount += 1
+        guard messages.metadata.count < limits.maximumMetadata else {
+            messages.droppedMetadataCount += 1
+            return
+        }
+        messages.metadata.append(MetadataFault(in: entry).map { .failure($0) } ?? .success(entry))
+    }
+
+    /// Refuses samples that cannot be read; the rest of the request is stored.
+    ///
+    /// - Parameter reason: The client is told the first one. It has to name the place, such as a line.
+    package mutating func refuse(samples count: Int, because reason: @autoclosure () -> String) {
+        messages.unreadable = UnreadableSamples(
+            count: (messages.unreadable?.count ?? 0) + count,
+            firstReason: messages.unreadable?.firstReason ?? reason()
+        )
+    }
+
+    /// What ``refuse(samples:because:)`` was told; nil if it was not called.
+    package var unreadable: UnreadableSamples? { messages.unreadable }
+
+    private func check(
+        _ limits: WriteRequestLimits,
+        adding labels: Labels,
+        _ samples: SampleColumns
+    ) throws(WriteRequestError) {
+        let problem: WireError.Problem
+        if rows.count >= limits.maximumSeries {
+            problem = .tooManySeries(limit: limits.maximumSeries)
+        } else if samples.count > limits.maximumSamples - sampleCount {
+            problem = .tooManySamples(limit: limits.maximumSamples)
+        } else if labels.key.count > limits.maximumKeyBytes - sideSize {
+            problem = .keysTooLarge(limit: limits.maximumKeyBytes)
+        } else {
+            return
+        }
+        throw .tooLarge(problem.description)
+    }
+}
+
+extension SampleColumns {
+    /// Whether each sample has a timestamp and a value, and all or none of a kind have a start.
+    fileprivate var hasEqualColumns: Bool {
+        let histogramCount = histograms.timestamps.count
+        return values.count == timestamps.count && histograms.values.count == histogramCount
+            && (startTimestamps.isEmpty || startTimestamps.count == timestamps.count)
+            && (histograms.startTimestamps.isEmpty
+                || histograms.startTimestamps.count == histogramCount)
+    }
+}
+
+extension MetadataFault {
+    /// nil if the entry can be stored.
+    fileprivate init?(in entry: MetricMetadata) {
+        let limit = MetricMetadata.maximumTextSize
+        if entry.name.isEmpty {
+            self = .nameMissing
+        } else if entry.name.utf8.count > limit {
+            self = .nameTooLong(size: entry.name.utf8.count)
+        } else if entry.help.utf8.count > limit {
+            self = .helpTooLong(size: entry.help.utf8.count)
+        } else if entry.unit.utf8.count > limit {
+            self = .unitTooLong(size: entry.unit.utf8.count)
+        } else {
+            return nil
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package import MetricsModel
+
+/// Reading of remote write, whose labels stay where they were received.
+extension DecodedSeries {
+    /// Whether the labels of some series were not read; see ``confirmLabels(ofRows:limits:)``.
+    package var hasAssumedLabels: Bool { columns.hasAssumedLabels }
+
+    /// The hash of each row's label bytes as they were received, if ``hasAssumedLabels``.
+    package var receivedFingerprints: [Fingerprint] { columns.fingerprints }
+
+    /// Checks that the label bytes of some rows are labels and nothing else.
+    ///
+    /// A series whose fingerprint is known needs no check. If a row has other fields among its labels, the whole request
+    /// is read again, field by field.
+    ///
+    /// - Parameter limits: Those that the request was read with.
+    /// - Returns: Whether it was read again; all rows may then be others.
+    package mutating func confirmLabels(
+        ofRows rows: [Int],
+        limits: WriteRequestLimits
+    ) throws(WriteRequestError) -> Bool {
+        let message = received.bytes
+        guard !rows.allSatisfy({ columns.hasOnlyLabels(row: $0, in: message) }) else {
+            return false
+        }
+        var limits = limits
+        limits.lookupSeed = nil
+        try decode(message, as: .one, limits)
+        return true
+    }
+
+    /// - Parameter message: The bytes of ``received``.
+    mutating func decode(
+        _ message: UnsafeRawBufferPointer,
+        as version: WriteVersion,
+        _ limits: WriteRequestLimits
+    ) throws(WriteRequestError) {
+        do throws(WireError) {
+            switch version {
+            case .one: try WriteRequestScanner.scan(message, limits: limits, into: &columns)
+            case .two: try SymbolRequestScanner.scan(message, limits: limits, into: &columns)
+            }
+            messages = try DecodedMessages(columns, in: message)
+        } catch {
+            switch error.problem {
+            case .tooManySeries, .tooManySamples, .tooManySymbols, .keysTooLarge, .bodyTooLarge:
+                throw .tooLarge(error.problem.description)
+            default:
+                throw .malformed(error.description)
+            }
+        }
+    }
+}

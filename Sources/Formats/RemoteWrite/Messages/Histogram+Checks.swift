@@ -1,0 +1,35 @@
+internal import MetricsModel
+
+extension Histogram {
+    /// Checks what holds for every histogram of observations, in whatever format a client sends it.
+    func checkValues() throws(HistogramFault) {
+        guard !(zeroCount < 0), !(count < 0) else { throw .negativeCount }
+        guard zeroThreshold >= 0 else { throw .invalidZeroThreshold(zeroThreshold) }
+        guard usesCustomBounds else {
+            guard customBounds.isEmpty else { throw .invalidCustomBuckets }
+            return
+        }
+        guard customBounds.allSatisfy(\.isFinite),
+            zip(customBounds, customBounds.dropFirst()).allSatisfy(<),
+            zeroCount == 0, zeroThreshold == 0, negative.isEmpty,
+            // The last bucket has no bound and ends at +Inf.
+            positive.indexes.allSatisfy({ $0 >= 0 && Int($0) <= customBounds.count })
+        else { throw .invalidCustomBuckets }
+    }
+
+    /// Checks a histogram that no decoder has checked.
+    ///
+    /// - Parameter isObserved: false for the result of a rule, which may have negative counts.
+    func check(isObserved: Bool) throws(HistogramFault) {
+        guard Self.isKnown(schema: schema) else { throw .unknownSchema(Int64(schema)) }
+        guard elementCount <= Self.maximumElementCount else {
+            throw .tooManyBuckets(elementCount, limit: Self.maximumElementCount)
+        }
+        guard isStorable else { throw .spansAndBucketsDiffer }
+        guard isObserved else { return }
+        guard !positive.counts.contains(where: { $0 < 0 }),
+            !negative.counts.contains(where: { $0 < 0 })
+        else { throw .negativeCount }
+        try checkValues()
+    }
+}

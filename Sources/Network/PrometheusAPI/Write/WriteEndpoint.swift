@@ -1,0 +1,112 @@
+public import ClusterInterface
+public import Distribution
+internal import HTTPTypes
+internal import Hummingbird
+internal import MetricsModel
+internal import NIOCore
+internal import RemoteWrite
+internal import Scheduling
+
+/// The way in for writes over HTTP, whatever their format: admission, receiving, decompression and storing.
+///
+/// A process has one, so that all its routes share the limit on the bytes that are being received.
+public struct WriteEndpoint: Sendable {
+    private let distributor: Distributor
+    private let limits: LimitsTable
+    private let receiving = SharedAmount(limit: Self.maximumReceivingBytes)
+    /// Milliseconds since the Unix epoch.
+    private let now: @Sendable () -> Int64
+
+    /// Most compressed bytes of all requests that are being received; further requests are answered 503.
+    static let maximumReceivingBytes = 128 << 20
+    /// The `Retry-After` of these answers.
+    private static let retryAfterSeconds = 5
+    /// Most bytes of a body for which memory is reserved at once.
+    private static let usualBodySize = 1 << 20
+
+    public init(distributor: Distributor, limits: LimitsTable, now: @escaping @Sendable () -> Int64)
+    {
+        self.distributor = distributor
+        self.limits = limits
+        self.now = now
+    }
+
+    /// Stores what a request contains; ``WriteResponse`` makes the response from the outcome or the error.
+    func store(
+        _ request: Request,
+        of tenant: TenantID,
+        with reader: some WriteRequestReader
+    ) async throws -> PushOutcome {
+        let began = ContinuousClock.now
+        defer { distributor.countRequest(lasting: .now - began) }
+        let limits = limits.limits(for: tenant)
+        try distributor.enter(tenant, weight: limits.tenantWeight)
+        defer { distributor.leave(tenant) }
+        let share = ReceivedBytes(receiving, of: tenant, weight: limits.tenantWeight)
+        defer { share.giveBack() }
+        let body = try await body(of: request, from: tenant, share)
+        return try await distributor.inTurn(of: tenant, size: body.readableBytes) {
+            () async throws(PushError) in
+            let write = try body.withUnsafeReadableBytes { bytes throws(PushError) in
+                try distributor.prepare(
+                    bytes,
+                    by: reader,
+                    tenant: tenant,
+                    now: now(),
+                    limits: limits
+                )
+            }
+            return try await distributor.send(write)
+        }
+    }
+
+    /// Most compressed bytes of one request.
+    private var maximumBodySize: Int { distributor.settings.maximumRequestSize }
+
+    /// - Throws: ``PushError``, which is already counted, or an error of the connection.
+    private func body(
+        of request: Request,
+        from tenant: TenantID,
+        _ share: ReceivedBytes
+    ) async throws -> ByteBuffer {
+        do {
+            return try await body(of: request, share)
+        } catch let error as PushError {
+            distributor.count(error, of: tenant.name)
+            throw error
+        }
+    }
+
+    private func body(
+        of request: Request,
+        _ share: ReceivedBytes
+    ) async throws -> ByteBuffer {
+        let size = request.headers[.contentLength].flatMap { Int($0) } ?? 0
+        guard size <= maximumBodySize else { throw bodyTooLarge }
+        var body = ByteBuffer()
+        for try await part in request.body {
+            guard body.readableBytes + part.readableBytes <= maximumBodySize else {
+                throw bodyTooLarge
+            }
+            if let refusal = share.grow(by: part.readableBytes) {
+                throw PushError.overloaded(
+                    what: "bytes of requests being received" + refusal.note,
+                    limit: receiving.limit,
+                    retryAfterSeconds: Self.retryAfterSeconds
+                )
+            }
+            if body.readableBytes == 0, part.readableBytes == size {
+                body = part
+                continue
+            }
+            // What a client announces need not come, so only the usual size is believed.
+            body.reserveCapacity(min(max(size, 0), Self.usualBodySize))
+            body.writeImmutableBuffer(part)
+        }
+        return body
+    }
+
+    private var bodyTooLarge: PushError {
+        .tooLarge("the body has more than \(maximumBodySize) bytes (distributor.maxRequestSize)")
+    }
+}

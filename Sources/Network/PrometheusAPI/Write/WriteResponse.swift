@@ -1,0 +1,73 @@
+internal import AccessControl
+internal import Distribution
+internal import HTTPTypes
+internal import Hummingbird
+internal import MetricsModel
+internal import NIOHTTP1
+
+/// The statuses and texts with which writes are answered.
+enum WriteResponse {
+    /// What each status means, for the reference of routes.
+    static let answers: KeyValuePairs<Int, String> = [
+        204: "everything is stored",
+        200:
+            "all samples are stored; the text says which metadata, or exemplars of 1.0, are not",
+        202: "nothing had to be stored, because another HA replica is elected",
+        400: "the text says what was refused and why; the rest is stored",
+        403: "the tenant may not write",
+        413: "the request is too large",
+        415: "the content type or encoding is not supported",
+        429: "the tenant sends too fast; `Retry-After` says when to try again",
+        503: "nothing may be stored; try again after `Retry-After`",
+    ]
+
+    /// - Parameter needsAllExemplars: Whether refused exemplars make the request fail.
+    static func response(to outcome: PushOutcome, needsAllExemplars: Bool = false) -> Response {
+        guard !outcome.isDeduplicated else { return .text(deduplicatedText, status: .accepted) }
+        if let message = outcome.message { return .text(message + "\n", status: .badRequest) }
+        guard let note = outcome.note else { return Response(status: .noContent) }
+        let isFailure = needsAllExemplars && !outcome.hasAllExemplars
+        return .text(note + "\n", status: isFailure ? .badRequest : .ok)
+    }
+
+    @Sendable static func response(to error: any Error) -> Response {
+        switch error {
+        case let error as PushError:
+            var response = Response.text(error.description + "\n", status: status(of: error))
+            if let seconds = error.retryAfterSeconds {
+                response.headers[.retryAfter] = String(seconds)
+            }
+            return response
+        case let error as WriteContent.Unsupported:
+            return .text(error.description + "\n", status: .unsupportedMediaType)
+        case let error as AccessRefusal:
+            return .text(error.description + "\n", status: error.status)
+        case let error as TenantError:
+            return .text(
+                error.description + "\n",
+                status: error == .empty ? .unauthorized : .badRequest
+            )
+        case let error as HTTPParserError where error != .invalidEOFState:
+            // The same request would fail again, so the client must not repeat it.
+            return .text(
+                "the body cannot be read: \(error.debugDescription)\n",
+                status: .badRequest
+            )
+        default:
+            // The connection broke or this process stops; a client that still gets the answer has to try again.
+            return .text("the request could not be read: \(error)\n", status: .serviceUnavailable)
+        }
+    }
+
+    private static func status(of error: PushError) -> HTTPResponse.Status {
+        switch error {
+        case .malformed, .tooManyHAClusters, .invalidHALabel: .badRequest
+        case .tooLarge: .contentTooLarge
+        case .rateLimited(let refusal): refusal.isBlocked ? .forbidden : .tooManyRequests
+        case .overloaded, .unavailable, .electionFailed: .serviceUnavailable
+        }
+    }
+
+    private static let deduplicatedText =
+        "not stored: another replica of the HA cluster is elected\n"
+}
