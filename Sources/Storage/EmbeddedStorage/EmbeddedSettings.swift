@@ -19,6 +19,15 @@ public struct EmbeddedSettings: Sendable {
     public var isMainWriter = false
 
     public init() {}
+
+    /// For the only process that stores samples in a file.
+    public static var alone: EmbeddedSettings {
+        var settings = EmbeddedSettings()
+        settings.isMainWriter = true
+        // Only commands change the file then, and only a few rows.
+        settings.foreignChangesWithin = .milliseconds(100)
+        return settings
+    }
 }
 
 /// Another process is the main writer of a store's file.

@@ -33,6 +33,8 @@ public final class EmbeddedStore: SQLStore {
         )
     }
 
+    public var bodies: any BlockBodies<SQLiteConnection> { SQLiteBodies(store: self) }
+
     public func transaction<Value: Sendable>(
         _: RowScope,
         readOnly: Bool,

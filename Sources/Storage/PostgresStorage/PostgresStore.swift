@@ -39,6 +39,8 @@ public final class PostgresStore: SQLStore {
         }
     }
 
+    public var bodies: any BlockBodies<PostgresConnection> { PostgresBodies(store: self) }
+
     /// During an outage of the database, this fails at once.
     public func transaction<Value: Sendable>(
         _ scope: RowScope,

@@ -6,8 +6,8 @@ import Synchronization
 /// A store in an SQL database.
 ///
 /// Extensions of this protocol contain the statements and rows of all tables, written once for PostgreSQL and SQLite.
-/// A driver provides transactions. It also stores the bytes of blocks, which the two databases keep differently, and
-/// may answer other calls in its own way, for example from memory.
+/// A driver provides transactions and the ``bodies`` of blocks. It may answer other calls in its own way, for example from
+/// memory.
 ///
 /// Every call throws ``StoreError``.
 public protocol SQLStore: BlockMaintenance, BlockCatalog, RingStore, DistributorStore, LeaseStore,
@@ -21,6 +21,9 @@ public protocol SQLStore: BlockMaintenance, BlockCatalog, RingStore, Distributor
     /// What this process remembers of its database.
     var memory: StoreMemory { get }
 
+    /// Where the bytes of blocks are.
+    var bodies: any BlockBodies<Connection> { get }
+
     /// Runs `work` in a transaction: commits when it returns, rolls back when it throws.
     ///
     /// - Parameter scope: The rows that `work` may see and change.
@@ -29,18 +32,6 @@ public protocol SQLStore: BlockMaintenance, BlockCatalog, RingStore, Distributor
         readOnly: Bool,
         _ work: @escaping @Sendable (Connection) throws -> Value
     ) async throws -> Value
-
-    /// Prepares the database for the bytes of a block, before the transaction that stores them.
-    func makeRoom(for block: BlockRecord) async throws
-
-    static func insertBody(_ block: NewBlock, _ connection: Connection) throws
-
-    static func deleteBody(
-        _ block: BlockID,
-        of tenant: TenantID,
-        startingAt time: Int64,
-        _ connection: Connection
-    ) throws
 
     /// Closes the database after running calls have ended; further calls fail.
     func close() async

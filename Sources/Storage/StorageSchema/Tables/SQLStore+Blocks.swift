@@ -5,18 +5,33 @@ extension SQLStore {
     @discardableResult
     public func publish(_ block: NewBlock) async throws -> Bool {
         try block.requireSoundness()
-        try await makeRoom(for: block.record)
-        return try await write(.tenant(block.record.tenant)) { connection in
-            guard let seen = block.deletionsSeen else { return try Self.publish(block, connection) }
-            return try Self.publish(block, seen: seen, connection)
+        return try await bodies.put(block) { insertBody in
+            try await write(.tenant(block.record.tenant)) { connection in
+                guard let seen = block.deletionsSeen else {
+                    return try Self.publish(block, connection, insertBody)
+                }
+                return try Self.publish(block, seen: seen, connection, insertBody)
+            }
         }
     }
 
+    public func read(_ block: BlockRecord, ranges: [Range<Int>]) async throws -> [[UInt8]] {
+        try await bodies.read([BlockRead(block, ranges: ranges)])[0]
+    }
+
+    public func read(_ wanted: [BlockRead]) async throws -> [[[UInt8]]] {
+        try await bodies.read(wanted)
+    }
+
     /// Publishes a block of an ingester that took part in all deletions.
-    private static func publish(_ block: NewBlock, _ connection: Connection) throws -> Bool {
+    private static func publish(
+        _ block: NewBlock,
+        _ connection: Connection,
+        _ insertBody: (Connection) throws -> Void
+    ) throws -> Bool {
         let (tenant, id) = (block.record.tenant, block.record.id)
         if try insertRow(block, seen: newestStoredDeletion(of: tenant), connection) {
-            try insertBody(block, connection)
+            try insertBody(connection)
             return true
         }
         let revived = try connection.execute(
@@ -41,11 +56,12 @@ extension SQLStore {
     private static func publish(
         _ block: NewBlock,
         seen: Int64,
-        _ connection: Connection
+        _ connection: Connection,
+        _ insertBody: (Connection) throws -> Void
     ) throws -> Bool {
         let record = block.record
         if try insertRow(block, seen: "\(seen)", connection) {
-            try insertBody(block, connection)
+            try insertBody(connection)
         } else {
             let changed = try connection.execute(
                 """

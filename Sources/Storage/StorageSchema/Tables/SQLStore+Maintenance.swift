@@ -4,23 +4,29 @@ public import MetricsModel
 extension SQLStore {
     public func stage(_ block: NewBlock, under lease: Lease) async throws {
         try block.requireSoundness()
-        try await makeRoom(for: block.record)
-        let (tenant, id) = (block.record.tenant, block.record.id)
-        try await write(.tenant(tenant)) { connection in
-            try Self.require(lease, connection)
-            let removal = SQLStatement.fromNow(.seconds(86_400))
-            let seen: SQLStatement = "\(block.record.deletionsSeen)"
-            if try Self.insertRow(block, removeAfter: removal, seen: seen, connection) {
-                try Self.insertBody(block, connection)
-            } else {
-                try connection.execute(
-                    """
-                    update blocks set remove_after = \(removal)
-                    where tenant_id = \(tenant) and block_id = \(id) and state = 'retired'
-                    """
-                )
+        try await bodies.put(block) { insertBody in
+            try await write(.tenant(block.record.tenant)) { connection in
+                try Self.require(lease, connection)
+                if try Self.stageRow(block, connection) { try insertBody(connection) }
             }
         }
+    }
+
+    /// Lists a block as retired, or delays the removal of one that is listed so.
+    ///
+    /// - Returns: Whether the block is new.
+    private static func stageRow(_ block: NewBlock, _ connection: Connection) throws -> Bool {
+        let (tenant, id) = (block.record.tenant, block.record.id)
+        let removal = SQLStatement.fromNow(.seconds(86_400))
+        let seen: SQLStatement = "\(block.record.deletionsSeen)"
+        if try insertRow(block, removeAfter: removal, seen: seen, connection) { return true }
+        try connection.execute(
+            """
+            update blocks set remove_after = \(removal)
+            where tenant_id = \(tenant) and block_id = \(id) and state = 'retired'
+            """
+        )
+        return false
     }
 
     public func replace(
@@ -102,22 +108,30 @@ extension SQLStore {
             try connection.query("select 1 from blocks where \(condition) limit 1") { _ in true }
         }
         guard !found.isEmpty else { return RemovedBlocks() }
-        return try await write(.tenant(tenant)) { connection in
-            let blocks = try connection.query(
-                """
-                select block_id, start_time, size from blocks where \(condition)
-                order by remove_after limit \(limit) \(.forUpdateSkipLocked)
-                """
-            ) { row in
-                (id: try row.id(0), start: try row.integer(1), size: try row.count(2))
+        let removed = try await bodies.delete { deleteBody in
+            try await write(.tenant(tenant)) { connection in
+                let blocks = try connection.query(
+                    """
+                    select block_id, start_time, size from blocks where \(condition)
+                    order by remove_after limit \(limit) \(.forUpdateSkipLocked)
+                    """
+                ) { row in
+                    StoredBody(
+                        tenant: tenant,
+                        id: try row.id(0),
+                        start: try row.integer(1),
+                        size: try row.count(2)
+                    )
+                }
+                for block in blocks {
+                    try deleteBody(block, connection)
+                    try connection.execute(
+                        "delete from blocks where tenant_id = \(tenant) and block_id = \(block.id)"
+                    )
+                }
+                return blocks
             }
-            for block in blocks {
-                try Self.deleteBody(block.id, of: tenant, startingAt: block.start, connection)
-                try connection.execute(
-                    "delete from blocks where tenant_id = \(tenant) and block_id = \(block.id)"
-                )
-            }
-            return RemovedBlocks(count: blocks.count, size: blocks.reduce(0) { $0 + $1.size })
         }
+        return RemovedBlocks(count: removed.count, size: removed.reduce(0) { $0 + $1.size })
     }
 }

@@ -1,44 +1,36 @@
-public import ClusterInterface
-public import MetricsModel
+import ClusterInterface
+import MetricsModel
 import StorageSchema
 
-/// The bytes of blocks, in rows of 64 KiB.
-extension EmbeddedStore {
+/// The bytes of blocks in the SQLite file of the catalog, in rows of 64 KiB.
+struct SQLiteBodies: BlockBodies {
+    typealias Connection = SQLiteConnection
+
+    let store: EmbeddedStore
+
     /// Bytes of a full slab, as `0001_blocks.sqlite.sql` requires.
     private static let slabSize = 1 << 16
 
-    public func makeRoom(for block: BlockRecord) {}
+    func put<Value>(
+        _ block: NewBlock,
+        transaction: (@escaping @Sendable (Connection) throws -> Void) async throws -> Value
+    ) async throws -> Value {
+        try await transaction { try Self.insert(block, $0) }
+    }
 
-    public static func insertBody(_ block: NewBlock, _ connection: SQLiteConnection) throws {
-        let slabs = BodySlabs(size: block.body.count, slabSize: slabSize).slabs
-        for (number, bytes) in slabs.enumerated() {
+    func delete(
+        transaction: (@escaping @Sendable (StoredBody, Connection) throws -> Void) async throws ->
+            [StoredBody]
+    ) async throws -> [StoredBody] {
+        try await transaction { block, connection in
             try connection.execute(
-                """
-                insert into block_pages (tenant_id, block_id, slab, data)
-                values (\(block.record.tenant), \(block.record.id), \(number),
-                    \(.bytes(block.body[bytes])))
-                """
+                "delete from block_pages where tenant_id = \(block.tenant) and block_id = \(block.id)"
             )
         }
     }
 
-    public static func deleteBody(
-        _ block: BlockID,
-        of tenant: TenantID,
-        startingAt _: Int64,
-        _ connection: SQLiteConnection
-    ) throws {
-        try connection.execute(
-            "delete from block_pages where tenant_id = \(tenant) and block_id = \(block)"
-        )
-    }
-
-    public func read(_ block: BlockRecord, ranges: [Range<Int>]) async throws -> [[UInt8]] {
-        try await read([BlockRead(block, ranges: ranges)])[0]
-    }
-
     /// Reads all blocks in one transaction.
-    public func read(_ wanted: [BlockRead]) async throws -> [[[UInt8]]] {
+    func read(_ wanted: [BlockRead]) async throws -> [[[UInt8]]] {
         guard let tenant = try wanted.oneTenant() else { return [] }
         let slices = try wanted.map { one in
             try BodySlabs(size: one.block.size, slabSize: Self.slabSize).slices(of: one.ranges)
@@ -46,7 +38,7 @@ extension EmbeddedStore {
         guard slices.contains(where: { !$0.isEmpty }) else {
             return wanted.map { $0.ranges.map { _ in [] } }
         }
-        return try await read(.tenant(tenant)) { connection in
+        return try await store.read(.tenant(tenant)) { connection in
             try zip(wanted, slices).map { try Self.read($0, $1, connection) }
         }
     }
@@ -68,6 +60,19 @@ extension EmbeddedStore {
                     rest.removeFirst()
                 }
             }
+        }
+    }
+
+    private static func insert(_ block: NewBlock, _ connection: SQLiteConnection) throws {
+        let slabs = BodySlabs(size: block.body.count, slabSize: slabSize).slabs
+        for (number, bytes) in slabs.enumerated() {
+            try connection.execute(
+                """
+                insert into block_pages (tenant_id, block_id, slab, data)
+                values (\(block.record.tenant), \(block.record.id), \(number),
+                    \(.bytes(block.body[bytes])))
+                """
+            )
         }
     }
 }

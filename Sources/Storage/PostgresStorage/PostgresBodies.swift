@@ -1,0 +1,73 @@
+import ClusterInterface
+import MetricsModel
+import StorageSchema
+
+/// The bytes of blocks in the PostgreSQL database of the catalog, in a table with one partition per week.
+struct PostgresBodies: BlockBodies {
+    typealias Connection = PostgresConnection
+
+    let store: PostgresStore
+
+    /// Bytes of a full slab, as `0001_blocks.postgres.sql` requires.
+    private static let slabSize = 1 << 20
+
+    func put<Value>(
+        _ block: NewBlock,
+        transaction: (@escaping @Sendable (Connection) throws -> Void) async throws -> Value
+    ) async throws -> Value {
+        // In a separate transaction, because its lock makes other flushes wait.
+        try await store.write(.cluster) { [start = block.record.range.start] connection in
+            _ = try connection.execute("select ensure_block_pages_partition(\(start))")
+        }
+        return try await transaction { try Self.insert(block, $0) }
+    }
+
+    func delete(
+        transaction: (@escaping @Sendable (StoredBody, Connection) throws -> Void) async throws ->
+            [StoredBody]
+    ) async throws -> [StoredBody] {
+        try await transaction { block, connection in
+            try connection.execute(
+                """
+                delete from block_pages
+                where tenant_id = \(block.tenant) and block_id = \(block.id)
+                    and start_time = \(block.start)
+                """
+            )
+        }
+    }
+
+    /// Reads in one transaction, with one statement for each ``PostgresSettings/maximumReadSize`` bytes or
+    /// ``BodyReading/maximumSliceCount`` slices, whatever the number of blocks.
+    func read(_ wanted: [BlockRead]) async throws -> [[[UInt8]]] {
+        guard let tenant = try wanted.oneTenant() else { return [] }
+        let reading = try BodyReading(
+            wanted,
+            slabSize: Self.slabSize,
+            maximumSize: store.settings.maximumReadSize
+        )
+        guard !reading.slices.isEmpty else { return reading.emptyAnswer }
+        return try await store.read(.tenant(tenant)) { connection in
+            var answer = reading.emptyAnswer
+            for batch in reading.batches {
+                try reading.read(batch, of: tenant, into: &answer, connection)
+            }
+            return answer
+        }
+    }
+
+    private static func insert(_ block: NewBlock, _ connection: PostgresConnection) throws {
+        let record = block.record
+        let slabs = BodySlabs(size: block.body.count, slabSize: slabSize).slabs
+        for (number, bytes) in slabs.enumerated() {
+            // COPY refuses tables with row-level security, and is not faster for rows of this size.
+            try connection.execute(
+                """
+                insert into block_pages (tenant_id, block_id, start_time, slab, data)
+                values (\(record.tenant), \(record.id), \(record.range.start), \(number),
+                    \(.bytes(block.body[bytes])))
+                """
+            )
+        }
+    }
+}

@@ -1,0 +1,39 @@
+public import ClusterInterface
+public import MetricsModel
+
+/// Where the bytes of blocks are kept; the catalog in the database says which blocks exist.
+///
+/// The catalog must never list a block without bytes. So a change is given the catalog's transaction as a closure, and
+/// decides when it runs. Bytes in the same database are written by a step inside the transaction. Bytes elsewhere are
+/// written before it and deleted after it, and their step does nothing.
+public protocol BlockBodies<Connection>: Sendable {
+    associatedtype Connection: SQLConnection
+
+    /// Stores the bytes of a block.
+    ///
+    /// - Parameter transaction: Lists the block in the catalog, and calls its argument if the block is new there.
+    func put<Value>(
+        _ block: NewBlock,
+        transaction: (_ step: @escaping @Sendable (Connection) throws -> Void) async throws -> Value
+    ) async throws -> Value
+
+    /// Ranges of bytes of blocks of one tenant, as `BlockStore.read(_:)` returns them.
+    func read(_ wanted: [BlockRead]) async throws -> [[[UInt8]]]
+
+    /// Deletes the bytes of blocks.
+    ///
+    /// - Parameter transaction: Removes blocks from the catalog, calls its argument for each, and returns them.
+    func delete(
+        transaction: (_ step: @escaping @Sendable (StoredBody, Connection) throws -> Void)
+            async throws -> [StoredBody]
+    ) async throws -> [StoredBody]
+}
+
+/// Names the bytes of a block.
+public struct StoredBody: Sendable {
+    public let tenant: TenantID
+    public let id: BlockID
+    /// The time of the block's first sample, in milliseconds.
+    public let start: Int64
+    public let size: Int
+}
