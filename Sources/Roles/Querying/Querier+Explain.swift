@@ -33,7 +33,7 @@ extension Querier {
             var estimate = FetchEstimate()
             for tenant in names where !selector.range.isEmpty {
                 try check()
-                let request = kept(
+                let request = withinRetention(
                     SelectRequest(tenant: tenant, matchers: matchers, range: selector.range)
                 )
                 estimate = try await estimate + fetcher.estimate(request)

@@ -89,7 +89,7 @@ extension Querier {
             for selector in selectors.isEmpty ? [[]] : selectors {
                 let (names, matchers) = tenants.pruned(selector)
                 for tenant in names {
-                    let request = self.kept(
+                    let request = self.withinRetention(
                         SelectRequest(tenant: tenant, matchers: matchers, range: range)
                     )
                     found.append(try await ask(tenant, request))

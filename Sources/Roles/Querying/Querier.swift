@@ -4,7 +4,10 @@ internal import MetricsModel
 public import PromQL
 internal import Scheduling
 
-/// Answers queries: parses, plans, fetches samples and evaluates.
+/// Answers queries.
+///
+/// A query passes the stages in the folder `Stages`; each calls the next for all of the query or for parts of it:
+/// admission, results cache, split by day, fetch, evaluation.
 public final class Querier: Sendable {
     package let settings: QueryingSettings
     let fetcher: Fetcher
@@ -93,170 +96,11 @@ public final class Querier: Sendable {
     /// - Throws: ``QueryError``.
     public func query(_ request: QueryRequest) async throws -> QueryResult {
         try await timed(QuerySubject(request), request.timeout) { running in
-            let start = ContinuousClock.now
-            let plan = try self.plan(request)
-            try self.applyRules(to: request, plan, running)
-            self.recordUse(of: plan.selectors.map(\.matchers), running.subject)
-            var result =
-                request.step > 0
-                ? try await self.runRange(request, plan, running)
-                : try await self.run(request, plan, running, since: start)
-            let read = plan.selectors.map(\.range)
+            let query = try self.admit(request, running)
+            var result = try await self.answerFromCache(query)
+            let read = query.plan.selectors.map(\.range)
             result.warnings += await self.lossWarnings(for: request.tenants, in: read)
             return result
         }
-    }
-
-    /// - Parameter start: When the query was begun.
-    func run(
-        _ request: QueryRequest,
-        _ plan: QueryPlan,
-        _ running: RunningQuery,
-        since start: ContinuousClock.Instant
-    ) async throws -> QueryResult {
-        let clock = ContinuousClock()
-        // Gives back the bytes of the series at the end; the query may go on with another day.
-        let memory = MemoryAccount(name: running.memory.name, limit: .max, parent: running.memory)
-        var estimates: [FetchEstimate] = []
-        if request.isTraced {
-            estimates = try await estimate(plan.selectors, request.tenants, running.check)
-        }
-        let partial = request.allowsPartial ? PartialAnswer() : nil
-        let notes = AnswerNotes()
-        let fetcher = fetcher.allowing(partial, notes: notes)
-        let fetch = {
-            try await self.fetch(plan.selectors, request, fetcher, memory, running.check)
-        }
-        // Only few queries of rules run, so all of them may fetch.
-        let sources =
-            request.isForRule
-            ? try await fetch()
-            : try await fetchLimiter.run(for: running.scheduled.tenant, fetch)
-        if notes.lacksIngester { running.noteMissingIngester() }
-        running.willRead(sources.reduce(0) { $0 + $1.size })
-        try checkSize(
-            seriesCount: sources.reduce(0) { $0 + $1.seriesCount },
-            sampleCount: running.samples,
-            request.tenants
-        )
-        var recording: EvaluationControl.Recording = []
-        if request.countsSteps { recording.insert(.steps) }
-        if request.isTraced { recording.insert(.nodes) }
-        let (scheduled, deadline) = (running.scheduled, running.deadline)
-        let control = EvaluationControl(
-            memory: memory,
-            recording: recording,
-            now: { clock.now - start },
-            isCancelled: {
-                scheduled.giveWay()
-                return deadline.isOver || deadline.wasCancelled
-            }
-        )
-        let prepared = clock.now
-        var result = try await evaluate(plan, sources, control, running)
-        let end = clock.now
-        let queued = running.queued ?? .zero
-        let sorting = result.statistics.timings.resultSort
-        result.statistics.timings = QueryTimings(
-            evalTotal: end - start,
-            resultSort: sorting,
-            queryPreparation: prepared - start,
-            innerEval: end - prepared - sorting,
-            execQueue: queued,
-            execTotal: queued + (end - start)
-        )
-        result.warnings = notes.all + (partial?.warnings ?? []) + result.warnings
-        result.trace?.tree.estimates = estimates
-        if request.isTraced {
-            result.trace?.fetches = sources.compactMap { ($0 as? TracedSeries)?.work }
-        }
-        return result
-    }
-
-    private func evaluate(
-        _ plan: QueryPlan,
-        _ sources: [any SizedSource],
-        _ control: EvaluationControl,
-        _ running: RunningQuery
-    ) async throws -> QueryResult {
-        // Evaluating a small answer takes less time than changing threads twice.
-        if Self.isSmall(plan, sources) {
-            return try Self.evaluate(plan, sources, control, running, SerialWorkers())
-        }
-        return try await running.scheduled.run(on: workers, size: running.samples) {
-            try Self.evaluate(plan, sources, control, running, running.scheduled)
-        }
-    }
-
-    private static func evaluate(
-        _ plan: QueryPlan,
-        _ sources: [any SizedSource],
-        _ control: EvaluationControl,
-        _ running: RunningQuery,
-        _ workers: any EvaluationWorkers
-    ) throws -> QueryResult {
-        do throws(EvaluationError) {
-            return try Evaluator.evaluate(
-                plan,
-                sources: sources,
-                control: control,
-                workers: workers
-            )
-        } catch {
-            // The evaluator was told to stop; the query knows the reason.
-            try running.check()
-            throw QueryError.evaluation(error)
-        }
-    }
-
-    /// Most samples that are evaluated on the thread that fetched them, which takes about half a millisecond.
-    private static let smallSize = 16_384
-
-    /// Whether the evaluation will surely be short: one step, few samples, and a text of ordinary length.
-    private static func isSmall(_ plan: QueryPlan, _ sources: [any SizedSource]) -> Bool {
-        guard plan.parameters.isInstant, plan.text.utf8.count <= 1024, !plan.expression.hasSubquery
-        else {
-            return false
-        }
-        return sources.reduce(0) { $0 + $1.size } <= smallSize
-    }
-
-    func plan(_ request: QueryRequest) throws -> QueryPlan {
-        try plan(try parse(request), request)
-    }
-
-    func parse(_ request: QueryRequest) throws -> Expression {
-        do {
-            return try Parser.parse(request.text, features: request.features.language)
-        } catch {
-            throw QueryError.parse(error)
-        }
-    }
-
-    func plan(_ expression: Expression, _ request: QueryRequest) throws -> QueryPlan {
-        let parameters = QueryParameters(
-            start: request.start,
-            end: request.end,
-            step: request.step,
-            lookbackDelta: lookbackDelta(request),
-            defaultSubqueryStep: settings.defaultSubqueryStep,
-            features: request.features.evaluation,
-            maxSamples: settings.maximumSamples
-        )
-        do {
-            return try QueryPlan(
-                expression: expression,
-                text: request.text,
-                parameters: parameters
-            )
-        } catch {
-            throw QueryError.evaluation(error)
-        }
-    }
-
-    /// As in Prometheus, 0 and negative values mean the default.
-    private func lookbackDelta(_ request: QueryRequest) -> Int64 {
-        guard let wanted = request.lookbackDelta, wanted > 0 else { return settings.lookbackDelta }
-        return wanted
     }
 }

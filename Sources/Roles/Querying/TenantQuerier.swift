@@ -12,7 +12,7 @@ public struct TenantQuerier: ExpressionEvaluator {
         self.limits = limits
     }
 
-    /// Runs other work of a rule, such as its templates, when it is the turn of the tenant's rules.
+    /// Runs other work of a rule, such as its templates, in the time slices of the tenant's rules.
     ///
     /// - Parameter work: As for ``Querier/compute(for:_:)``.
     public func compute<Value: Sendable>(

@@ -26,9 +26,8 @@ import Testing
             let border = start + Int64.random(in: 1..<count, using: &random) * step
             let end = start + count * step
             guard let whole = Self.plan(text, start, end, step),
-                let first = Self.plan(text, start, border - 1, step),
-                let second = Self.plan(text, border, end, step),
-                first.hasSameSteps(as: whole), second.hasSameSteps(as: whole),
+                whole.isDivisible, let first = try? whole.part(start...border - 1),
+                let second = try? whole.part(border...end),
                 let expected = Self.points(whole, series)
             else { return true }
             compared += 1

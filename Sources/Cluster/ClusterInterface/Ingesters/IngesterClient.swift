@@ -85,6 +85,7 @@ public protocol IngesterClient: Sendable {
     var unreachableCause: String? { get }
 }
 
+/// The defaults give the same results in a slower way, or they throw.
 extension IngesterClient {
     /// By default the series have to be streamed.
     public func pages(_ request: SelectRequest) async throws -> SeriesPages? { nil }
@@ -122,16 +123,20 @@ extension IngesterClient {
     /// By default the ingester can always be reached.
     public var unreachableCause: String? { nil }
 
-    /// By default changes are not recorded.
+    /// By default changes are not recorded, so that no result is cached.
     public func changes(of tenant: TenantID, in range: TimeRange) async throws -> [SampleChange] {
         []
     }
 
-    /// Nothing, for test doubles without samples.
-    public func statistics(of tenant: TenantID?) async throws -> [TenantStatistics] { [] }
+    /// By default the call is refused: an empty list would say that there are no tenants.
+    public func statistics(of tenant: TenantID?) async throws -> [TenantStatistics] {
+        throw IngesterError.invalidRequest("it has no statistics")
+    }
 
-    /// Does nothing, for test doubles without samples.
-    public func storeSamples(of tenant: TenantID) async throws {}
+    /// By default the call is refused: a deletion would miss the samples that are in memory.
+    public func storeSamples(of tenant: TenantID) async throws {
+        throw IngesterError.invalidRequest("it cannot flush the samples of a tenant")
+    }
 
     /// Never, for clients that do not know which samples they had before.
     public func wholeSince(_ tenant: TenantID, departure: Int64) async throws -> Int64 { .max }

@@ -1,20 +1,25 @@
 internal import MetricsModel
 
 /// A query that is prepared for its time range, with the data that it needs.
+///
+/// Planning is a series of passes, each a type in this folder. ``DurationResolver`` and ``ConstantFolding`` rewrite the
+/// expression; ``CountedSelectors``, ``SelectorPlanner`` and ``CountPushdown`` find out what has to be fetched.
 public struct QueryPlan: Sendable {
     /// The query with resolved durations, `@ start()` and `@ end()`, and with folded constants.
     public let expression: Expression
     /// The text of the query, to which the positions in annotations refer.
     public let text: String
-    public let parameters: QueryParameters
+    public private(set) var parameters: QueryParameters
     /// What to fetch.
     ///
     /// The evaluation expects the data in this order.
-    public let selectors: [PlannedSelector]
+    public private(set) var selectors: [PlannedSelector] = []
     /// For each selector in the expression its index in ``selectors``.
-    let selectorIndex: [SourceRange: Int]
+    private(set) var selectorIndex: [SourceRange: Int] = [:]
     /// For each call of `info` the index of its info series in ``selectors``.
-    let infoIndex: [SourceRange: Int]
+    private(set) var infoIndex: [SourceRange: Int] = [:]
+    /// Whether it is a range query whose steps have the same results in each ``part(_:)``.
+    package let isDivisible: Bool
 
     /// Selectors of which only the counts and sums of histograms are needed.
     let countedSelectors: Set<SourceRange>
@@ -36,15 +41,24 @@ public struct QueryPlan: Sendable {
         let resolved = ConstantFolding().fold(
             try DurationResolver(parameters: parameters).resolve(expression)
         )
-        var planner = SelectorPlanner(parameters: parameters)
-        try planner.visit(resolved, over: StepGrid(parameters))
         self.expression = resolved
         self.text = text
         self.parameters = parameters
-        selectors = planner.selectors
-        selectorIndex = planner.selectorIndex
-        infoIndex = planner.infoIndex
+        isDivisible = !parameters.isInstant && !expression.dependsOnQueryRange
         countedSelectors = CountedSelectors(resolved).positions
+        try planSelectors()
+    }
+
+    /// The plan for some of the steps; only the time ranges of the selectors are worked out again.
+    ///
+    /// - Parameter steps: Milliseconds. The plan has to be ``isDivisible``.
+    package func part(_ steps: ClosedRange<Int64>) throws(EvaluationError) -> QueryPlan {
+        precondition(isDivisible, "a part of \(text) means something else")
+        var part = self
+        part.parameters.start = steps.lowerBound
+        part.parameters.end = steps.upperBound
+        try part.planSelectors()
+        return part
     }
 
     /// Whether steps that both plans have get the same results.
@@ -57,5 +71,16 @@ public struct QueryPlan: Sendable {
             return [.start, .end, .range].contains(call.function)
         }
         return !dependsOnRange && expression.description == other.expression.description
+    }
+
+    /// Runs the passes that depend on the steps.
+    private mutating func planSelectors() throws(EvaluationError) {
+        let grid = StepGrid(parameters)
+        var planner = SelectorPlanner(parameters: parameters)
+        try planner.visit(expression, over: grid)
+        selectors =
+            grid.count == 1 ? CountPushdown(expression, planner).selectors : planner.selectors
+        selectorIndex = planner.selectorIndex
+        infoIndex = planner.infoIndex
     }
 }

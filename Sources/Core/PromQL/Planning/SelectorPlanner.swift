@@ -10,8 +10,6 @@ struct SelectorPlanner {
     ///
     /// The key is made of bytes, because equal strings may have different bytes.
     private var known: [[UInt8]: Int] = [:]
-    /// How often each selector appears.
-    private var uses: [Int] = []
 
     init(parameters: QueryParameters) {
         self.parameters = parameters
@@ -44,7 +42,6 @@ struct SelectorPlanner {
             }
         case .aggregation(let node):
             try visit(node.expression, over: grid)
-            noteCount(node, over: grid)
             if let parameter = node.parameter { try visit(parameter, over: grid) }
         case .binary(let node):
             try visit(node.left, over: grid)
@@ -67,19 +64,6 @@ struct SelectorPlanner {
             selector.matchers,
             range(of: selector, window: nil, over: grid)
         )
-    }
-
-    /// Notes that an aggregation only counts the series of its selector.
-    ///
-    /// Only counts: other results depend on the order of the elements, if only in the last digit or the sign of a zero.
-    private mutating func noteCount(_ node: Aggregation, over grid: StepGrid?) {
-        let counts = node.operation == .count || node.operation == .group
-        guard grid?.count == 1, counts, !node.isWithout,
-            case .vectorSelector(let selector) = node.expression.withoutParentheses,
-            selector.edges == .plain, let index = selectorIndex[selector.sourceRange],
-            uses[index] == 1
-        else { return }
-        selectors[index].countedBy = node.grouping
     }
 
     /// The time range of the samples that a selector needs at the steps of a grid.
@@ -112,12 +96,9 @@ struct SelectorPlanner {
         let key = Self.key(matchers)
         if let index = known[key] {
             selectors[index].range = selectors[index].range.union(range)
-            selectors[index].countedBy = nil
-            uses[index] += 1
             return index
         }
         known[key] = selectors.count
-        uses.append(1)
         selectors.append(PlannedSelector(matchers: matchers, range: range))
         return selectors.count - 1
     }

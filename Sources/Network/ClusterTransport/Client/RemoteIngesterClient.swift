@@ -1,6 +1,6 @@
 public import ClusterInterface
 public import Logging
-public import MetricsModel
+internal import MetricsModel
 internal import NIOHPACK
 internal import Synchronization
 
@@ -83,80 +83,6 @@ public final class RemoteIngesterClient: IngesterClient {
 
     public func write(_ batch: WriteBatch) async throws -> WriteAnswer {
         try await pushes.write(batch)
-    }
-
-    public func select(_ request: SelectRequest) async throws -> [SelectedSeries] {
-        try await read(.select, SelectMessage(request))
-    }
-
-    public func streamSeries(
-        _ request: SelectRequest,
-        _ take: @escaping @Sendable (PackedSeries) async throws -> Void
-    ) async throws {
-        do {
-            try await stream(request, take)
-        } catch let error as CallError where error.code == .unimplemented {
-            // An ingester of an earlier version; it refuses before it sends anything.
-            try await streamList(request, take)
-        }
-    }
-
-    public func series(_ request: SelectRequest) async throws -> [Labels] {
-        try await read(.series, SelectMessage(request))
-    }
-
-    public func labelNames(_ request: SelectRequest) async throws -> [String] {
-        try await read(.labelNames, SelectMessage(request))
-    }
-
-    public func labelValues(_ name: String, _ request: SelectRequest) async throws -> [String] {
-        try await read(.labelValues, SelectMessage(request, label: name))
-    }
-
-    public func exemplars(_ request: SelectRequest) async throws -> [SelectedExemplars] {
-        try await read(.exemplars, SelectMessage(request))
-    }
-
-    public func metadata(_ request: MetadataRequest) async throws -> [SeenMetadata] {
-        try await read(.metadata, SelectMessage(request))
-    }
-
-    public func storeSamples(of tenant: TenantID) async throws {
-        let request = SelectRequest(tenant: tenant, matchers: [], range: .all)
-        let _: [String] = try await read(.storeSamples, SelectMessage(request))
-    }
-
-    public func countedSeries(_ request: SelectRequest) async throws -> [CountedSeries] {
-        do {
-            return try await read(.countedSeries, SelectMessage(request))
-        } catch TransportError.notSupported {
-            // Every version knows this call; its answer lacks only the facts about chunks.
-            return try await countedByLabelSets(request)
-        }
-    }
-
-    public func wholeSince(_ tenant: TenantID, departure: Int64) async throws -> Int64 {
-        let range = TimeRange(start: departure, end: .max)
-        let request = SelectRequest(tenant: tenant, matchers: [], range: range)
-        let answer: [String] = try await read(.wholeSince, SelectMessage(request))
-        guard answer.count == 1, let time = Int64(answer[0]) else {
-            throw TransportError.invalidAnswer(peer: address, cause: "\(answer) is not one time")
-        }
-        return time
-    }
-
-    public func changes(of tenant: TenantID, in range: TimeRange) async throws -> [SampleChange] {
-        let request = SelectRequest(tenant: tenant, matchers: [], range: range)
-        do {
-            return try await read(.changes, SelectMessage(request))
-        } catch TransportError.notSupported {
-            // An ingester of an earlier version records no changes.
-            return []
-        }
-    }
-
-    public func statistics(of tenant: TenantID?) async throws -> [TenantStatistics] {
-        try await read(.statistics, SelectMessage(statisticsOf: tenant))
     }
 
     /// Opens the push stream again and again until the client has been stopped.

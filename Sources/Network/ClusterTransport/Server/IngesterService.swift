@@ -73,47 +73,12 @@ struct IngesterService: Sendable {
     private func read(_ method: IngesterMethod, _ message: SelectMessage, _ call: Call) async throws
     {
         try await withTaskExecutorPreference(executors(message.request.tenant)) {
-            try await readInTurn(method, message, call)
-        }
-    }
-
-    private func readInTurn(
-        _ method: IngesterMethod,
-        _ message: SelectMessage,
-        _ call: Call
-    ) async throws {
-        let request = message.request
-        switch method {
-        case .write: preconditionFailure("writes are no reads")
-        case .select: try await send(try await ingester.select(request), call)
-        case .streamSeries:
-            let sender = SeriesSender { try await call.send($0) }
-            try await ingester.streamSeries(request) { piece in
-                try Task.checkCancellation()
-                try await sender.send(piece)
-            }
-            try await sender.finish()
-        case .series: try await send(try await ingester.series(request), call)
-        case .labelNames: try await send(try await ingester.labelNames(request), call)
-        case .labelValues:
-            try await send(try await ingester.labelValues(message.label, request), call)
-        case .exemplars: try await send(try await ingester.exemplars(request), call)
-        case .metadata: try await send(try await ingester.metadata(message.metadataRequest), call)
-        case .storeSamples: try await ingester.storeSamples(of: request.tenant)
-        case .countedSeries: try await send(try await ingester.countedSeries(request), call)
-        case .wholeSince:
-            let departure = request.range.start
-            let time = try await ingester.wholeSince(request.tenant, departure: departure)
-            try await send([String(time)], call)
-        case .changes:
-            try await send(try await ingester.changes(of: request.tenant, in: request.range), call)
-        case .statistics:
-            try await send(try await ingester.statistics(of: message.statisticsTenant), call)
+            try await answer(method, message, call)
         }
     }
 
     /// Sends a list in pieces; each waits until the client has taken most of those before.
-    private func send(_ items: [some ListItem], _ call: Call) async throws {
+    func send(_ items: [some ListItem], _ call: Call) async throws {
         for piece in items.pieces(ofSize: settings.pieceSize) {
             try Task.checkCancellation()
             try await call.send(Payload(ListMessage(piece)))

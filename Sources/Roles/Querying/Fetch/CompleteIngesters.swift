@@ -84,49 +84,15 @@ private struct IncompleteAnswer: Error, CustomStringConvertible {
 /// Checks after each answer of an ingester whether the ingester has all samples.
 ///
 /// The check comes after the answer, because samples that leave memory in the meantime may be missing in it.
-private struct CompleteIngester: IngesterClient {
+private struct CompleteIngester: ForwardingIngesterClient {
     let client: any IngesterClient
     let check: @Sendable () async throws -> Void
 
-    func write(_ batch: WriteBatch) async throws -> WriteAnswer { try await client.write(batch) }
-
-    func select(_ request: SelectRequest) async throws -> [SelectedSeries] {
-        try await checked(try await client.select(request))
-    }
-
-    func pages(_ request: SelectRequest) async throws -> SeriesPages? {
-        try await checked(try await client.pages(request))
-    }
-
-    func streamSeries(
-        _ request: SelectRequest,
-        _ take: @escaping @Sendable (PackedSeries) async throws -> Void
-    ) async throws {
-        try await client.streamSeries(request, take)
-        try await check()
-    }
-
-    func series(_ request: SelectRequest) async throws -> [Labels] {
-        try await checked(try await client.series(request))
-    }
-
-    func labelNames(_ request: SelectRequest) async throws -> [String] {
-        try await checked(try await client.labelNames(request))
-    }
-
-    func labelValues(_ name: String, _ request: SelectRequest) async throws -> [String] {
-        try await checked(try await client.labelValues(name, request))
-    }
-
-    func exemplars(_ request: SelectRequest) async throws -> [SelectedExemplars] {
-        try await checked(try await client.exemplars(request))
-    }
-
-    func metadata(_ request: MetadataRequest) async throws -> [SeenMetadata] {
-        try await checked(try await client.metadata(request))
-    }
-
-    private func checked<Answer>(_ answer: Answer) async throws -> Answer {
+    func forward<Answer: Sendable>(
+        _ kind: IngesterCallKind,
+        _ call: @escaping @Sendable (any IngesterClient) async throws -> Answer
+    ) async throws -> Answer {
+        let answer = try await call(client)
         try await check()
         return answer
     }

@@ -83,7 +83,7 @@ extension Querier {
         if read.tenants.isFederated { rename = { TenantSet.labels($0, of: tenant) } }
         return try await fetchLimiter.run(for: read.running.scheduled.tenant) {
             try await fetcher.pass(
-                kept(request),
+                withinRetention(request),
                 size: settings.readPartSize,
                 oldest: settings.retention.oldestTime(of: tenant),
                 memory: read.running.memory,

@@ -28,7 +28,7 @@ struct StepPieces: Sendable, Equatable {
     /// The pieces whose results are kept; nil if it is not worth it.
     ///
     /// Their duration depends only on the length of the range, so a query whose range has moved has the same ones.
-    static func kept(start: Int64, end: Int64, step: Int64) -> StepPieces? {
+    static func cached(start: Int64, end: Int64, step: Int64) -> StepPieces? {
         // If a client asks for other steps each time, no result is used again. Grafana aligns the steps to the local day,
         // and time zones differ by quarters of an hour.
         guard start % step % (15 * minute) == 0 else { return nil }

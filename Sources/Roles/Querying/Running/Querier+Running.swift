@@ -21,7 +21,7 @@ extension Querier {
         register.costs(where: isShown)
     }
 
-    /// Runs long work on an answer, such as writing it, when it is the turn of the tenant.
+    /// Runs long work on an answer, such as writing it, in the time slices of the tenant.
     ///
     /// - Parameter work: Calls its argument often, which lets others go first, and throws when the work has to end: after
     ///   the time of a query, or because the caller was cancelled.
@@ -85,6 +85,9 @@ extension Querier {
         if !subject.hasQuery {
             try applyRules(to: running, reading: TimeRange(start: subject.start, end: subject.end))
         }
+        // Before the query begins: it is found in the register when it needs memory.
+        let handle = TaskHandle<Value>()
+        let id = register.add(running) { handle.cancel() }
         // A separate task, which the deadline can cancel without cancelling the caller.
         // It does not start immediately: a client that sends one small query after the other would never leave its thread
         // to other clients.
@@ -97,8 +100,8 @@ extension Querier {
                 return try await body(running)
             }
         }
+        handle.set(task)
         let watched = deadlines.add(deadline) { task.cancel() }
-        let id = register.add(running) { task.cancel() }
         defer {
             deadlines.remove(watched)
             if let finished = register.finish(id) { settings.onFinished(finished) }

@@ -51,7 +51,7 @@ import Testing
         second: String
     ) {
         let unit: Int64 = 60_000
-        let pieces = StepPieces.kept(start: start * unit, end: end * unit, step: step * unit)
+        let pieces = StepPieces.cached(start: start * unit, end: end * unit, step: step * unit)
         let found = Self.texts(pieces, unit: unit)
         #expect(found.count == count)
         #expect(Array(found.prefix(2)) == [first, second].filter { !$0.isEmpty })
@@ -74,7 +74,7 @@ import Testing
     }
 
     @Test func `times at the limits of 64 bits are not divided`() {
-        for divide in [StepPieces.days, StepPieces.kept] {
+        for divide in [StepPieces.days, StepPieces.cached] {
             #expect(divide(.min, .max, 1) == nil)
             #expect(divide(.max - 1, .max, Self.hour) == nil)
         }

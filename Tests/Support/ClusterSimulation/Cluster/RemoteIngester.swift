@@ -4,7 +4,7 @@ internal import MetricsModel
 internal import Synchronization
 
 /// An ingester as other processes reach it, over the simulated network.
-struct RemoteIngester: IngesterClient {
+struct RemoteIngester: ForwardingIngesterClient {
     let process: SimulatedProcess
     let identity: IngesterIdentity
     /// Returns whatever has the ingester's address now.
@@ -32,12 +32,24 @@ struct RemoteIngester: IngesterClient {
         }
     }
 
-    func write(_ batch: WriteBatch) async throws -> WriteAnswer {
-        try await call(within: Self.writeTimeout, isWrite: true) { try await $0.write(batch) }
+    func forward<Answer: Sendable>(
+        _ kind: IngesterCallKind,
+        _ body: @escaping @Sendable (any IngesterClient) async throws -> Answer
+    ) async throws -> Answer {
+        switch kind {
+        case .write: try await call(within: Self.writeTimeout, isWrite: true, body)
+        case .samples(let request): try await call(read: request, body)
+        case .flush: try await call(within: Self.storeTimeout, body)
+        case .other: try await call(body)
+        }
     }
 
-    func select(_ request: SelectRequest) async throws -> [SelectedSeries] {
-        try await call(read: request) { try await $0.select(request) }
+    /// Only an ingester in the same process answers this.
+    func pages(_ request: SelectRequest) async throws -> SeriesPages? { nil }
+
+    /// Only an ingester in the same process answers this.
+    func groupCounts(_ request: SelectRequest, by labels: [String]) async throws -> [GroupCount]? {
+        nil
     }
 
     /// Streams the answer.
@@ -65,30 +77,6 @@ struct RemoteIngester: IngesterClient {
         }
     }
 
-    func series(_ request: SelectRequest) async throws -> [Labels] {
-        try await call(read: request) { try await $0.series(request) }
-    }
-
-    func labelNames(_ request: SelectRequest) async throws -> [String] {
-        try await call(read: request) { try await $0.labelNames(request) }
-    }
-
-    func labelValues(_ name: String, _ request: SelectRequest) async throws -> [String] {
-        try await call(read: request) { try await $0.labelValues(name, request) }
-    }
-
-    func exemplars(_ request: SelectRequest) async throws -> [SelectedExemplars] {
-        try await call(read: request) { try await $0.exemplars(request) }
-    }
-
-    func metadata(_ request: MetadataRequest) async throws -> [SeenMetadata] {
-        try await call { try await $0.metadata(request) }
-    }
-
-    func storeSamples(of tenant: TenantID) async throws {
-        try await call(within: Self.storeTimeout) { try await $0.storeSamples(of: tenant) }
-    }
-
     func wholeSince(_ tenant: TenantID, departure: Int64) async throws -> Int64 {
         let since = try await call { try await $0.wholeSince(tenant, departure: departure) }
         return claimsEverything ? .min : since
@@ -99,9 +87,5 @@ struct RemoteIngester: IngesterClient {
         let changes = try await call(read: request) { try await $0.changes(of: tenant, in: range) }
         // The first one is the start of the ingester.
         return hidesLateSamples ? changes.prefix(1) + changes.dropFirst().suffix(1) : changes
-    }
-
-    func countedSeries(_ request: SelectRequest) async throws -> [CountedSeries] {
-        try await call(read: request) { try await $0.countedSeries(request) }
     }
 }

@@ -3,19 +3,23 @@ internal import MetricsModel
 internal import PromQL
 internal import Scheduling
 
-/// The limits of tenants on what a query is and reads.
+/// The first stage: a query is parsed and planned, and the limits of its tenants decide whether it runs.
 extension Querier {
+    /// - Parameter running: Has passed the concurrency limit.
+    func admit(_ request: QueryRequest, _ running: RunningQuery) throws -> PlannedQuery {
+        let start = ContinuousClock.now
+        let plan = try plan(request)
+        let range = plan.selectors.reduce(TimeRange(start: 0, end: 0)) { $0.union($1.range) }
+        try applyRules(to: running, reading: range.isEmpty ? nil : range)
+        recordUse(of: plan.selectors.map(\.matchers), running.subject)
+        return PlannedQuery(request: request, plan: plan, running: running, start: start)
+    }
+
     /// - Throws: ``QueryError/limit(_:)`` if the reads of a tenant are blocked.
     func checkMayRead(_ tenants: TenantSet) throws(QueryError) {
         let blocked = tenants.tenants.first { settings.limits.limits(for: $0).blockReads }
         guard let blocked else { return }
         throw .limit("queries of tenant \(blocked) are blocked (limits.blockReads)")
-    }
-
-    /// Refuses a query or slows it down, if a tenant's rules say so.
-    func applyRules(to request: QueryRequest, _ plan: QueryPlan, _ running: RunningQuery) throws {
-        let range = plan.selectors.reduce(TimeRange(start: 0, end: 0)) { $0.union($1.range) }
-        try applyRules(to: running, reading: range.isEmpty ? nil : range)
     }
 
     /// Refuses a request or slows it down, if a tenant's rules say so; there are none for other kinds of requests.
@@ -49,27 +53,39 @@ extension Querier {
         }
     }
 
-    /// - Throws: ``QueryError/limit(_:)`` if a tenant may not read so much at once.
-    func checkSize(
-        seriesCount: Int,
-        sampleCount: Int,
-        _ tenants: TenantSet
-    ) throws {
-        if let limit = tenants.smallest(\.maxFetchedSeriesPerQuery, in: settings.limits),
-            seriesCount > limit
-        {
-            throw QueryError.limit(
-                "the query reads \(seriesCount) series, and max_fetched_series_per_query is \(limit); "
-                    + "select fewer series"
+    func plan(_ request: QueryRequest) throws -> QueryPlan {
+        let expression = try parse(request)
+        let parameters = QueryParameters(
+            start: request.start,
+            end: request.end,
+            step: request.step,
+            lookbackDelta: lookbackDelta(request),
+            defaultSubqueryStep: settings.defaultSubqueryStep,
+            features: request.features.evaluation,
+            maxSamples: settings.maximumSamples
+        )
+        do {
+            return try QueryPlan(
+                expression: expression,
+                text: request.text,
+                parameters: parameters
             )
+        } catch {
+            throw QueryError.evaluation(error)
         }
-        if let limit = tenants.smallest(\.maxSamplesPerQuery, in: settings.limits),
-            sampleCount > limit
-        {
-            throw QueryError.limit(
-                "the query reads \(sampleCount) samples, and max_samples_per_query is \(limit); "
-                    + "select fewer series or a shorter range"
-            )
+    }
+
+    private func parse(_ request: QueryRequest) throws -> Expression {
+        do {
+            return try Parser.parse(request.text, features: request.features.language)
+        } catch {
+            throw QueryError.parse(error)
         }
+    }
+
+    /// As in Prometheus, 0 and negative values mean the default.
+    private func lookbackDelta(_ request: QueryRequest) -> Int64 {
+        guard let wanted = request.lookbackDelta, wanted > 0 else { return settings.lookbackDelta }
+        return wanted
     }
 }

@@ -2,32 +2,22 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
 
-/// Range queries are evaluated without the steps whose results are kept.
+/// The second stage: a range query is evaluated without the steps whose results are cached.
 extension Querier {
-    /// The result of a range query.
-    func runRange(
-        _ request: QueryRequest,
-        _ plan: QueryPlan,
-        _ running: RunningQuery
-    ) async throws -> QueryResult {
-        let isDivisible = !request.isTraced && !request.countsSteps && !request.allowsPartial
-        guard isDivisible, !plan.selectors.isEmpty else {
-            return try await run(request, plan, running, since: ContinuousClock.now)
-        }
-        if request.usesKeptResults, let result = try await runWithKept(request, plan, running) {
+    func answerFromCache(_ query: PlannedQuery) async throws -> QueryResult {
+        if query.isDivisible, query.request.usesKeptResults,
+            let result = try await joinWithCached(query)
+        {
             return result
         }
-        return try await runByDay(request, plan, running)
+        return try await splitByDay(query)
     }
 
-    /// Uses cached results, and keeps those of the other steps; nil if that is not possible for this query.
-    private func runWithKept(
-        _ request: QueryRequest,
-        _ plan: QueryPlan,
-        _ running: RunningQuery
-    ) async throws -> QueryResult? {
-        let pieces = StepPieces.kept(start: request.start, end: request.end, step: request.step)
-        guard let pieces = pieces?.pieces, let keys = try await keys(of: pieces, request, plan)
+    /// Uses cached results, and caches those of the other steps; nil if that is not possible for this query.
+    private func joinWithCached(_ query: PlannedQuery) async throws -> QueryResult? {
+        let (request, running) = (query.request, query.running)
+        let pieces = StepPieces.cached(start: request.start, end: request.end, step: request.step)
+        guard let pieces = pieces?.pieces, let keys = try await keys(of: pieces, query)
         else { return nil }
         let known = zip(pieces, keys).map { piece, key in
             key.flatMap { resultsCache.result(for: $0, piece) }
@@ -46,8 +36,7 @@ extension Querier {
                 let isStart = number == 0
                 let next = isStart ? known.firstIndex { $0 != nil } ?? pieces.count : missingEnd
                 let steps = pieces[number].steps.lowerBound...pieces[next - 1].steps.upperBound
-                let part = request.part(steps)
-                let result = try await runByDay(part, try self.plan(part), running)
+                let result = try await splitByDay(try query.part(steps))
                 // A warning may say that the answer was given without the store.
                 if result.warnings.isEmpty, !running.lacksIngester,
                     case .matrix(let series) = result.value
@@ -79,35 +68,20 @@ extension Querier {
         }
     }
 
-    /// The plans of consecutive parts; nil if they would give another result.
-    func plans(
-        for parts: [ClosedRange<Int64>],
-        _ request: QueryRequest,
-        _ whole: QueryPlan
-    ) throws -> [QueryPlan]? {
-        let expression = try parse(request)
-        let plans = try parts.map { try plan(expression, request.part($0)) }
-        // The first part has another end than the query, and the last one has another start.
-        guard plans.first?.hasSameSteps(as: whole) == true,
-            plans.last?.hasSameSteps(as: whole) == true
-        else { return nil }
-        return plans
-    }
-
-    /// For each piece its key, if its result may be kept; nil if there is none.
+    /// For each piece its key, if its result may be cached; nil if there is none.
     private func keys(
         of pieces: [StepPieces.Piece],
-        _ request: QueryRequest,
-        _ whole: QueryPlan
+        _ query: PlannedQuery
     ) async throws -> [ResultsCache.Key?]? {
+        let request = query.request
         // Without a name, `rate` fails if two series become equal, even if they have no step in common.
         guard !request.tenants.isFederated, request.tenants.visible.isEmpty,
-            whole.selectors.allSatisfy({ $0.matchers.contains(where: \.isName) }),
-            let plans = try plans(for: pieces.map(\.whole), request, whole)
+            query.plan.selectors.allSatisfy({ $0.matchers.contains(where: \.isName) })
         else { return nil }
         let tenant = request.tenants.tenants[0]
-        let ranges = plans.map { plan in
-            plan.selectors.reduce(plan.selectors[0].range) { $0.union($1.range) }
+        let ranges = try pieces.map { piece in
+            let selectors = try query.part(piece.whole).plan.selectors
+            return selectors.reduce(selectors[0].range) { $0.union($1.range) }
         }
         let range = ranges.reduce(ranges[0]) { $0.union($1) }
         guard let version = await fetcher.version(of: tenant, range) else { return nil }
@@ -130,15 +104,6 @@ extension Querier {
     /// Whether the tenant's retention hides no sample of the range.
     private func isRetained(_ range: TimeRange, of tenant: TenantID) -> Bool {
         range.start >= settings.retention.oldestTime(of: tenant) ?? .min
-    }
-}
-
-extension QueryRequest {
-    func part(_ steps: ClosedRange<Int64>) -> QueryRequest {
-        var part = self
-        part.start = steps.lowerBound
-        part.end = steps.upperBound
-        return part
     }
 }
 

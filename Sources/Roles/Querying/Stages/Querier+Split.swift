@@ -2,32 +2,35 @@ internal import MetricsModel
 internal import PromQL
 internal import Scheduling
 
-/// Long range queries are evaluated day by day, so that only the blocks of a few days are in memory.
+/// The third stage: a long range query is evaluated day by day, so that only the blocks of a few days are in memory.
 extension Querier {
     /// Samples before a day that each day may need; more would be read too often.
     private static let maximumReach: Int64 = 7_200_000
     /// Days that are in memory at the same time: one is evaluated while others wait for the store.
     private var concurrentDays: Int { min(scheduler.cores, 4) }
 
-    func runByDay(
-        _ request: QueryRequest,
-        _ plan: QueryPlan,
-        _ running: RunningQuery
-    ) async throws -> QueryResult {
-        let start = ContinuousClock.now
-        let days = StepPieces.days(start: request.start, end: request.end, step: request.step)
-        guard let days = days?.pieces.map(\.steps), let plans = try plans(for: days, request, plan),
-            zip(days, plans).allSatisfy({ day, plan in
-                let longest = day.upperBound - day.lowerBound + Self.maximumReach
-                return plan.selectors.allSatisfy { $0.range.end - $0.range.start <= longest }
-            })
-        else { return try await run(request, plan, running, since: start) }
+    func splitByDay(_ query: PlannedQuery) async throws -> QueryResult {
+        guard let days = try days(of: query) else { return try await fetchAndEvaluate(query) }
         var result = try await join(dayCount: days.count) { day in
-            try running.check()
-            return try await self.run(request.part(days[day]), plans[day], running, since: .now)
+            try query.running.check()
+            return try await self.fetchAndEvaluate(days[day].restarted())
         }
-        result.statistics.timings.shorten(to: .now - start)
+        result.statistics.timings.shorten(to: .now - query.start)
         return result
+    }
+
+    /// nil if the query is evaluated as a whole.
+    private func days(of query: PlannedQuery) throws -> [PlannedQuery]? {
+        let request = query.request
+        guard query.isDivisible,
+            let pieces = StepPieces.days(start: request.start, end: request.end, step: request.step)
+        else { return nil }
+        let days = try pieces.pieces.map { try query.part($0.steps) }
+        let reachesLittle = days.allSatisfy { day in
+            let longest = day.request.end - day.request.start + Self.maximumReach
+            return day.plan.selectors.allSatisfy { $0.range.end - $0.range.start <= longest }
+        }
+        return reachesLittle ? days : nil
     }
 
     /// - Throws: The error of the earliest day that fails.

@@ -1,9 +1,65 @@
 internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
+internal import Scheduling
 
-/// The series that a query reads.
+/// The fourth stage: the series of all selectors are fetched from ingesters and blocks.
 extension Querier {
+    func fetchAndEvaluate(_ query: PlannedQuery) async throws -> QueryResult {
+        let (request, selectors, running) = (query.request, query.plan.selectors, query.running)
+        // Gives back the bytes of the series at the end; the query may go on with another day.
+        let memory = MemoryAccount(name: running.memory.name, limit: .max, parent: running.memory)
+        let estimates =
+            request.isTraced ? try await estimate(selectors, request.tenants, running.check) : []
+        let partial = request.allowsPartial ? PartialAnswer() : nil
+        let notes = AnswerNotes()
+        let fetcher = fetcher.allowing(partial, notes: notes)
+        let fetch = { try await self.fetch(selectors, request, fetcher, memory, running.check) }
+        // Only few queries of rules run, so all of them may fetch.
+        let sources =
+            request.isForRule
+            ? try await fetch()
+            : try await fetchLimiter.run(for: running.scheduled.tenant, fetch)
+        if notes.lacksIngester { running.noteMissingIngester() }
+        running.willRead(sources.reduce(0) { $0 + $1.size })
+        try checkSize(
+            seriesCount: sources.reduce(0) { $0 + $1.seriesCount },
+            sampleCount: running.samples,
+            request.tenants
+        )
+        var result = try await evaluate(query, sources, memory)
+        result.warnings = notes.all + (partial?.warnings ?? []) + result.warnings
+        result.trace?.tree.estimates = estimates
+        if request.isTraced {
+            result.trace?.fetches = sources.compactMap { ($0 as? TracedSeries)?.work }
+        }
+        return result
+    }
+
+    /// - Throws: ``QueryError/limit(_:)`` if a tenant may not read so much at once.
+    func checkSize(
+        seriesCount: Int,
+        sampleCount: Int,
+        _ tenants: TenantSet
+    ) throws {
+        if let limit = tenants.smallest(\.maxFetchedSeriesPerQuery, in: settings.limits),
+            seriesCount > limit
+        {
+            throw QueryError.limit(
+                "the query reads \(seriesCount) series, and max_fetched_series_per_query is \(limit); "
+                    + "select fewer series"
+            )
+        }
+        if let limit = tenants.smallest(\.maxSamplesPerQuery, in: settings.limits),
+            sampleCount > limit
+        {
+            throw QueryError.limit(
+                "the query reads \(sampleCount) samples, and max_samples_per_query is \(limit); "
+                    + "select fewer series or a shorter range"
+            )
+        }
+    }
+
     /// Fetches the series of all selectors at the same time.
     func fetch(
         _ selectors: [PlannedSelector],
@@ -105,7 +161,7 @@ extension Querier {
         let (names, matchers) = tenants.pruned(matchers)
         var fetched: [FetchedSeries] = []
         for tenant in names {
-            let request = kept(
+            let request = withinRetention(
                 SelectRequest(tenant: tenant, matchers: matchers, range: range)
             )
             var rename: (@Sendable (Labels) -> Labels)?
@@ -133,12 +189,12 @@ extension Querier {
         let (names, matchers) = tenants.pruned(selector.matchers)
         guard let tenant = names.first else { return nil }
         let request = SelectRequest(tenant: tenant, matchers: matchers, range: selector.range)
-        return try await fetcher.groupCounts(kept(request), by: labels, memory: memory)
+        return try await fetcher.groupCounts(withinRetention(request), by: labels, memory: memory)
             .map { CountedGroups($0.map { ($0.labels, $0.count) }, of: selector) }
     }
 
     /// The request without the times that are beyond the tenant's retention.
-    func kept(_ request: SelectRequest) -> SelectRequest {
+    func withinRetention(_ request: SelectRequest) -> SelectRequest {
         var request = request
         if let oldest = settings.retention.oldestTime(of: request.tenant) {
             request.range.start = min(max(request.range.start, oldest), request.range.end)

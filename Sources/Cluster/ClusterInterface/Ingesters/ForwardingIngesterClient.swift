@@ -1,0 +1,92 @@
+public import MetricsModel
+
+/// A client that treats all calls alike: it passes them on to another client, checks them, or refuses them.
+///
+/// Such a client needs no change when a call is added.
+public protocol ForwardingIngesterClient: IngesterClient {
+    /// Makes a call with the client that this one stands for.
+    func forward<Answer: Sendable>(
+        _ kind: IngesterCallKind,
+        _ call: @escaping @Sendable (any IngesterClient) async throws -> Answer
+    ) async throws -> Answer
+}
+
+/// What a call to an ingester does.
+public enum IngesterCallKind: Sendable {
+    case write
+    /// A read whose answer a query relies on to have all samples that the ingester took.
+    case samples(SelectRequest)
+    /// Waits until samples are in the store.
+    case flush
+    case other
+}
+
+extension ForwardingIngesterClient {
+    public func write(_ batch: WriteBatch) async throws -> WriteAnswer {
+        try await forward(.write) { try await $0.write(batch) }
+    }
+
+    public func select(_ request: SelectRequest) async throws -> [SelectedSeries] {
+        try await forward(.samples(request)) { try await $0.select(request) }
+    }
+
+    public func pages(_ request: SelectRequest) async throws -> SeriesPages? {
+        try await forward(.samples(request)) { try await $0.pages(request) }
+    }
+
+    public func streamSeries(
+        _ request: SelectRequest,
+        _ take: @escaping @Sendable (PackedSeries) async throws -> Void
+    ) async throws {
+        try await forward(.samples(request)) { try await $0.streamSeries(request, take) }
+    }
+
+    public func series(_ request: SelectRequest) async throws -> [Labels] {
+        try await forward(.samples(request)) { try await $0.series(request) }
+    }
+
+    public func labelNames(_ request: SelectRequest) async throws -> [String] {
+        try await forward(.samples(request)) { try await $0.labelNames(request) }
+    }
+
+    public func labelValues(_ name: String, _ request: SelectRequest) async throws -> [String] {
+        try await forward(.samples(request)) { try await $0.labelValues(name, request) }
+    }
+
+    public func exemplars(_ request: SelectRequest) async throws -> [SelectedExemplars] {
+        try await forward(.samples(request)) { try await $0.exemplars(request) }
+    }
+
+    public func metadata(_ request: MetadataRequest) async throws -> [SeenMetadata] {
+        try await forward(.other) { try await $0.metadata(request) }
+    }
+
+    public func storeSamples(of tenant: TenantID) async throws {
+        try await forward(.flush) { try await $0.storeSamples(of: tenant) }
+    }
+
+    public func countedSeries(_ request: SelectRequest) async throws -> [CountedSeries] {
+        try await forward(.samples(request)) { try await $0.countedSeries(request) }
+    }
+
+    public func groupCounts(
+        _ request: SelectRequest,
+        by labels: [String]
+    ) async throws -> [GroupCount]? {
+        try await forward(.samples(request)) { try await $0.groupCounts(request, by: labels) }
+    }
+
+    public func wholeSince(_ tenant: TenantID, departure: Int64) async throws -> Int64 {
+        try await forward(.other) { try await $0.wholeSince(tenant, departure: departure) }
+    }
+
+    public func changes(of tenant: TenantID, in range: TimeRange) async throws -> [SampleChange] {
+        try await forward(.samples(SelectRequest(tenant: tenant, matchers: [], range: range))) {
+            try await $0.changes(of: tenant, in: range)
+        }
+    }
+
+    public func statistics(of tenant: TenantID?) async throws -> [TenantStatistics] {
+        try await forward(.other) { try await $0.statistics(of: tenant) }
+    }
+}

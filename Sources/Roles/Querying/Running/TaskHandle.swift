@@ -1,0 +1,22 @@
+internal import Synchronization
+
+/// Cancels a task that may not have been created yet.
+final class TaskHandle<Value: Sendable>: Sendable {
+    private let state = Mutex<(task: Task<Value, any Error>?, isCancelled: Bool)>((nil, false))
+
+    func set(_ task: Task<Value, any Error>) {
+        let isCancelled = state.withLock { state in
+            state.task = task
+            return state.isCancelled
+        }
+        if isCancelled { task.cancel() }
+    }
+
+    func cancel() {
+        let task = state.withLock { state in
+            state.isCancelled = true
+            return state.task
+        }
+        task?.cancel()
+    }
+}

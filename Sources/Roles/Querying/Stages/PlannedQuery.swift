@@ -1,0 +1,33 @@
+internal import PromQL
+
+/// An admitted query, or some of its steps, on the way through the stages.
+struct PlannedQuery: Sendable {
+    private(set) var request: QueryRequest
+    private(set) var plan: QueryPlan
+    /// Shared by all parts of the query.
+    let running: RunningQuery
+    /// When the work on this part began.
+    private(set) var start: ContinuousClock.Instant
+
+    /// Whether parts may be evaluated on their own and joined.
+    var isDivisible: Bool {
+        plan.isDivisible && !plan.selectors.isEmpty && !request.isTraced && !request.countsSteps
+            && !request.allowsPartial
+    }
+
+    /// - Parameter steps: Milliseconds.
+    func part(_ steps: ClosedRange<Int64>) throws(QueryError) -> PlannedQuery {
+        var part = self
+        part.request.start = steps.lowerBound
+        part.request.end = steps.upperBound
+        do { part.plan = try plan.part(steps) } catch { throw .evaluation(error) }
+        return part.restarted()
+    }
+
+    /// The same part, with its time counted from now.
+    func restarted() -> PlannedQuery {
+        var query = self
+        query.start = .now
+        return query
+    }
+}
