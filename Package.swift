@@ -48,7 +48,8 @@ let core = layer("Core") {
     fast("WriteAheadLog", ["CHashing", "MetricsModel"])
     fast("HashRing", [])
     fast("PromQL", ["CHashing", "MetricsModel"])
-    plain("AccessControl", ["CCrypto", "MetricsModel"])
+    plain("JSONCoding", ["MetricsModel"])
+    plain("AccessControl", ["CCrypto", "JSONCoding", "MetricsModel"])
     tests("MetricsModelTests", ["MetricsModel"])
     tests("ChunkCodingTests", ["ChunkCoding", "MetricsModel"], exclude: ["Golden"])
     tests("BlockFormatTests", ["BlockFormat", "CZstd", "MetricsModel"], exclude: ["Golden"])
@@ -56,7 +57,8 @@ let core = layer("Core") {
     tests("WriteAheadLogTests", ["MetricsModel", "WriteAheadLog"], exclude: ["Golden"])
     tests("HashRingTests", ["HashRing"])
     tests("PromQLTests", ["MetricsModel", "PromQL"])
-    tests("AccessControlTests", ["AccessControl", "MetricsModel"])
+    tests("JSONCodingTests", ["AccessControl", "JSONCoding", "MetricsModel"])
+    tests("AccessControlTests", ["AccessControl", "JSONCoding", "MetricsModel"])
 }
 
 let formats = layer("Formats") {
@@ -93,8 +95,8 @@ let runtime = layer("Runtime") {
     plain(
         "Limits",
         [
-            "ClusterInterface", "ConfigurationText", "Machine", "MetricsModel", "Telemetry",
-            "YAMLCoding", lifecycle, logging, metrics,
+            "ClusterInterface", "ConfigurationText", "JSONCoding", "Machine", "MetricsModel",
+            "Telemetry", "YAMLCoding", lifecycle, logging, metrics,
         ]
     )
     tests("TelemetryTests", ["Machine", "Telemetry", logging, metrics])
@@ -243,10 +245,10 @@ let network = layer("Network") {
         "PrometheusAPI",
         [
             "AccessControl", "CZlib", "CZstd", "ChunkCoding", "ClusterInterface", "Compaction",
-            "Distribution", "HashRing", "Ingestion", "Limits", "MetricsModel", "PromQL", "Querying",
-            "RemoteWrite", "Ruling", "Scheduling", "Telemetry", "WebInterface", httpTypes,
-            hummingbird, hummingbirdCore, hummingbirdHTTP2, lifecycle, logging, metrics, nioCore,
-            nioHTTP1, nioHTTP2, nioTLS,
+            "Distribution", "HashRing", "Ingestion", "JSONCoding", "Limits", "MetricsModel",
+            "PromQL", "Querying", "RemoteWrite", "Ruling", "Scheduling", "Telemetry",
+            "WebInterface", httpTypes, hummingbird, hummingbirdCore, hummingbirdHTTP2, lifecycle,
+            logging, metrics, nioCore, nioHTTP1, nioHTTP2, nioTLS,
         ]
     )
     plain(
@@ -259,9 +261,9 @@ let network = layer("Network") {
     plain(
         "AlertSending",
         [
-            "CResolver", "ConfigurationText", "Machine", "MetricsModel", "PromQL", "QueryClient",
-            "Ruling", "Telemetry", httpClient, lifecycle, logging, metrics, nioCore, nioHTTP1,
-            nioPosix, nioSSL,
+            "CResolver", "ConfigurationText", "JSONCoding", "Machine", "MetricsModel", "PromQL",
+            "QueryClient", "Ruling", "Telemetry", httpClient, lifecycle, logging, metrics, nioCore,
+            nioHTTP1, nioPosix, nioSSL,
         ]
     )
     tests(
@@ -286,8 +288,8 @@ let network = layer("Network") {
     tests(
         "AlertSendingTests",
         [
-            "AlertSending", "Machine", "MetricsModel", "QueryClient", "RuleScripts", "Ruling",
-            logging,
+            "AlertSending", "JSONCoding", "Machine", "MetricsModel", "QueryClient", "RuleScripts",
+            "Ruling", logging,
         ]
     )
     tests(

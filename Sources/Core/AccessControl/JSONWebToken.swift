@@ -1,3 +1,5 @@
+internal import JSONCoding
+
 /// A JSON Web Token as clients send it: header, claims and signature with dots between them (RFC 7519).
 ///
 /// Nothing in it can be trusted before ``verify(_:)``.

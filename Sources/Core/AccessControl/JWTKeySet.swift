@@ -1,3 +1,4 @@
+internal import JSONCoding
 internal import MetricsModel
 
 /// The public keys of the issuer of JSON Web Tokens (RFC 7517, section 5).

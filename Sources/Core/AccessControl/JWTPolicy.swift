@@ -1,3 +1,4 @@
+internal import JSONCoding
 internal import MetricsModel
 
 /// Which JSON Web Tokens are accepted, and how their claims say what a client may do.
@@ -83,7 +84,7 @@ public struct JWTPolicy: Sendable, Equatable {
 
     /// A `NumericDate`: seconds since the Unix epoch, maybe with a fraction.
     private static func milliseconds(_ json: JSON) -> Int64? {
-        guard case .number(let seconds) = json else { return nil }
+        guard let seconds = json.number else { return nil }
         return Int64(min(max(seconds, 0), 1e12) * 1000)
     }
 

@@ -1,4 +1,5 @@
 internal import CCrypto
+internal import JSONCoding
 internal import MetricsModel
 
 /// The public key of an issuer.

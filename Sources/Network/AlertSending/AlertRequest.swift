@@ -1,4 +1,5 @@
 internal import AsyncHTTPClient
+internal import JSONCoding
 internal import NIOCore
 internal import NIOHTTP1
 internal import QueryClient
@@ -7,7 +8,7 @@ internal import QueryClient
 struct AlertRequest {
     var endpoint: AlertEndpoint
     var tenant: String
-    var content: AlertJSON
+    var content: JSON
 
     /// Bytes of an error's text that are read.
     private static let maximumTextSize = 4096
@@ -35,7 +36,7 @@ struct AlertRequest {
             request.headers.replaceOrAdd(name: "authorization", value: "Bearer \(token)")
         }
         request.tlsConfiguration = url.scheme == "https" ? credentials.tls : nil
-        request.body = .bytes(ByteBuffer(bytes: content.bytes))
+        request.body = .bytes(ByteBuffer(string: content.text()))
         try await client.send(request) { response in
             // The alerts are taken, whatever becomes of the body.
             guard !(200..<300).contains(response.status.code) else { return }

@@ -1,3 +1,4 @@
+internal import JSONCoding
 internal import Logging
 internal import QueryClient
 internal import Ruling
@@ -67,7 +68,7 @@ package final class Alertmanager: AlertReceiver {
         let request = AlertRequest(
             endpoint: endpoint,
             tenant: batch.tenant,
-            content: .list(batch.alerts.map(Self.json))
+            content: .array(batch.alerts.map(Self.json))
         )
         do {
             try await request.send(by: client, credentials, token: credentials.token)
@@ -89,13 +90,13 @@ package final class Alertmanager: AlertReceiver {
     }
 
     /// An alert in the form of Alertmanager's API.
-    private static func json(_ alert: AlertNotification) -> AlertJSON {
-        .object([
-            ("annotations", AlertJSON(alert.annotations)),
-            ("endsAt", .text(AlertText.time(alert.endsAt))),
-            ("generatorURL", .text(alert.generatorURL)),
-            ("labels", AlertJSON(alert.labels)),
-            ("startsAt", .text(AlertText.time(alert.startsAt))),
-        ])
+    private static func json(_ alert: AlertNotification) -> JSON {
+        [
+            "annotations": alert.annotations,
+            "endsAt": AlertText.time(alert.endsAt),
+            "generatorURL": alert.generatorURL,
+            "labels": alert.labels,
+            "startsAt": AlertText.time(alert.startsAt),
+        ]
     }
 }

@@ -1,3 +1,4 @@
+internal import JSONCoding
 internal import PromQL
 internal import Ruling
 
@@ -6,20 +7,20 @@ struct WebhookContent {
     let message: WebhookQueue.Message
     let externalURL: String
 
-    var json: AlertJSON {
+    var json: JSON {
         let alerts = message.alerts
-        return .object([
-            ("alerts", .list(alerts.map(Self.json))),
-            ("commonAnnotations", Self.common(alerts.map(\.annotations))),
-            ("commonLabels", Self.common(alerts.map(\.labels))),
-            ("externalURL", .text(externalURL)),
-            ("groupKey", .text(groupKey)),
-            ("groupLabels", AlertJSON(["alertname": message.rule])),
-            ("receiver", .text("engram")),
-            ("status", Self.status(isResolved: alerts.allSatisfy(\.isResolved))),
-            ("truncatedAlerts", .number(message.truncatedCount)),
-            ("version", .text("4")),
-        ])
+        return [
+            "alerts": alerts.map(Self.json),
+            "commonAnnotations": Self.common(alerts.map(\.annotations)),
+            "commonLabels": Self.common(alerts.map(\.labels)),
+            "externalURL": externalURL,
+            "groupKey": groupKey,
+            "groupLabels": ["alertname": message.rule] as JSON,
+            "receiver": "engram",
+            "status": Self.status(isResolved: alerts.allSatisfy(\.isResolved)),
+            "truncatedAlerts": message.truncatedCount,
+            "version": "4",
+        ]
     }
 
     /// The same in all messages about a rule of a tenant.
@@ -27,24 +28,24 @@ struct WebhookContent {
         "{tenant=\(QuotedText.quote(message.tenant))}:{alertname=\(QuotedText.quote(message.rule))}"
     }
 
-    private static func json(_ alert: AlertNotification) -> AlertJSON {
-        .object([
-            ("annotations", AlertJSON(alert.annotations)),
+    private static func json(_ alert: AlertNotification) -> JSON {
+        [
+            "annotations": alert.annotations,
             // The year 1 while the alert fires.
-            ("endsAt", .text(AlertText.time(alert.isResolved ? alert.endsAt : nil))),
-            ("fingerprint", .text(alert.fingerprint)),
-            ("generatorURL", .text(alert.generatorURL)),
-            ("labels", AlertJSON(alert.labels)),
-            ("startsAt", .text(AlertText.time(alert.startsAt))),
-            ("status", status(isResolved: alert.isResolved)),
-        ])
+            "endsAt": AlertText.time(alert.isResolved ? alert.endsAt : nil),
+            "fingerprint": alert.fingerprint,
+            "generatorURL": alert.generatorURL,
+            "labels": alert.labels,
+            "startsAt": AlertText.time(alert.startsAt),
+            "status": status(isResolved: alert.isResolved),
+        ]
     }
 
-    private static func status(isResolved: Bool) -> AlertJSON {
-        .text(isResolved ? "resolved" : "firing")
+    private static func status(isResolved: Bool) -> String {
+        isResolved ? "resolved" : "firing"
     }
 
-    private static func common(_ texts: [TextMap]) -> AlertJSON {
-        AlertJSON(texts.dropFirst().reduce(texts.first ?? [:]) { $0.intersection($1) })
+    private static func common(_ texts: [TextMap]) -> TextMap {
+        texts.dropFirst().reduce(texts.first ?? [:]) { $0.intersection($1) }
     }
 }

@@ -22,7 +22,7 @@ enum AnswerText {
         }
         if explains {
             if let plan = data.explain {
-                output.standardOutput = plan.text
+                output.standardOutput = plan
                 if case .none = data.result { return output }
                 output.standardOutput += "\n\n"
             } else {

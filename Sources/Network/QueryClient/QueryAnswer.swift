@@ -5,7 +5,7 @@ struct QueryAnswer: Decodable {
     struct Content: Decodable {
         let result: Result
         /// The plan, where it was asked for.
-        let explain: JSONText?
+        let explain: String?
 
         private enum CodingKeys: String, CodingKey {
             case resultType, result, explain, text
@@ -15,8 +15,8 @@ struct QueryAnswer: Decodable {
             let values = try decoder.container(keyedBy: CodingKeys.self)
             // The plan comes as a tree for programs and as text for people.
             explain =
-                try values.decodeIfPresent(JSONText.self, forKey: .text)
-                ?? values.decodeIfPresent(JSONText.self, forKey: .explain)
+                try values.decodeIfPresent(String.self, forKey: .text)
+                ?? (try? values.decode(String.self, forKey: .explain))
             switch try values.decode(String.self, forKey: .resultType) {
             case "vector":
                 result = .vector(try values.decode([Element].self, forKey: .result))

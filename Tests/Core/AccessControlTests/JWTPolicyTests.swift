@@ -1,3 +1,4 @@
+import JSONCoding
 import MetricsModel
 import Testing
 

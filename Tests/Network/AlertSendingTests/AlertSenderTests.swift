@@ -1,4 +1,5 @@
 import Foundation
+import JSONCoding
 import Logging
 import Machine
 import MetricsModel
@@ -270,7 +271,7 @@ import Testing
 
     @Test func `texts with quotes and control characters are valid JSON`() throws {
         let text = "a\"b\\c\n\r\t\u{0}\u{1F}\u{E9}/"
-        let bytes = AlertJSON([text: text]).bytes
+        let bytes = Array(([text: text] as TextMap).json.text().utf8)
         #expect(try JSONDecoder().decode([String: String].self, from: Data(bytes)) == [text: text])
     }
 

@@ -2,6 +2,7 @@ public import ClusterInterface
 internal import Foundation
 internal import HTTPTypes
 internal import Hummingbird
+internal import JSONCoding
 internal import MetricsModel
 internal import Querying
 
@@ -90,11 +91,7 @@ public struct CatalogAPI: Sendable {
             after: try parameters.text("after").map { try TenantID($0) },
             limit: try parameters.count("limit", in: 1...most, default: most)
         )
-        var json = JSONBuffer()
-        json.raw("{\"status\":\"success\",\"data\":")
-        json.list(names) { $0.string($1.name) }
-        json.raw("}")
-        return json
+        return .success(names.map(\.name).json)
     }
 
     private func days(

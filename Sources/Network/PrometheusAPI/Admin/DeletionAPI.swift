@@ -2,6 +2,7 @@ internal import AccessControl
 public import ClusterInterface
 internal import HTTPTypes
 internal import Hummingbird
+internal import JSONCoding
 public import MetricsModel
 internal import Querying
 
@@ -156,36 +157,20 @@ public struct DeletionAPI: Sendable {
         _ parameters: QueryParameterReader
     ) async throws -> Response {
         let counts = try await store.rowCounts(of: tenant)
-        var json = JSONBuffer()
-        json.raw("{\"tenant_id\":")
-        json.string(tenant.name)
-        json.raw(",\"blocks_deleted\":")
-        json.boolean(["blocks", "block_pages"].allSatisfy { counts[$0] == 0 })
-        json.raw(",\"rows\":{")
-        for (index, table) in counts.keys.sorted().enumerated() {
-            if index > 0 { json.raw(",") }
-            json.string(table)
-            json.raw(":")
-            json.integer(UInt64(max(0, counts[table] ?? 0)))
-        }
-        json.raw("}}")
-        return .json(json)
+        let rows = JSON(members: counts.sorted { $0.key < $1.key }.map { ($0, $1) })
+        return .json(
+            JSONBuffer([
+                "tenant_id": tenant.name, "blocks_deleted": counts["blocks"] == 0, "rows": rows,
+            ])
+        )
     }
 
     private func preview(_ preview: DeletionPreview) -> JSONBuffer {
-        var json = JSONBuffer()
-        json.raw("{\"status\":\"success\",\"data\":{\"dryRun\":true,\"series\":")
-        json.integer(UInt64(preview.seriesCount))
-        json.raw(",\"samples\":")
-        json.integer(UInt64(preview.sampleCount))
-        if let first = preview.firstTime, let last = preview.lastTime {
-            json.raw(",\"firstTime\":")
-            json.timestamp(first)
-            json.raw(",\"lastTime\":")
-            json.timestamp(last)
-        }
-        json.raw("}}")
-        return json
+        .success([
+            "dryRun": true, "series": preview.seriesCount, "samples": preview.sampleCount,
+            "firstTime": preview.firstTime.map(JSON.timestamp),
+            "lastTime": preview.lastTime.map(JSON.timestamp),
+        ])
     }
 
     @Sendable private func list(
@@ -193,34 +178,19 @@ public struct DeletionAPI: Sendable {
         _ parameters: QueryParameterReader
     ) async throws -> Response {
         let deletions = try await store.deletions(of: tenant, limit: Self.maximumListed)
-        var json = JSONBuffer()
-        json.raw("{\"status\":\"success\",\"data\":")
-        json.list(deletions) { write($1, to: &$0) }
-        json.raw("}")
-        return .json(json)
+        return .json(.success(.array(deletions.map(Self.json))))
     }
 
-    private func write(_ deletion: SeriesDeletion, to json: inout JSONBuffer) {
-        json.raw("{\"number\":")
-        json.integer(deletion.number)
-        json.raw(",\"phase\":")
-        json.string(deletion.phase.rawValue)
-        json.raw(",\"selectors\":")
-        json.list(deletion.selectors) { $0.string($1) }
-        if deletion.range.start > .min {
-            json.raw(",\"start\":")
-            json.timestamp(deletion.range.start)
-        }
-        json.raw(",\"end\":")
-        json.timestamp(deletion.range.end - 1)
-        json.raw(",\"requestedAt\":")
-        json.timestamp(deletion.requestedAt)
-        if let finished = deletion.finishedAt {
-            json.raw(",\"finishedAt\":")
-            json.timestamp(finished)
-        }
-        json.raw(",\"removedSamples\":")
-        json.integer(UInt64(max(0, deletion.removedSamples)))
-        json.raw("}")
+    private static func json(_ deletion: SeriesDeletion) -> JSON {
+        [
+            "number": deletion.number,
+            "phase": deletion.phase.rawValue,
+            "selectors": deletion.selectors,
+            "start": deletion.range.start > .min ? JSON.timestamp(deletion.range.start) : nil,
+            "end": JSON.timestamp(deletion.range.end - 1),
+            "requestedAt": JSON.timestamp(deletion.requestedAt),
+            "finishedAt": deletion.finishedAt.map(JSON.timestamp),
+            "removedSamples": max(0, deletion.removedSamples),
+        ]
     }
 }

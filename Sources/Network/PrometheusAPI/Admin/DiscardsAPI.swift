@@ -1,5 +1,6 @@
 public import Distribution
 internal import Hummingbird
+internal import JSONCoding
 internal import MetricsModel
 
 /// The series of a tenant with recently refused samples, exemplars or metadata.
@@ -36,36 +37,20 @@ public struct DiscardsAPI: Sendable {
     }
 
     private static func json(_ series: [DiscardedSeries]) -> JSONBuffer {
-        var json = JSONBuffer()
-        json.raw("{\"status\":\"success\",\"data\":")
-        json.list(series) { write($1, to: &$0) }
-        json.raw("}")
-        return json
+        .success(.array(series.map(json(of:))))
     }
 
-    private static func write(_ series: DiscardedSeries, to json: inout JSONBuffer) {
-        json.raw("{\"reason\":")
-        json.string(series.label)
-        json.raw(",\"kind\":")
-        json.string(series.kind.rawValue)
-        if !series.series.isEmpty {
-            json.raw(",\"series\":")
-            json.string(series.series)
-        }
-        json.raw(",\"message\":")
-        json.string(series.fault)
-        if let limit = series.limit {
-            json.raw(",\"limit\":")
-            json.string(limit.name)
-            json.raw(",\"limitValue\":")
-            json.string(limit.value)
-        }
-        json.raw(",\"count\":")
-        json.integer(UInt64(max(0, series.count)))
-        json.raw(",\"firstTime\":")
-        json.timestamp(series.firstTime)
-        json.raw(",\"lastTime\":")
-        json.timestamp(series.lastTime)
-        json.raw("}")
+    private static func json(of series: DiscardedSeries) -> JSON {
+        [
+            "reason": series.label,
+            "kind": series.kind.rawValue,
+            "series": series.series.isEmpty ? nil : series.series,
+            "message": series.fault,
+            "limit": series.limit?.name,
+            "limitValue": series.limit?.value,
+            "count": max(0, series.count),
+            "firstTime": JSON.timestamp(series.firstTime),
+            "lastTime": JSON.timestamp(series.lastTime),
+        ]
     }
 }

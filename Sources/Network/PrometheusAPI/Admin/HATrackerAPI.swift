@@ -1,6 +1,7 @@
 public import Distribution
 internal import HTTPTypes
 internal import Hummingbird
+internal import JSONCoding
 internal import MetricsModel
 
 /// Shows the clusters of HA replicas, and elects replicas by hand.
@@ -119,42 +120,24 @@ public struct HATrackerAPI: Sendable {
 
     /// Times are seconds since the Unix epoch, or null.
     static func json(_ clusters: [HAClusterStatus]) -> JSONBuffer {
-        var json = JSONBuffer()
-        json.raw("{\"clusters\":")
-        json.list(clusters) { json, status in
-            json.raw("{\"tenant\":")
-            json.string(status.cluster.tenant.name)
-            json.raw(",\"cluster\":")
-            json.string(status.cluster.cluster)
-            json.raw(",\"replica\":")
-            json.string(status.replica)
-            json.raw(",\"elected_at\":")
-            json.timestamp(status.electedAt)
-            json.raw(",\"received_at\":")
-            json.timestamp(status.receivedAt)
-            json.raw(",\"newest_sample\":")
-            time(status.newestSample, &json)
-            json.raw(",\"start_time\":")
-            time(status.startTime, &json)
-            json.raw(",\"version\":")
-            json.integer(status.version)
-            json.raw(",\"kept_bytes\":")
-            json.integer(UInt64(max(0, status.keptSize)))
-            json.raw(",\"replicas\":")
-            json.list(status.replicas) { json, replica in
-                json.raw("{\"name\":")
-                json.string(replica.name)
-                json.raw(",\"received_at\":")
-                json.timestamp(replica.receivedAt)
-                json.raw("}")
-            }
-            json.raw("}")
-        }
-        json.raw("}")
-        return json
+        JSONBuffer(["clusters": clusters.map(json(of:))])
     }
 
-    private static func time(_ milliseconds: Int64?, _ json: inout JSONBuffer) {
-        if let milliseconds { json.timestamp(milliseconds) } else { json.raw("null") }
+    private static func json(of status: HAClusterStatus) -> JSON {
+        let replicas = status.replicas.map { replica -> JSON in
+            ["name": replica.name, "received_at": JSON.timestamp(replica.receivedAt)]
+        }
+        return [
+            "tenant": status.cluster.tenant.name,
+            "cluster": status.cluster.cluster,
+            "replica": status.replica,
+            "elected_at": JSON.timestamp(status.electedAt),
+            "received_at": JSON.timestamp(status.receivedAt),
+            "newest_sample": JSON.timestamp(status.newestSample),
+            "start_time": JSON.timestamp(status.startTime),
+            "version": status.version,
+            "kept_bytes": max(0, status.keptSize),
+            "replicas": replicas,
+        ]
     }
 }

@@ -1,5 +1,6 @@
 internal import HTTPTypes
 internal import Hummingbird
+internal import JSONCoding
 package import Limits
 package import MetricsModel
 
@@ -104,36 +105,22 @@ package struct LimitsAPI: Sendable {
         withSources: Bool,
         withChangeable: Bool
     ) -> JSONBuffer {
-        var json = JSONBuffer()
-        json.raw("{")
-        for (index, limit) in limits.enumerated() {
-            if index > 0 { json.raw(",") }
-            json.string(limit.name)
-            json.raw(":")
-            if withSources { json.raw("{\"value\":") }
-            switch limit.value {
-            case .number(let number): json.integer(UInt64(max(0, number)))
-            case .boolean(let flag): json.boolean(flag)
-            case .text(let text): json.string(text)
-            case .json(let text): json.raw(json: text)
-            case .list(let words):
-                json.raw("[")
-                for (index, word) in words.enumerated() {
-                    if index > 0 { json.raw(",") }
-                    json.string(word)
+        let members = limits.map { limit -> JSON.Member in
+            let value: JSON =
+                switch limit.value {
+                case .number(let number): max(0, number).json
+                case .boolean(let flag): .boolean(flag)
+                case .text(let text): .string(text)
+                case .json(let text): .verbatim(text)
+                case .list(let words): words.json
                 }
-                json.raw("]")
-            }
-            guard withSources else { continue }
-            json.raw(",\"source\":")
-            json.string(limit.source)
-            if withChangeable {
-                json.raw(",\"changeable\":")
-                json.boolean(limit.isChangeable)
-            }
-            json.raw("}")
+            guard withSources else { return JSON.Member(limit.name, value) }
+            let changeable = withChangeable ? limit.isChangeable : nil
+            return JSON.Member(
+                limit.name,
+                ["value": value, "source": limit.source, "changeable": changeable]
+            )
         }
-        json.raw("}")
-        return json
+        return JSONBuffer(.object(members))
     }
 }

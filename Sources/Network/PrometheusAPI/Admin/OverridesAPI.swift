@@ -1,6 +1,7 @@
 internal import AccessControl
 internal import HTTPTypes
 internal import Hummingbird
+internal import JSONCoding
 package import Limits
 internal import MetricsModel
 internal import NIOCore
@@ -138,11 +139,7 @@ package struct OverridesAPI: Sendable {
             before: try Self.number("before", parameters, in: 1...Int64.max),
             limit: Int(limit)
         )
-        var json = JSONBuffer()
-        json.raw("{\"status\":\"success\",\"data\":")
-        json.list(versions) { $0.version($1) }
-        json.raw("}")
-        return .json(json)
+        return .json(.success(.array(versions.map(\.json))))
     }
 
     // MARK: Parameters
@@ -218,28 +215,17 @@ extension APIError {
     }
 }
 
-extension JSONBuffer {
-    fileprivate mutating func version(_ version: OverridesVersion) {
-        raw("{\"version\":")
-        integer(version.version)
-        raw(",\"changedAt\":")
-        timestamp(version.changedAt)
-        raw(",\"author\":")
-        string(version.author)
-        raw(",\"comment\":")
-        string(version.comment)
-        raw(",\"changes\":")
-        list(version.changes) { json, change in
-            json.raw("{\"limit\":")
-            json.string(change.name)
-            json.raw(",\"from\":")
-            json.raw(json: change.before ?? "null")
-            json.raw(",\"to\":")
-            json.raw(json: change.after ?? "null")
-            json.raw("}")
+extension OverridesVersion {
+    fileprivate var json: JSON {
+        let changes = changes.map { change -> JSON in
+            [
+                "limit": change.name, "from": JSON.verbatim(change.before ?? "null"),
+                "to": JSON.verbatim(change.after ?? "null"),
+            ]
         }
-        raw(",\"overrides\":")
-        raw(json: version.document)
-        raw("}")
+        return [
+            "version": version, "changedAt": JSON.timestamp(changedAt), "author": author,
+            "comment": comment, "changes": changes, "overrides": JSON.verbatim(document),
+        ]
     }
 }

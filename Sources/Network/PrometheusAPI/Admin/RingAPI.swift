@@ -3,6 +3,7 @@ internal import Foundation
 internal import HTTPTypes
 public import HashRing
 internal import Hummingbird
+internal import JSONCoding
 
 /// Shows the ring of ingesters, and removes dead ones.
 public struct RingAPI: Sendable {
@@ -84,42 +85,11 @@ public struct RingAPI: Sendable {
         let ring = HashRing(members: members.map(\.member)) { _ in true }
         let shares = zip(ring.members.map(\.instance), ring.ownership)
         let ownership = Dictionary(shares) { first, _ in first }
-        var json = JSONBuffer()
-        json.raw("{\"members\":")
-        json.list(members) { json, shown in
-            let member = shown.member
-            json.raw("{\"instance\":")
-            json.string(member.instance)
-            json.raw(",\"state\":")
-            json.string(shown.state)
-            json.raw(",\"zone\":")
-            json.string(member.zone)
-            json.raw(",\"address\":")
-            json.string(member.address)
-            json.raw(",\"http_address\":")
-            json.string(member.httpAddress)
-            json.raw(",\"tokens\":")
-            json.integer(UInt64(member.tokens.count))
-            json.raw(",\"heartbeat_age_ms\":")
-            json.integer(UInt64(max(0, member.heartbeatAge)))
-            json.raw(",\"ownership\":")
-            json.number(((ownership[member.instance] ?? 0) * 10_000).rounded() / 10_000)
-            if let age = member.unstoredAge {
-                json.raw(",\"unstored_age_ms\":")
-                json.integer(UInt64(max(0, age)))
-            }
-            if let cause = shown.unreachableCause {
-                json.raw(",\"unreachable\":")
-                json.string(cause)
-            }
-            json.raw("}")
-        }
-        json.raw(",\"shards\":")
-        json.list(members) { $0.shard($1, now: now) }
-        json.raw(",\"now\":")
-        json.string(date(now).formatted(.iso8601))
-        json.raw("}")
-        return json
+        return JSONBuffer([
+            "members": members.map { $0.json(ownership: ownership[$0.member.instance] ?? 0) },
+            "shards": members.map { $0.shard(now: now) },
+            "now": date(now).formatted(.iso8601),
+        ])
     }
 
     fileprivate static func date(_ milliseconds: Int64) -> Date {
@@ -127,27 +97,35 @@ public struct RingAPI: Sendable {
     }
 }
 
-extension JSONBuffer {
-    /// One member as Cortex shows it.
-    fileprivate mutating func shard(_ shown: ShownMember, now: Int64) {
-        let member = shown.member
-        raw("{\"id\":")
-        string(member.instance)
-        raw(",\"state\":")
-        string(shown.isSilent ? "Unhealthy" : shown.state)
-        raw(",\"address\":")
-        string(member.address)
-        raw(",\"timestamp\":")
-        let heartbeat = RingAPI.date(now - max(0, member.heartbeatAge))
+extension ShownMember {
+    fileprivate func json(ownership: Double) -> JSON {
+        [
+            "instance": member.instance,
+            "state": state,
+            "zone": member.zone,
+            "address": member.address,
+            "http_address": member.httpAddress,
+            "tokens": member.tokens.count,
+            "heartbeat_age_ms": max(0, member.heartbeatAge),
+            "ownership": JSON.float((ownership * 10_000).rounded() / 10_000),
+            "unstored_age_ms": member.unstoredAge.map { max(0, $0) },
+            "unreachable": unreachableCause,
+        ]
+    }
+
+    /// The member as Cortex shows it.
+    fileprivate func shard(now: Int64) -> JSON {
         // As Go writes times: 2026-12-24 06:30:00 +0000 UTC.
-        string(
-            heartbeat.formatted(.iso8601).replacing("T", with: " ")
-                .replacing("Z", with: " +0000 UTC")
-        )
-        raw(",\"registered_timestamp\":\"\",\"zone\":")
-        string(member.zone)
-        raw(",\"tokens\":")
-        list(member.tokens) { $0.integer(UInt64($1)) }
-        raw("}")
+        let heartbeat = RingAPI.date(now - max(0, member.heartbeatAge)).formatted(.iso8601)
+            .replacing("T", with: " ").replacing("Z", with: " +0000 UTC")
+        return [
+            "id": member.instance,
+            "state": isSilent ? "Unhealthy" : state,
+            "address": member.address,
+            "timestamp": heartbeat,
+            "registered_timestamp": "",
+            "zone": member.zone,
+            "tokens": member.tokens.map(Int64.init),
+        ]
     }
 }

@@ -1,6 +1,7 @@
 public import ClusterInterface
 internal import HTTPTypes
 internal import Hummingbird
+internal import JSONCoding
 public import MetricsModel
 
 /// How many series each tenant has in memory and how much it sends, under the paths and names of Cortex.
@@ -60,40 +61,27 @@ public struct TenantStatisticsAPI: Sendable {
         result.seriesCount /= replicationFactor
         result.activeSeriesCount /= replicationFactor
         result.sampleRate /= Double(replicationFactor)
-        var json = JSONBuffer()
-        json.raw("{")
-        json.numbers(result)
-        json.raw("}")
-        return json
+        return JSONBuffer(result.json)
     }
 
     static func list(_ tenants: [TenantStatistics]) -> JSONBuffer {
-        var json = JSONBuffer()
-        json.list(tenants) { json, one in
-            json.raw("{\"userID\":")
-            json.string(one.tenant.name)
-            json.raw(",")
-            json.numbers(one)
-            json.raw("}")
-        }
-        return json
+        JSONBuffer(.array(tenants.map { (["userID": $0.tenant.name] as JSON).appending($0.json) }))
     }
 }
 
-extension JSONBuffer {
+extension TenantStatistics {
     /// The members that Cortex has.
     ///
     /// Ingesters do not tell samples of rules from others, and hold no blocks.
-    fileprivate mutating func numbers(_ statistics: TenantStatistics) {
-        raw("\"ingestionRate\":")
-        number(statistics.sampleRate)
-        raw(",\"numSeries\":")
-        integer(UInt64(max(0, statistics.seriesCount)))
-        raw(",\"APIIngestionRate\":")
-        number(statistics.sampleRate)
-        raw(",\"RuleIngestionRate\":0,\"activeSeries\":")
-        integer(UInt64(max(0, statistics.activeSeriesCount)))
-        raw(",\"loadedBlocks\":0,\"queriedIngesters\":")
-        integer(UInt64(max(0, statistics.ingesterCount)))
+    fileprivate var json: JSON {
+        [
+            "ingestionRate": JSON.float(sampleRate),
+            "numSeries": max(0, seriesCount),
+            "APIIngestionRate": JSON.float(sampleRate),
+            "RuleIngestionRate": 0,
+            "activeSeries": max(0, activeSeriesCount),
+            "loadedBlocks": 0,
+            "queriedIngesters": max(0, ingesterCount),
+        ]
     }
 }

@@ -34,10 +34,13 @@ package struct JSONBuffer {
             }
         } else {
             let text = String(decoding: text, as: UTF8.self)
-            bytes.writeString(
-                text.jsonQuoted { $0 == "<" || $0 == ">" || $0 == "&" || $0 == "\u{7f}" }
-            )
+            bytes.writeString(text.jsonQuoted(escaping: Self.isUnsafe))
         }
+    }
+
+    /// Whether a character is escaped although JSON allows it.
+    static func isUnsafe(_ scalar: Unicode.Scalar) -> Bool {
+        scalar == "<" || scalar == ">" || scalar == "&" || scalar == "\u{7f}"
     }
 
     /// An object of label names and values, in order of name.

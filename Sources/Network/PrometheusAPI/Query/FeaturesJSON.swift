@@ -1,3 +1,4 @@
+internal import JSONCoding
 internal import PromQL
 internal import Querying
 
@@ -6,13 +7,7 @@ enum FeaturesJSON {
     private typealias Category = (name: String, features: [(String, Bool)])
 
     static func answer(_ features: QueryFeatures) -> JSONBuffer {
-        var json = JSONBuffer(capacity: 8192)
-        json.raw("{\"status\":\"success\",\"data\":")
-        json.object(categories(features)) { json, features in
-            json.object(features) { $0.boolean($1) }
-        }
-        json.raw("}")
-        return json
+        .success(JSON(members: categories(features).map { ($0.name, JSON(members: $0.features)) }))
     }
 
     private static func categories(_ features: QueryFeatures) -> [Category] {

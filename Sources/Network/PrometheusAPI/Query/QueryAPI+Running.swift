@@ -1,5 +1,6 @@
 internal import HTTPTypes
 internal import Hummingbird
+internal import JSONCoding
 internal import MetricsModel
 internal import Querying
 
@@ -88,24 +89,19 @@ extension QueryAPI {
     }
 
     private func activeQueries(_ isShown: (TenantSet) -> Bool) -> JSONBuffer {
-        var json = JSONBuffer()
-        json.raw("{\"status\":\"success\",\"data\":")
-        json.list(querier.activeQueries.filter { isShown($0.subject.tenants) }) { json, query in
-            json.raw("{\"id\":")
-            json.integer(UInt64(query.id))
-            json.raw(query.queued == nil ? ",\"state\":\"waiting\"" : ",\"state\":\"running\"")
-            json.field("duration", query.age)
-            json.field("queued", query.queued ?? query.age)
-            json.field("cpu", query.computed)
-            json.raw(",\"samples\":")
-            json.integer(UInt64(query.samples))
-            json.raw(",\"memory_bytes\":")
-            json.integer(UInt64(max(0, query.memory)))
-            json.subject(query.subject)
-            json.raw("}")
+        let queries = querier.activeQueries.filter { isShown($0.subject.tenants) }.map { query in
+            let state: JSON = [
+                "id": query.id,
+                "state": query.queued == nil ? "waiting" : "running",
+                "duration": JSON.seconds(query.age),
+                "queued": JSON.seconds(query.queued ?? query.age),
+                "cpu": JSON.seconds(query.computed),
+                "samples": query.samples,
+                "memory_bytes": max(0, query.memory),
+            ]
+            return state.appending(query.subject.json)
         }
-        json.raw("}")
-        return json
+        return .success(.array(queries))
     }
 
     private func topQueries(
@@ -113,19 +109,14 @@ extension QueryAPI {
         _ isShown: (TenantSet) -> Bool
     ) throws -> JSONBuffer {
         let limit = try parameters.count("limit", in: 0...Self.maximumListed, default: 20)
-        var json = JSONBuffer()
-        json.raw("{\"status\":\"success\",\"data\":")
-        json.list(Array(querier.costs(where: isShown).prefix(limit))) { json, cost in
-            json.raw("{\"count\":")
-            json.integer(UInt64(cost.count))
-            json.field("cpu", cost.computed)
-            json.field("duration", cost.duration)
-            json.field("longest", cost.longest)
-            json.subject(cost.subject)
-            json.raw("}")
+        let queries = querier.costs(where: isShown).prefix(limit).map { cost in
+            let totals: JSON = [
+                "count": cost.count, "cpu": JSON.seconds(cost.computed),
+                "duration": JSON.seconds(cost.duration), "longest": JSON.seconds(cost.longest),
+            ]
+            return totals.appending(cost.subject.json)
         }
-        json.raw("}")
-        return json
+        return .success(.array(queries))
     }
 
     private func cancel(
@@ -138,39 +129,22 @@ extension QueryAPI {
         guard querier.cancel(id, if: isAllowed) else {
             throw APIError(.notFound, "no query with the id \(id) runs here")
         }
-        var json = JSONBuffer()
-        json.raw("{\"status\":\"success\"}")
-        return json
+        return JSONBuffer(["status": "success"])
     }
 }
 
-extension JSONBuffer {
-    /// Adds a duration in seconds.
-    fileprivate mutating func field(_ name: String, _ duration: Duration) {
-        raw(json: ",\"\(name)\":")
-        seconds(duration)
-    }
-
-    fileprivate mutating func subject(_ subject: QuerySubject) {
-        raw(",\"kind\":")
-        string(subject.kind)
-        raw(",\"tenant\":")
-        string(subject.tenants.text)
-        if let tenant = subject.tenants.ruleTenant {
-            raw(",\"rule_tenant\":")
-            string(tenant.name)
-        }
-        raw(",\"query\":")
-        string(subject.text)
-        for (name, time) in [("start", subject.start), ("end", subject.end)]
-        where time != .min && time != .max {
-            raw(json: ",\"\(name)\":")
-            timestamp(time)
-        }
-        if subject.step > 0 { field("step", .milliseconds(subject.step)) }
-        for (name, value) in subject.origin.fields {
-            raw(json: ",\"\(name)\":")
-            string(value)
-        }
+extension QuerySubject {
+    fileprivate var json: JSON {
+        func time(_ time: Int64) -> JSON? { time == .min || time == .max ? nil : .timestamp(time) }
+        let request: JSON = [
+            "kind": kind,
+            "tenant": tenants.text,
+            "rule_tenant": tenants.ruleTenant?.name,
+            "query": text,
+            "start": time(start),
+            "end": time(end),
+            "step": step > 0 ? JSON.seconds(.milliseconds(step)) : nil,
+        ]
+        return request.appending(JSON(members: origin.fields.map { ($0, $1) }))
     }
 }

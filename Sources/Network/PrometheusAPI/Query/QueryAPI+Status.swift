@@ -1,6 +1,7 @@
 internal import ClusterInterface
 internal import Foundation
 internal import Hummingbird
+internal import JSONCoding
 internal import MetricsModel
 internal import PromQL
 internal import Querying
@@ -46,7 +47,7 @@ extension QueryAPI {
                 for: .anyone,
                 "Tells that queries do not wait for the replay of a log.",
                 answer: "`data` as in a Prometheus that has replayed its log"
-            ) { _, _ in .success(json: #"{"min":0,"max":0,"current":0}"#) },
+            ) { _, _ in .success(["min": 0, "max": 0, "current": 0]) },
             route(
                 "features",
                 by: [.get],
@@ -70,18 +71,12 @@ extension QueryAPI {
         _ context: APIContext,
         _ parameters: QueryParameterReader
     ) async throws -> JSONBuffer {
-        var json = JSONBuffer()
-        json.raw("{\"status\":\"success\",\"data\":{\"application\":\"Engram\",\"version\":")
-        json.string(version)
-        json.raw(
-            ",\"revision\":\"\",\"branch\":\"\",\"buildUser\":\"\",\"buildDate\":\"\",\"goVersion\":\"\""
-        )
-        if !editingFeatures.isEmpty {
-            json.raw(",\"features\":")
-            json.object(editingFeatures.map { ($0, "true") }) { $0.string($1) }
-        }
-        json.raw("}}")
-        return json
+        .success([
+            "application": "Engram", "version": version, "revision": "", "branch": "",
+            "buildUser": "", "buildDate": "", "goVersion": "",
+            "features": editingFeatures.isEmpty
+                ? nil : JSON(members: editingFeatures.map { ($0, "true") }),
+        ])
     }
 
     /// Milliseconds; the default of Prometheus.
@@ -93,11 +88,7 @@ extension QueryAPI {
     ) async throws -> JSONBuffer {
         let found = try await querier.scrapeInterval(of: try context.tenants, at: parameters.now)
         let interval = DurationText.text(milliseconds: found ?? Self.usualScrapeInterval)
-        var json = JSONBuffer()
-        json.raw("{\"status\":\"success\",\"data\":{\"yaml\":")
-        json.string("global:\n  scrape_interval: \(interval)\n")
-        json.raw("}}")
-        return json
+        return .success(["yaml": "global:\n  scrape_interval: \(interval)\n"])
     }
 
     /// Has every key of Prometheus, because some clients need them; what only Go has is 0 or empty.
@@ -106,18 +97,14 @@ extension QueryAPI {
         _ parameters: QueryParameterReader
     ) async throws -> JSONBuffer {
         let kept = querier.retention(of: try context.tenants)
-        var json = JSONBuffer()
-        json.raw("{\"status\":\"success\",\"data\":{\"startTime\":")
-        json.string(Self.date(startTime))
-        json.raw(",\"CWD\":\"\",\"hostname\":\"\",\"serverTime\":")
-        json.string(Self.date(parameters.now))
-        json.raw(",\"reloadConfigSuccess\":true,\"lastConfigTime\":")
-        json.string(Self.date(startTime))
-        json.raw(",\"corruptionCount\":0,\"goroutineCount\":0,\"GOMAXPROCS\":0,\"GOMEMLIMIT\":0")
-        json.raw(",\"GOGC\":\"\",\"GODEBUG\":\"\",\"storageRetention\":")
-        json.string(kept.map { DurationText.text(milliseconds: $0) } ?? "100y")
-        json.raw("}}")
-        return json
+        return .success([
+            "startTime": Self.date(startTime), "CWD": "", "hostname": "",
+            "serverTime": Self.date(parameters.now),
+            "reloadConfigSuccess": true, "lastConfigTime": Self.date(startTime),
+            "corruptionCount": 0, "goroutineCount": 0,
+            "GOMAXPROCS": 0, "GOMEMLIMIT": 0, "GOGC": "", "GODEBUG": "",
+            "storageRetention": kept.map { DurationText.text(milliseconds: $0) } ?? "100y",
+        ])
     }
 
     private static func date(_ milliseconds: Int64) -> String {
@@ -135,21 +122,6 @@ extension QueryAPI {
             ("query.max-samples", "\(settings.maximumSamples)"),
             ("query.timeout", DurationText.text(milliseconds: settings.timeout)),
         ]
-        var json = JSONBuffer()
-        json.raw("{\"status\":\"success\",\"data\":")
-        json.object(flags) { $0.string($1) }
-        json.raw("}")
-        return json
-    }
-}
-
-extension JSONBuffer {
-    /// A successful answer with data that is JSON already.
-    static func success(json data: String) -> JSONBuffer {
-        var json = JSONBuffer(capacity: 64 + data.utf8.count)
-        json.raw("{\"status\":\"success\",\"data\":")
-        json.raw(json: data)
-        json.raw("}")
-        return json
+        return .success(JSON(members: flags))
     }
 }

@@ -1,4 +1,5 @@
 internal import Hummingbird
+internal import JSONCoding
 
 /// Targets as Prometheus shows them.
 extension QueryAPI {
@@ -22,6 +23,6 @@ extension QueryAPI {
             for: .anyone,
             "Answers like a Prometheus that scrapes nothing and knows no Alertmanager.",
             answer: "`data` has empty lists"
-        ) { _, _ in .success(json: data) }
+        ) { _, _ in .success(.verbatim(data)) }
     }
 }

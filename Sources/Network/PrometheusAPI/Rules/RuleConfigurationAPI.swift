@@ -2,6 +2,7 @@ internal import AccessControl
 public import ClusterInterface
 internal import HTTPTypes
 internal import Hummingbird
+internal import JSONCoding
 internal import MetricsModel
 internal import NIOCore
 internal import PromQL
@@ -299,9 +300,8 @@ public struct RuleConfigurationAPI: Sendable {
 
     private func accepted() async -> Response {
         await onChange()
-        var json = JSONBuffer()
-        json.raw("{\"status\":\"success\",\"data\":null,\"errorType\":\"\",\"error\":\"\"}")
-        return .json(json, status: .accepted)
+        let answer: JSON = ["status": "success", "data": JSON.null, "errorType": "", "error": ""]
+        return .json(JSONBuffer(answer), status: .accepted)
     }
 
     // MARK: Bodies

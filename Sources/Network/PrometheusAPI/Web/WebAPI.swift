@@ -1,6 +1,7 @@
 internal import AccessControl
 internal import HTTPTypes
 internal import Hummingbird
+internal import JSONCoding
 internal import MetricsModel
 internal import Querying
 
@@ -129,24 +130,16 @@ public struct WebAPI: Sendable {
 
     private static func json(_ context: APIContext) -> JSONBuffer {
         let caller = context.caller
-        var json = JSONBuffer()
-        json.raw("{\"name\":")
-        json.string(caller?.name ?? "")
-        json.raw(",\"tenants\":")
-        switch caller?.tenants {
-        case .only(let tenants): json.list(tenants) { $0.string($1.name) }
-        case .all: json.raw("null")
-        case nil:
+        let tenants: [String]? =
+            switch caller?.tenants {
+            case .only(let tenants): tenants.map(\.name)
+            case .all: nil
             // A proxy may have named them.
-            if let tenants = context.requestedTenants {
-                json.list([tenants.text]) { $0.string($1) }
-            } else {
-                json.raw("null")
+            case nil: context.requestedTenants.map { [$0.text] }
             }
-        }
-        json.raw(",\"scopes\":")
-        json.list((caller?.scopes ?? []).map(\.rawValue).sorted()) { $0.string($1) }
-        json.raw("}")
-        return json
+        return JSONBuffer([
+            "name": caller?.name ?? "", "tenants": tenants?.json ?? JSON.null,
+            "scopes": (caller?.scopes ?? []).map(\.rawValue).sorted(),
+        ])
     }
 }

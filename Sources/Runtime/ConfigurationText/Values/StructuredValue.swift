@@ -59,10 +59,11 @@ package enum StructuredValue {
     }
 
     /// A text in quotes that JSON and YAML read in the same way, whatever is in it.
-    package static func quoted(_ text: String) -> String {
-        text.jsonQuoted {
-            (0x7F...0x9F).contains($0.value) || [0x2028, 0x2029, 0xFEFF].contains($0.value)
-        }
+    package static func quoted(_ text: String) -> String { text.jsonQuoted(escaping: isUnsafe) }
+
+    /// Whether YAML needs a character to be escaped that JSON allows as it is.
+    package static func isUnsafe(_ scalar: Unicode.Scalar) -> Bool {
+        (0x7F...0x9F).contains(scalar.value) || [0x2028, 0x2029, 0xFEFF].contains(scalar.value)
     }
 
     /// A node of the overrides file as the one text that other sources have; nil if it is nested too deeply.

@@ -1,3 +1,5 @@
+internal import JSONCoding
+
 /// The stored limits of one tenant: a JSON object with the names that Cortex gives them.
 package struct OverridesDocument: Sendable, Equatable {
     /// A limit with different values in two documents.
@@ -12,7 +14,7 @@ package struct OverridesDocument: Sendable, Equatable {
     /// Largest size of a document, bytes.
     package static let maximumSize = 1 << 20
 
-    var values: [String: JSONValue]
+    var values: [String: JSON]
 
     /// No limits.
     package init() { values = [:] }
@@ -24,25 +26,25 @@ package struct OverridesDocument: Sendable, Equatable {
                 "the limits have \(json.utf8.count) bytes as JSON, limit \(Self.maximumSize)"
             )
         }
-        let value: JSONValue
+        let value: JSON
         do {
-            value = try JSONValue(parsing: json)
+            value = try JSON(parsing: json)
         } catch {
             throw OverridesRefusal(
                 "expected a JSON object of limits with their values, such as "
-                    + #"{"ingestion_rate":5000}; this is not JSON"#
+                    + #"{"ingestion_rate":5000}; this is not JSON, or nested too deeply"#
             )
         }
-        guard case .object(let values) = value else {
+        guard case .object(let members) = value else {
             throw OverridesRefusal(
                 #"expected a JSON object of limits with their values, such as {"ingestion_rate":5000}"#
             )
         }
-        self.values = values
+        values = Dictionary(members.map { ($0.name, $0.value) }) { first, _ in first }
     }
 
     /// The document with sorted names, so that equal documents have equal texts.
-    package var json: String { JSONValue.object(values).text }
+    package var json: String { JSON(members: values.map { ($0, $1) }).sorted.storedText }
 
     /// The differences from an earlier document, by name.
     package func changes(from earlier: OverridesDocument) -> [Change] {
@@ -50,8 +52,8 @@ package struct OverridesDocument: Sendable, Equatable {
             guard values[name] != earlier.values[name] else { return nil }
             return Change(
                 name: name,
-                before: earlier.values[name]?.text,
-                after: values[name]?.text
+                before: earlier.values[name]?.storedText,
+                after: values[name]?.storedText
             )
         }
     }

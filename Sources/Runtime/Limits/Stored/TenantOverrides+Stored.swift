@@ -1,5 +1,6 @@
 internal import ClusterInterface
 internal import ConfigurationText
+internal import JSONCoding
 
 /// The limits that the overrides API keeps in the store: read, and changed.
 extension TenantOverrides {
@@ -150,7 +151,7 @@ extension TenantOverrides {
 
     /// Checks a value, and writes it as the configuration does.
     private func text(
-        of value: JSONValue,
+        of value: JSON,
         for key: LimitKey,
         named name: String
     ) throws(OverridesRefusal) -> String {
@@ -164,18 +165,20 @@ extension TenantOverrides {
                 reason = error.reason
             }
         }
-        throw OverridesRefusal("limit \(name): \(Self.short(value.text)) is refused: \(reason)")
+        throw OverridesRefusal(
+            "limit \(name): \(Self.short(value.storedText)) is refused: \(reason)"
+        )
     }
 
     /// A value as the configuration writes it; nil if the limit has values of another form.
-    private static func text(of value: JSONValue, form: ValueForm) -> String? {
+    private static func text(of value: JSON, form: ValueForm) -> String? {
         switch value {
         case .array(let values):
-            if form == .structure { return value.quotingWords()?.text }
+            if form == .structure { return value.quotingWords()?.storedText }
             let words = values.compactMap(\.word)
             return form == .list && words.count == values.count
                 ? words.joined(separator: ",") : nil
-        case .object: return form == .structure ? value.quotingWords()?.text : nil
+        case .object: return form == .structure ? value.quotingWords()?.storedText : nil
         // A structure as one text would be YAML from a client, with aliases and other dangers.
         default: return form == .structure ? nil : value.word
         }
@@ -186,15 +189,15 @@ extension TenantOverrides {
         of text: String,
         _ key: LimitKey,
         _ name: String
-    ) throws(OverridesRefusal) -> JSONValue {
+    ) throws(OverridesRefusal) -> JSON {
         switch value(of: key, text) {
         case .number(let number): return .integer(Int64(number))
         case .boolean(let flag): return .boolean(flag)
         case .text(let text): return .string(text)
-        case .list(let words): return .array(words.map(JSONValue.string))
+        case .list(let words): return .array(words.map(JSON.string))
         case .json(let text):
             do {
-                return try JSONValue(parsing: text)
+                return try JSON(parsing: text)
             } catch {
                 throw OverridesRefusal("limit \(name): \(short(text)) cannot be written as JSON")
             }

@@ -1,28 +1,47 @@
 internal import MetricsModel
 
 /// Reads JSON as RFC 8259 defines it, and refuses what two readers may understand differently.
-struct JSONReader {
+package struct JSONReader {
     /// The bytes are not JSON, or nested too deeply.
-    struct Failure: Error, Equatable, CustomStringConvertible {
-        let offset: Int
+    package struct Failure: Error, Equatable, CustomStringConvertible {
+        package let offset: Int
 
-        var description: String { "is not valid JSON at byte \(offset)" }
+        package var description: String { "is not valid JSON at byte \(offset)" }
     }
 
     private let bytes: [UInt8]
+    private let isLenient: Bool
     private var offset = 0
 
-    /// Tokens of well-known issuers have 4 levels at most.
+    /// Tokens of well-known issuers have 4 levels at most, and limits 10.
     static let maximumDepth = 16
 
-    private init(_ bytes: [UInt8]) { self.bytes = bytes }
-
     /// Reads one value, which must be everything.
-    static func read(_ bytes: [UInt8]) throws(Failure) -> JSON {
-        var reader = JSONReader(bytes)
+    ///
+    /// - Parameter isLenient: Accepts a byte order mark, UTF-16 and a comma after the last item, and takes the first of
+    ///   several members with one name.
+    package static func read(_ bytes: [UInt8], isLenient: Bool = false) throws(Failure) -> JSON {
+        var reader = JSONReader(bytes: isLenient ? utf8(bytes) : bytes, isLenient: isLenient)
+        if isLenient, bytes.starts(with: [0xEF, 0xBB, 0xBF]) { reader.offset = 3 }
         let value = try reader.value(depth: 0)
         guard reader.next() == nil else { throw reader.failure }
         return value
+    }
+
+    /// Converts UTF-16, which has a zero byte in its first character (RFC 4627, section 3).
+    private static func utf8(_ bytes: [UInt8]) -> [UInt8] {
+        guard bytes.count.isMultiple(of: 2), let high = bytes.prefix(2).firstIndex(of: 0) else {
+            return bytes
+        }
+        let units = stride(from: 0, to: bytes.count, by: 2).map {
+            UInt16(bytes[$0 + high]) << 8 | UInt16(bytes[$0 + 1 - high])
+        }
+        return String(validating: units, as: UTF16.self).map { Array($0.utf8) } ?? bytes
+    }
+
+    /// Skips a comma, and returns whether another item follows.
+    private mutating func hasItem(before end: Character) -> Bool {
+        skip(",") && !(isLenient && next() == end.asciiValue)
     }
 
     private var failure: Failure { Failure(offset: offset) }
@@ -53,23 +72,27 @@ struct JSONReader {
         case UInt8(ascii: "t"): return try word("true", .boolean(true))
         case UInt8(ascii: "f"): return try word("false", .boolean(false))
         case UInt8(ascii: "n"): return try word("null", .null)
-        default: return .number(try number())
+        default: return try number()
         }
     }
 
     private mutating func object(depth: Int) throws(Failure) -> JSON {
-        var members: [ByteString: JSON] = [:]
+        var members: [JSON.Member] = []
+        var names: Set<ByteString> = []
         try require("{")
         if skip("}") { return .object(members) }
         repeat {
             guard next() == UInt8(ascii: "\"") else { throw failure }
-            let name = ByteString(try string())
+            let name = try string()
             try require(":")
-            // Of two members with one name, another reader may take the other one.
-            guard members.updateValue(try value(depth: depth + 1), forKey: name) == nil else {
+            let member = JSON.Member(name, try value(depth: depth + 1))
+            if names.insert(ByteString(name)).inserted {
+                members.append(member)
+            } else if !isLenient {
+                // Of two members with one name, another reader may take the other one.
                 throw failure
             }
-        } while skip(",")
+        } while hasItem(before: "}")
         try require("}")
         return .object(members)
     }
@@ -78,7 +101,7 @@ struct JSONReader {
         var elements: [JSON] = []
         try require("[")
         if skip("]") { return .array(elements) }
-        repeat { elements.append(try value(depth: depth + 1)) } while skip(",")
+        repeat { elements.append(try value(depth: depth + 1)) } while hasItem(before: "]")
         try require("]")
         return .array(elements)
     }
@@ -89,7 +112,8 @@ struct JSONReader {
         return value
     }
 
-    private mutating func number() throws(Failure) -> Double {
+    /// A whole number is an integer however it is written, if it fits.
+    private mutating func number() throws(Failure) -> JSON {
         let start = offset
         _ = take("-")
         // No number but 0 begins with 0.
@@ -99,10 +123,10 @@ struct JSONReader {
             _ = take("+") || take("-")
             try digits()
         }
-        guard let number = Double(String(decoding: bytes[start..<offset], as: UTF8.self)),
-            number.isFinite
-        else { throw failure }
-        return number
+        let text = String(decoding: bytes[start..<offset], as: UTF8.self)
+        if let integer = Int64(text) { return .integer(integer) }
+        guard let number = Double(text), number.isFinite else { throw failure }
+        return Int64(exactly: number).map(JSON.integer) ?? .number(number)
     }
 
     private mutating func digits() throws(Failure) {

@@ -1,0 +1,15 @@
+internal import JSONCoding
+
+extension JSON {
+    /// The member at a path of names with dots between them.
+    ///
+    /// A name may have dots itself: Kubernetes has the claim `namespace` in `kubernetes.io`.
+    func member(at path: Substring) -> JSON? {
+        if let member = self[String(path)] { return member }
+        for dot in path.indices where path[dot] == "." {
+            let rest = path[path.index(after: dot)...]
+            if let member = self[String(path[..<dot])]?.member(at: rest) { return member }
+        }
+        return nil
+    }
+}

@@ -1,0 +1,41 @@
+/// A value that can stand in a literal of ``JSON``.
+package protocol JSONConvertible {
+    var json: JSON { get }
+}
+
+extension JSON: JSONConvertible, ExpressibleByDictionaryLiteral {
+    package var json: JSON { self }
+
+    /// An object with the members in this order; those that are nil are left out.
+    package init(dictionaryLiteral members: (String, (any JSONConvertible)?)...) {
+        self = .object(members.compactMap { name, value in value.map { Member(name, $0.json) } })
+    }
+
+    /// An object with the members in this order.
+    package init(members: some Sequence<(String, some JSONConvertible)>) {
+        self = .object(members.map { Member($0.0, $0.1.json) })
+    }
+
+    /// An object with the members of this one, followed by those of another.
+    package func appending(_ other: JSON) -> JSON { .object(members + other.members) }
+}
+
+extension String: JSONConvertible {
+    package var json: JSON { .string(self) }
+}
+
+extension Bool: JSONConvertible {
+    package var json: JSON { .boolean(self) }
+}
+
+extension Int: JSONConvertible {
+    package var json: JSON { .integer(Int64(self)) }
+}
+
+extension Int64: JSONConvertible {
+    package var json: JSON { .integer(self) }
+}
+
+extension Array: JSONConvertible where Element: JSONConvertible {
+    package var json: JSON { .array(map(\.json)) }
+}

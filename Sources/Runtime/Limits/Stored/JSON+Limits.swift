@@ -1,0 +1,39 @@
+internal import ConfigurationText
+internal import JSONCoding
+
+/// Values of limits as the overrides API takes and stores them.
+extension JSON {
+    /// Reads a text and sorts its members, so that equal documents are equal values.
+    init(parsing text: String) throws(JSONReader.Failure) {
+        self = try JSONReader.read(Array(text.utf8), isLenient: true).sorted
+    }
+
+    /// The value as text that is valid YAML too.
+    var storedText: String { text(escaping: StructuredValue.isUnsafe) }
+
+    /// A single value as the configuration writes it; nil for null, arrays and objects.
+    var word: String? {
+        switch self {
+        case .boolean, .integer, .number: text()
+        case .string(let string): string
+        case .null, .array, .object, .verbatim: nil
+        }
+    }
+
+    /// The same with every single value as a string, so that YAML does not interpret it; nil if it is nested too deeply or
+    /// has a null.
+    func quotingWords(depth: Int = 0) -> JSON? {
+        guard depth <= StructuredValue.maximumDepth else { return nil }
+        switch self {
+        case .array(let values):
+            let quoted = values.compactMap { $0.quotingWords(depth: depth + 1) }
+            return quoted.count == values.count ? .array(quoted) : nil
+        case .object(let members):
+            let quoted = members.compactMap { member in
+                member.value.quotingWords(depth: depth + 1).map { Member(member.name, $0) }
+            }
+            return quoted.count == members.count ? .object(quoted) : nil
+        default: return word.map(JSON.string)
+        }
+    }
+}
