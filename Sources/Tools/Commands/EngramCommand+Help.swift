@@ -7,12 +7,10 @@ extension EngramCommand {
     /// What is printed about a command or about `configuration`; without a topic, the list of commands.
     ///
     /// - Throws: A `ValidationError` if the topic is not known.
-    static func help(about topic: String?) throws -> CleanExit {
-        guard let topic else { return .message(commandList) }
-        if topic == "configuration" { return .message(try keyList()) }
-        let command = configuration.subcommands.first { $0.configuration.commandName == topic }
-        guard let command else { throw refusal(of: topic) }
-        return .helpRequest(command)
+    static func help(about topic: [String]) throws -> CleanExit {
+        guard let first = topic.first else { return .message(commandList) }
+        if first == "configuration" { return .message(try keyList()) }
+        return .helpRequest(try command(namedBy: topic))
     }
 
     /// One screen of 80 columns and 24 lines.

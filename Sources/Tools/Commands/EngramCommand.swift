@@ -53,7 +53,7 @@ public struct EngramCommand: AsyncParsableCommand {
         let (words, flags) = ConfigurationFlags.separated(from: arguments)
         let name = words.first ?? "serve"
         if ["help", "--help", "-h"].contains(name) {
-            throw try help(about: words.dropFirst().first { !$0.hasPrefix("-") })
+            throw try help(about: words.dropFirst().filter { !$0.hasPrefix("-") })
         }
         // `engram tenants` has an option with this name.
         if words.contains("--version"), name != "tenants" { return ["version"] }
@@ -62,22 +62,39 @@ public struct EngramCommand: AsyncParsableCommand {
         if isServer, !words.contains("--help"), !words.contains("-h") {
             return ["serve", "--"] + words.drop { $0 == "serve" } + flags
         }
-        guard isServer || commandNames.contains(name) else { throw refusal(of: name) }
+        if !isServer { _ = try command(namedBy: words) }
         return words.map { $0 == "-h" ? "--help" : $0 } + (flags.isEmpty ? [] : ["--"] + flags)
     }
 
-    private static var commandNames: [String] {
-        configuration.subcommands.compactMap { $0.configuration.commandName }
+    /// The command that the words before the first option name.
+    ///
+    /// - Throws: A `ValidationError` that lists the commands, if a word is none of them.
+    static func command(namedBy words: [String]) throws -> any ParsableCommand.Type {
+        var command: any ParsableCommand.Type = Self.self
+        for word in words.prefix(while: { !$0.hasPrefix("-") }) {
+            let commands = command.configuration.subcommands
+            guard !commands.isEmpty else { break }
+            guard let next = commands.first(where: { $0._commandName == word }) else {
+                throw ValidationError("\"\(word)\" is not a command; \(command.choices)")
+            }
+            command = next
+        }
+        return command
+    }
+}
+
+extension ParsableCommand {
+    /// Names the subcommands.
+    fileprivate static var choices: String {
+        let names = configuration.subcommands.map { $0._commandName }
+        guard let last = names.last, names.count > 1 else {
+            return "the only command is \(names.joined())"
+        }
+        return "commands are \(names.dropLast().joined(separator: ", ")) and \(last)"
     }
 
-    /// The error for a word where a command of `engram` is expected.
-    static func refusal(of word: String) -> ValidationError {
-        refusal(of: word, commands: commandNames)
-    }
-
-    /// The error for a word where one of the commands is expected.
-    static func refusal(of word: String, commands: [String]) -> ValidationError {
-        let list = commands.dropLast().joined(separator: ", ") + " and " + (commands.last ?? "")
-        return ValidationError("\"\(word)\" is not a command; commands are \(list)")
+    /// The error of a command that does nothing without a subcommand.
+    static var missingSubcommand: ValidationError {
+        ValidationError("\(_commandName) needs a command; \(choices)")
     }
 }

@@ -14,6 +14,7 @@ enum OwnNames {
         "ClusterInterface/Ingesters/IngesterIdentity.swift", "Diagnosis/",
         "Distribution/Refusals/RefusedWrites.swift",
         "Ruling/Workers/WorkerShare.swift", "AlertSending/ServerLookup.swift",
+        "AlertSending/AlertReceiverURL.swift",
         "StorageSchema/KnownProcess.swift",
         // The tenant of an alert; its labels and its rule compare by bytes.
         "Ruling/Alerts/AlertQueue.swift", "Ruling/Alerts/WebhookQueue.swift",
@@ -34,7 +35,7 @@ enum OwnNames {
         // Names of tables, statements, IDs of access tokens, scopes.
         "ClusterInterface/Stores/AccessTokenStore.swift",
         "ClusterInterface/Deletions/DeletionStore.swift",
-        "Commands/Store/TokensCommand.swift", "EmbeddedStorage/SQLiteConnection.swift",
+        "Commands/Tokens/TokensCommand+Create.swift", "EmbeddedStorage/SQLiteConnection.swift",
         "PrometheusAPI/Admin/DeletionAPI.swift", "Credentials/Tokens/AccessTokenRegister.swift",
         "StorageSchema/Tables/SQLStore+AccessTokens.swift",
         "StorageSchema/Tables/SQLStore+Deletions.swift",
@@ -47,7 +48,7 @@ enum OwnNames {
         // Environment variables, reasons for refused samples, fields of a plan.
         "QueryClient/OutgoingRequests.swift", "Commands/Rules/RuleBackfill.swift",
         "QueryClient/ClientConfiguration.swift",
-        "QueryClient/Comparison/ServerComparison.swift", "QueryClient/JSONText.swift",
+        "QueryClient/Comparison/ServerComparison.swift",
         "QueryClient/PageRequest.swift", "QueryClient/ProxyVariables.swift",
         "QueryClient/Query.swift", "QueryClient/RuleServer.swift", "QueryClient/SeriesServer.swift",
         // Errors that are `Hashable` in the public API, and never keys.

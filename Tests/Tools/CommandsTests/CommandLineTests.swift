@@ -57,21 +57,44 @@ import Testing
     func `options can be before, between and after the words of a command`(
         arguments: [String]
     ) throws {
-        let command = try parse(arguments, as: RingCommand.self)
-        #expect(command.action == "forget" && command.instance == "a" && command.force)
+        let command = try parse(arguments, as: RingCommand.Forget.self)
+        #expect(command.instance == "a" && command.removal.force)
         #expect(command.heartbeat.deadAfter == 5)
         #expect(command.flags.arguments == ["--store-url=x"])
     }
 
-    @Test func `without an action the ring is shown`() throws {
-        #expect(try parse(["ring"], as: RingCommand.self).action == "show")
-        let shard = try parse(
-            ["ring", "--tenant", "a", "--replication-factor", "2"],
-            as: RingCommand.self
+    @Test func `without a subcommand the ring is shown`() throws {
+        #expect(try parse(["ring"], as: RingCommand.Show.self).shard.tenant == nil)
+        let shown = try parse(
+            ["ring", "--tenant", "a", "--replication-factor", "2", "--store-url", "x"],
+            as: RingCommand.Show.self
         )
-        #expect(shard.action == "show" && shard.tenant == "a" && shard.replicationFactor == 2)
-        let ring = try parse(["ring", "simulate", "--ingesters", "7"], as: RingCommand.self)
-        #expect(ring.action == "simulate" && ring.ingesters == 7 && ring.zones == 3)
+        #expect(shown.shard.tenant == "a" && shown.replication.copies == 2)
+        #expect(shown.flags.arguments == ["--store-url=x"])
+        let ring = try parse(
+            ["ring", "simulate", "--ingesters", "7"],
+            as: RingCommand.Simulate.self
+        )
+        #expect(ring.size.ingesters == 7 && ring.size.zones == 3)
+    }
+
+    @Test func `the value of an option may be the name of a subcommand`() throws {
+        let command = try parse(
+            ["tokens", "--comment", "list", "create", "--tenant", "revoke", "--scope", "read"],
+            as: TokensCommand.Create.self
+        )
+        #expect(command.options.comment == "list" && command.options.tenant == ["revoke"])
+    }
+
+    @Test func `a subcommand explains only its own options`() throws {
+        for arguments in [["help", "ring", "simulate"], ["ring", "simulate", "--help"]] {
+            let end = try end(arguments)
+            #expect(
+                end.status == 0 && end.text.contains("USAGE: engram ring simulate"),
+                "\(end.text)"
+            )
+            #expect(end.text.contains("--zones") && !end.text.contains("--force"), "\(end.text)")
+        }
     }
 
     @Test func `tenants overrides reads all its arguments, and a comment may begin with a dash`()
@@ -82,15 +105,18 @@ import Testing
                 "tenants", "--store-url", "x", "overrides", "--comment", "-5 %", "set", "t", "{}",
                 "--author", "me",
             ],
-            as: TenantsCommand.self
+            as: OverridesCommand.Set.self
         )
-        #expect(command.action == "set" && command.tenant == "t" && command.limits == "{}")
-        #expect(command.comment == "-5 %" && command.author == "me")
+        #expect(
+            command.flags.arguments == ["--store-url=x"] && command.tenant == "t"
+                && command.limits == "{}"
+        )
+        #expect(command.note.comment == "-5 %" && command.note.author == "me")
         let back = try parse(
             ["tenants", "overrides", "rollback", "t", "--version", "3"],
-            as: TenantsCommand.self
+            as: OverridesCommand.Rollback.self
         )
-        #expect(back.version == 3)
+        #expect(back.target.version == 3)
     }
 
     @Test func `blocks are selected by tenant, ID and time`() throws {
@@ -100,14 +126,18 @@ import Testing
                 "--from=2023-11-14T22:13:20Z", "--to", "1700000001.5", "--directory", "--json",
                 "--block=00AB",
             ],
-            as: BlocksCommand.self
+            as: BlocksCommand.Dump.self
         )
-        #expect(command.action == "dump" && command.directory && command.json)
-        #expect(command.selection.tenant?.name == "t" && command.selection.block == "00ab")
-        #expect(command.selection.range.start == 1_700_000_000_000)
-        #expect(command.selection.range.end == 1_700_000_001_500)
+        #expect(command.content.directory && command.format.json)
         #expect(
-            try parse(["blocks", "list", "--from", "-1"], as: BlocksCommand.self).from == -1000
+            command.selection.selector.tenant?.name == "t"
+                && command.selection.selector.block == "00ab"
+        )
+        #expect(command.selection.selector.range.start == 1_700_000_000_000)
+        #expect(command.selection.selector.range.end == 1_700_000_001_500)
+        #expect(
+            try parse(["blocks", "list", "--from", "-1"], as: BlocksCommand.List.self).selection
+                .from == -1000
         )
     }
 
@@ -129,15 +159,15 @@ import Testing
         (["--config", "f", "frobnicate"], "\"frobnicate\" is not a command; commands are serve, "),
         (["help", "x"], "\"x\" is not a command; commands are serve, "),
         (["ring", "x"], "\"x\" is not a command; commands are show, forget, clear and simulate"),
-        (["ring", "forget"], "forget needs the name of an ingester"),
+        (["ring", "forget"], "Missing expected argument '<instance>'"),
         (["ring", "forget", "a"], "forget needs --replication-factor N or --force"),
         (["ring", "--zones", "0"], "--zones needs a number from 1 to "),
         (["ring", "--zones"], "Missing value for '--zones"),
-        (["tenants"], "Missing expected argument '<subject>'"),
+        (["tenants"], "tenants needs a command; the only command is overrides"),
         (["tenants", "x", "show", "t"], "\"x\" is not a command; the only command is overrides"),
         (["tenants", "overrides", "x", "t"], "\"x\" is not a command; commands are show, set, "),
-        (["tenants", "overrides", "set", "t"], "set needs a JSON object of limits"),
-        (["tenants", "overrides", "show", "t", "u"], "unexpected argument \"u\""),
+        (["tenants", "overrides", "set", "t"], "Missing expected argument '<limits>'"),
+        (["tenants", "overrides", "show", "t", "u"], "Unexpected argument 'u'"),
         (["tenants", "overrides", "rollback", "t"], "rollback needs --version N"),
         (
             ["tokens", "make"],
@@ -172,8 +202,8 @@ import Testing
             ["tokens", "create", "--scope", "read", "--tenant", "a", "--expires-in", "soon"],
             "--expires-in: \"soon\" is not a duration such as 90d"
         ),
-        (["tokens", "revoke"], "revoke needs the ID of a token"),
-        (["blocks"], "Missing expected argument '<action>'"),
+        (["tokens", "revoke"], "Missing expected argument '<id>'"),
+        (["blocks"], "blocks needs a command; commands are list, verify and dump"),
         (["blocks", "look"], "\"look\" is not a command; commands are list, verify and dump"),
         (["blocks", "list", "--tenant"], "Missing value for '--tenant"),
         (["blocks", "list", "--tenant", ""], "The value '' is invalid for '--tenant"),

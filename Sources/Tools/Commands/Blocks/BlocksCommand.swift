@@ -1,0 +1,92 @@
+internal import ArgumentParser
+internal import BlockInspection
+internal import ClusterInterface
+internal import MetricsModel
+
+/// `engram blocks`.
+struct BlocksCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "blocks",
+        abstract: "List, verify or print stored blocks.",
+        discussion: """
+            A time is seconds since 1970, or a date with or without a time of day, such as
+            2026-01-31 or 2026-01-31T12:00:00Z.
+            """,
+        subcommands: [List.self, Verify.self, Dump.self]
+    )
+
+    // Declared here too, so that they may stand before the subcommand.
+    @OptionGroup(visibility: .private) private var selection: Selection
+    @OptionGroup(visibility: .private) private var format: Format
+    @OptionGroup(visibility: .private) private var content: Content
+    @OptionGroup(visibility: .private) private var flags: ConfigurationFlags
+
+    func run() throws { throw Self.missingSubcommand }
+
+    /// Which blocks a command works on.
+    struct Selection: ParsableArguments {
+        @Option(
+            parsing: .unconditional,
+            help: "Only blocks of this tenant.",
+            transform: TenantID.init
+        )
+        var tenant: TenantID?
+
+        @Option(
+            parsing: .unconditional,
+            help: ArgumentHelp("Only blocks whose ID is this or begins with it.", valueName: "id")
+        )
+        var block: String?
+
+        @Option(
+            parsing: .unconditional,
+            help: ArgumentHelp(
+                "Only blocks with samples at this time or later.",
+                valueName: "time"
+            ),
+            transform: time
+        )
+        var from: Int64?
+
+        @Option(
+            parsing: .unconditional,
+            help: ArgumentHelp("Only blocks with samples before this time.", valueName: "time"),
+            transform: time
+        )
+        var to: Int64?
+
+        var selector: BlockSelector {
+            var selection = BlockSelector()
+            selection.tenant = tenant
+            selection.block = block?.lowercased()
+            selection.range.start = from ?? selection.range.start
+            selection.range.end = to ?? selection.range.end
+            return selection
+        }
+
+        func validate() throws {
+            if let block, block.isEmpty || !block.allSatisfy(\.isHexDigit) {
+                throw ValidationError("--block: \"\(block)\" is not hexadecimal")
+            }
+        }
+
+        private static func time(_ text: String) throws -> Int64 {
+            guard let time = UTCTime.milliseconds(text) else {
+                throw ValidationError("expected seconds since 1970 or a date such as 2026-01-31")
+            }
+            return time
+        }
+    }
+
+    /// How a command prints.
+    struct Format: ParsableArguments {
+        @Flag(help: "Print a JSON object a line.")
+        var json = false
+    }
+
+    /// What is dumped.
+    struct Content: ParsableArguments {
+        @Flag(help: "Print the parts of the blocks, not their samples.")
+        var directory = false
+    }
+}

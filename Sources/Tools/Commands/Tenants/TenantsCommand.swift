@@ -1,0 +1,42 @@
+internal import ArgumentParser
+internal import Foundation
+
+/// `engram tenants`.
+struct TenantsCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "tenants",
+        abstract: "Show or change the limits of a tenant.",
+        subcommands: [OverridesCommand.self]
+    )
+
+    // Declared here too, so that they may stand before the subcommand.
+    @OptionGroup(visibility: .private) private var note: Note
+    @OptionGroup(visibility: .private) private var target: Target
+    @OptionGroup(visibility: .private) private var flags: ConfigurationFlags
+
+    func run() throws { throw Self.missingSubcommand }
+
+    /// What the history says about a change.
+    struct Note: ParsableArguments {
+        @Option(
+            parsing: .unconditional,
+            help: ArgumentHelp("Who makes the change.", valueName: "name")
+        )
+        var author = ProcessInfo.processInfo.userName
+
+        @Option(
+            parsing: .unconditional,
+            help: ArgumentHelp("Why the change is made.", valueName: "text")
+        )
+        var comment = ""
+    }
+
+    /// The version that a rollback restores.
+    struct Target: ParsableArguments {
+        @Option(
+            parsing: .unconditional,
+            help: ArgumentHelp("A version that history shows.", valueName: "n")
+        )
+        var version: Int64?
+    }
+}
