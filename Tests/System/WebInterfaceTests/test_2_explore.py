@@ -32,6 +32,20 @@ def test_typing_with_completion_draws_a_graph(engram, open_page):
     assert values and all("istio_requests_total" in url for url in values)
 
 
+def test_the_server_says_which_functions_are_offered(engram, open_page):
+    page = open_page(engram.base + "/ui/explore")
+    field = page.locator("textarea")
+    options = page.get_by_role("option")
+    # The page does not know this one.
+    field.press_sequentially("histogram_stdd")
+    options.get_by_text("histogram_stddev", exact=True).wait_for()
+    field.fill("")
+    field.press_sequentially("sort")
+    options.get_by_text("sort_desc", exact=True).wait_for()
+    # It is experimental, and off.
+    assert options.get_by_text("sort_by_label", exact=True).count() == 0
+
+
 def test_values_fit_to_the_other_labels(engram, open_page):
     page = open_page(engram.base + "/ui/explore")
     field = page.locator("textarea")

@@ -38,6 +38,17 @@ export function metricNames() {
   return once("names", () => data("label/__name__/values", { limit: maximumNames }));
 }
 
+/**
+ * The functions that the server accepts from the tenant.
+ * @returns {Promise<string[]>}
+ */
+export function functionNames() {
+  return once("functions", async () => {
+    const { promql_functions: functions } = await data("features", {});
+    return Object.keys(functions).filter((name) => functions[name]);
+  });
+}
+
 /** @returns {Promise<Record<string, Metadata[]>>} */
 export function metadata() {
   return once("metadata", () => data("metadata", { limit_per_metric: 1 }));

@@ -1,5 +1,5 @@
-import { labelWords, metadata, metricNames } from "../data/catalog.js";
-import { aggregations, functions } from "../promql/functions.js";
+import { functionNames, labelWords, metadata, metricNames } from "../data/catalog.js";
+import { aggregations, functionNotes } from "../promql/functions.js";
 import { labelName } from "../promql/selector.js";
 import { quoted } from "../promql/tokens.js";
 import { typeOf } from "../promql/suggested.js";
@@ -52,13 +52,16 @@ export async function suggestions(context, range, signal) {
  * @returns {Promise<Suggestion[]>}
  */
 async function words(typed) {
-  const [names, help] = await Promise.all([metricNames(), metadata().catch(() => ({}))]);
-  const own = Object.keys({ ...aggregations, ...functions }).filter((name) => name.startsWith(typed));
+  const [names, help, functions] = await Promise.all([metricNames(), metadata().catch(() => ({})), functionNames()]);
+  // Those with a note are the common ones, and come first.
+  const common = Object.keys(functionNotes).filter((name) => functions.includes(name));
+  const own = [...new Set([...Object.keys(aggregations), ...common, ...functions])]
+    .filter((name) => name.startsWith(typed));
   return [
     ...own.slice(0, 8).map((name) => ({
       name,
       text: name + "(",
-      note: aggregations[name] ?? functions[name][1],
+      note: aggregations[name] ?? functionNotes[name],
     })),
     ...best(names, typed).map((name) => {
       const known = /** @type {Record<string, {type: string, help: string}[]>} */ (help)[name]?.[0];
