@@ -13,6 +13,19 @@ def cpu_seconds(pid: int) -> float:
     return (int(fields[11]) + int(fields[12])) / TICKS
 
 
+def family_cpu_seconds(pid: int) -> float:
+    """The CPU time of a process and of its children, those that have ended included."""
+    fields = pathlib.Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split()
+    total = sum(map(int, fields[11:15])) / TICKS
+    for file in pathlib.Path("/proc").glob("[0-9]*/stat"):
+        # The process may end meanwhile.
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+            other = file.read_text().rsplit(")", 1)[1].split()
+            if int(other[1]) == pid:
+                total += (int(other[11]) + int(other[12])) / TICKS
+    return total
+
+
 def machine_cpu_seconds() -> float:
     """The CPU time of all processes and of the kernel since the machine started."""
     user, nice, system, _idle, _iowait, irq, softirq = map(int, pathlib.Path("/proc/stat").read_text().split()[1:8])

@@ -54,8 +54,9 @@ public struct CapacityTable: Sendable {
         return (scaled, prefixes[index])
     }
 
-    /// Rounded to two significant digits below 10, and to whole numbers above.
+    /// Rounded to two significant digits below 10, and to whole numbers above; only nothing is 0.
     private static func number(_ value: Double) -> String {
+        if value > 0, value < 0.01 { return "0.01" }
         if value >= 9.95 { return "\(Int(value.rounded()))" }
         let step = value >= 0.95 ? 10.0 : 100.0
         let rounded = (value * step).rounded() / step

@@ -1,13 +1,13 @@
 /// Measured costs; docs/scaling.md has the method and the machine.
 public struct MeasuredFigures: Sendable, Equatable {
     /// CPU seconds of a distributor to receive a million samples and send three copies.
-    public var distributorSecondsPerMillion = 1.06
+    public var distributorSecondsPerMillion = 0.61
     /// CPU seconds of an ingester to append and log a million samples.
-    public var ingesterSecondsPerMillionCopies = 0.46
+    public var ingesterSecondsPerMillionCopies = 0.32
     /// CPU seconds of all ingesters together to flush a million samples.
-    public var flushSecondsPerMillion = 0.48
+    public var flushSecondsPerMillion = 0.32
     /// CPU seconds of PostgreSQL to store a million samples.
-    public var storeSecondsPerMillion = 0.50
+    public var storeSecondsPerMillion = 0.02
     /// CPU seconds of a querier to read and aggregate a million samples.
     public var querySecondsPerMillion = 0.02
     /// CPU seconds of a compactor to merge a million samples.

@@ -29,7 +29,7 @@ import Testing
     }
 
     @Test func `a large cluster with ten times the series needs ten times as much`() {
-        let (small, large) = (model(1e8), model(1e9))
+        let (small, large) = (model(1e9), model(1e10))
         #expect(abs(Double(large.ingesters) / Double(small.ingesters) - 10) < 0.2)
         #expect(abs(Double(large.distributors) / Double(small.distributors) - 10) < 2)
         #expect(abs(large.bytesIntoStore / small.bytesIntoStore - 10) < 1e-9)
