@@ -10,6 +10,8 @@ SEEDS ?= 300
 SECONDS_OF_FUZZ := $(if $(filter command line,$(origin SECONDS)),$(SECONDS),600)
 SANITIZERS ?= thread address
 MINUTES ?= 10
+# For `engram version`.
+export GIT_COMMIT ?= $(shell git rev-parse --short HEAD 2>/dev/null)
 # With the runtime linked in, calls into it are direct: small answers take a tenth less.
 RELEASE := -c release --static-swift-stdlib -j $(JOBS)
 # Debug information makes a build slower, and only a debugger needs it: DEBUG_INFO=dwarf. The toolchain comes with lld.
@@ -17,9 +19,11 @@ DEBUG_INFO ?= none
 DEBUG := --disable-index-store -j $(JOBS) -debug-info-format $(DEBUG_INFO) -Xswiftc -use-ld=lld
 # Not the tests that start servers, nor those with hours of virtual time.
 SANITIZED := MetricsModel ChunkCoding BlockFormat HeadStorage WriteAheadLog LocalFiles HashRing PromQL RemoteWrite \
-	Ingestion Distribution Querying Compaction Storage ClusterTransport PrometheusAPI ServiceSupport Fuzz
+	Ingestion Distribution Querying Compaction Storage ClusterTransport PrometheusAPI Scheduling Limits Telemetry \
+	Engram Fuzz
 EXECUTABLES := engram engram-distributor engram-ingester engram-querier
-SWIFT_FILES := Sources Tests Benchmarks/EngineBenchmarks Benchmarks/HotPaths Benchmarks/Measuring migrations \
+SWIFT_FILES := Sources Tests Examples/Thermometer/Package.swift Examples/Thermometer/Sources \
+	Benchmarks/EngineBenchmarks Benchmarks/HotPaths Benchmarks/Measuring migrations \
 	Package.swift Benchmarks/Package.swift
 
 # What checks the web interface: formatter, linter, types, and a driver for Chromium.
@@ -29,7 +33,7 @@ WEB_FILES := Sources/Network/WebInterface/page Tests/System/WebInterfaceTests de
 LINTERS := .build-tools/linters
 
 .PHONY: help dependencies test-dependencies web-tools build run build-tests test test-web docs cluster cluster-stop \
-	nightly fuzz simulate chaos outage sanitize lint lint-swift lint-web lint-others format bench bench-web \
+	nightly example fuzz simulate chaos outage sanitize lint lint-swift lint-web lint-others format bench bench-web bench-costs \
 	bench-secure bench-neighbour bench-flood bench-ingest bench-queries bench-series bench-months bench-rules
 
 help:
@@ -65,12 +69,15 @@ test-web: web-tools ## test the web interface in Chromium, with the debug build
 	$(WEB_TOOLS)/python Tests/System/WebInterfaceTests/run.py
 
 # What takes too long for each change. All of it runs, whatever fails.
-nightly: ## long simulation, chaos, outage, sanitizers and fuzzing
-	@for part in test 'simulate SEEDS=3000' 'chaos MINUTES=30' 'outage MINUTES=15' sanitize fuzz; do \
+nightly: ## the example, long simulation, chaos, outage, sanitizers and fuzzing
+	@for part in test example 'simulate SEEDS=3000' 'chaos MINUTES=30' 'outage MINUTES=15' sanitize fuzz; do \
 		started=$$SECONDS; \
 		$(MAKE) $$part || failed=1; \
 		times+="$$((SECONDS - started)) s for make $$part"$$'\n'; \
 	done; printf '%s' "$$times"; [ -z "$$failed" ]
+
+example: dependencies ## build and run Examples/Thermometer against a git URL of the last commit
+	@scripts/run-example
 
 fuzz: test-dependencies ## random queries and damaged bytes for SECONDS=600 from SEED=7, each
 	swift build -c release --build-tests -Xswiftc -enable-testing -j $(JOBS) --scratch-path .build-fuzz
@@ -147,6 +154,9 @@ bench-rules: ## 10,000 recording rules beside the writes that they read
 bench-secure bench-neighbour bench-flood bench-series bench-months bench-ingest bench-queries bench-rules: dependencies
 	swift build $(RELEASE) --product engram
 	Benchmarks/Serving/run $(@:bench-%=%)
+
+bench-costs: test-dependencies build ## the CPU time of each role of a cluster, for `engram capacity`
+	Benchmarks/Serving/run costs
 
 bench-web: web-tools ## how quick the pages of the web interface are, in Chromium
 	swift build $(RELEASE) --product engram

@@ -27,6 +27,9 @@ let yams = product("Yams", "Yams")
 
 // MARK: Layers, from the lowest
 
+/// Set by the Makefile, for `engram version`.
+let commit = (Context.environment["GIT_COMMIT"] ?? "").filter(\.isHexDigit)
+
 let cLibraries = layer("CLibraries") {
     systemLibrary("CCrypto", pkgConfig: "libcrypto", apt: "libssl-dev")
     systemLibrary("CLibpq", pkgConfig: "libpq", apt: "libpq-dev")
@@ -34,6 +37,10 @@ let cLibraries = layer("CLibraries") {
     systemLibrary("CSQLite", pkgConfig: "sqlite3", apt: "libsqlite3-dev")
     systemLibrary("CZlib", pkgConfig: "zlib", apt: "zlib1g-dev")
     systemLibrary("CZstd", pkgConfig: "libzstd", apt: "libzstd-dev")
+    Target.target(
+        name: "CBuildInformation",
+        cSettings: [.define("GIT_COMMIT", to: "\"\(commit)\"")]
+    )
     shim("CHashing", linking: [])
     shim("CJemalloc", linking: ["jemalloc"])
     shim("CRE2", linking: ["re2"])
@@ -85,7 +92,7 @@ let cluster = layer("Cluster") {
 }
 
 let runtime = layer("Runtime") {
-    plain("Machine", ["ClusterInterface"])
+    plain("Machine", ["CBuildInformation", "ClusterInterface"])
     plain("Telemetry", ["Machine", "MetricsModel", "PromQL", logging, metrics])
     fast("Scheduling", ["ClusterInterface", "Machine", "MetricsModel", "PromQL", metrics])
     plain(
@@ -308,6 +315,14 @@ let process = layer("Process") {
         ]
     )
     plain(
+        "Engram",
+        [
+            "Assembly", "ClusterInterface", "Distribution", "EmbeddedStorage", "Ingestion",
+            "Machine", "MetricsModel", "PromQL", "Querying", "StorageSchema", "Telemetry",
+            lifecycle, logging,
+        ]
+    )
+    plain(
         "Settings",
         [
             "AccessControl", "AlertSending", "Assembly", "ClusterInterface", "ClusterMembership",
@@ -341,6 +356,7 @@ let process = layer("Process") {
             "PostgresStorage", "StorageSchema", "Telemetry",
         ]
     )
+    tests("EngramTests", ["Engram"])
     tests(
         "SettingsTests",
         [
@@ -414,7 +430,8 @@ let tools = layer("Tools") {
 }
 
 let executables = layer("Executables") {
-    executable("engram", ["CJemalloc", "Commands"])
+    // Not named like its product: that differs from the module `Engram` only in case.
+    executable("engram-main", ["CJemalloc", "Commands"])
     executable("engram-distributor", ["CJemalloc", "Services"])
     executable("engram-ingester", ["CJemalloc", "Services"])
     executable("engram-querier", ["CJemalloc", "Services"])
@@ -449,7 +466,7 @@ let system = layer("System") {
     tests(
         "IntegrationTests",
         [
-            "AlertSending", "MetricsModel", "RemoteWrite", "engram", "engram-distributor",
+            "AlertSending", "MetricsModel", "RemoteWrite", "engram-main", "engram-distributor",
             "engram-ingester", "engram-querier",
         ]
     )
@@ -466,10 +483,10 @@ let package = Package(
                 "MetricsModel", "ChunkCoding", "BlockFormat", "HeadStorage", "WriteAheadLog",
                 "HashRing",
                 "RemoteWrite", "PromQL", "ClusterInterface", "Distribution", "Ingestion",
-                "Querying", "QueryScripts", "Compaction",
+                "Querying", "QueryScripts", "Compaction", "Engram",
             ]
         ),
-        .executable(name: "engram", targets: ["engram"]),
+        .executable(name: "engram", targets: ["engram-main"]),
         .executable(name: "engram-distributor", targets: ["engram-distributor"]),
         .executable(name: "engram-ingester", targets: ["engram-ingester"]),
         .executable(name: "engram-querier", targets: ["engram-querier"]),

@@ -1,7 +1,7 @@
 # syntax=docker/dockerfile:1
 # One image with all four executables. Build it from the root of the repository:
 #
-#   docker build -f deploy/Dockerfile -t engram .
+#   docker build --build-arg GIT_COMMIT=$(git rev-parse --short HEAD) -f deploy/Dockerfile -t engram .
 
 FROM swift:6.3-bookworm AS build
 WORKDIR /src
@@ -13,6 +13,8 @@ RUN swift package resolve
 COPY migrations migrations
 COPY Sources Sources
 COPY Tests Tests
+# For `engram version`.
+ARG GIT_COMMIT
 RUN swift build -c release --static-swift-stdlib \
     && mkdir /out \
     && for program in engram engram-distributor engram-ingester engram-querier; do \

@@ -22,4 +22,7 @@ package struct RoleSettings: Sendable {
     package var compactor = CompactionSettings()
 
     package init() { membership.replicationFactor = 1 }
+
+    /// The SQLite file of a process that is given no other store.
+    package var defaultStorePath: String { directory + "/engram.db" }
 }

@@ -45,7 +45,12 @@ struct ServiceProcess {
         keySet = KeySetWatch(settings.auth, logger: logger)
         accessTokens = AccessTokenRegister(webTokens: keySet?.verifier, logger: logger)
         ignoredTenants = IgnoredTenants(logger: logger)
-        logger.info("starting", metadata: ["version": "\(BuildInformation.version)"])
+        logger.info(
+            "starting",
+            metadata: [
+                "version": "\(BuildInformation.version)", "commit": "\(BuildInformation.commit)",
+            ]
+        )
         for warning in configuration.warnings {
             logger.warning("check the configuration", metadata: ["warning": "\(warning)"])
         }

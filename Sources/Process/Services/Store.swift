@@ -27,11 +27,8 @@ package struct Store: Sendable {
     ) throws {
         switch settings.url {
         case .sqlite(let path):
-            var embedded = EmbeddedSettings()
+            var embedded = isAlone ? EmbeddedSettings.alone : EmbeddedSettings()
             embedded.readerCount = settings.poolSize
-            embedded.isMainWriter = isAlone
-            // Only commands change the file then, and only a few rows.
-            if isAlone { embedded.foreignChangesWithin = .milliseconds(100) }
             kind = try EmbeddedStore(path: path, settings: embedded)
         case .postgres(let uri):
             var pool = PostgresSettings()

@@ -10,5 +10,5 @@ struct VersionCommand: ParsableCommand {
 
     @OptionGroup(visibility: .hidden) var flags: ConfigurationFlags
 
-    func run() { print("engram \(BuildInformation.version)") }
+    func run() { print("engram \(BuildInformation.summary)") }
 }

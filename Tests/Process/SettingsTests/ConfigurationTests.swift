@@ -194,7 +194,7 @@ import Testing
         #expect(!text.contains("--ingester-wal-sync"))
         #expect(text.split(separator: "\n").allSatisfy { $0.count <= 120 })
         let version = try load(.querier, ["--version"]).action
-        #expect(version == .print("engram-querier \(BuildInformation.version)\n"))
+        #expect(version == .print("engram-querier \(BuildInformation.summary)\n"))
     }
 
     @Test func `check-config prints the configuration`() throws {

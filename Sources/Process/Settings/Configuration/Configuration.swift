@@ -31,7 +31,7 @@ package enum Configuration {
                 action: .print(
                     flags.wantsHelp
                         ? HelpText.text(for: executable)
-                        : "\(executable.name) \(BuildInformation.version)\n"
+                        : "\(executable.name) \(BuildInformation.summary)\n"
                 ),
                 overrides: TenantOverrides(defaults: defaults.limits, executable: executable),
                 wasRead: false
@@ -121,7 +121,7 @@ package enum Configuration {
                         expectation: "postgres://user:password@host:port/database"
                     )
                 }
-                settings.store.url = .sqlite(path: settings.roles.directory + "/engram.db")
+                settings.store.url = .sqlite(path: settings.roles.defaultStorePath)
             }
             if sources["ring.instanceID"] == nil { settings.roles.instanceID = host.name }
             settings.roles.membership.limitsInterval = settings.overrides.reloadInterval

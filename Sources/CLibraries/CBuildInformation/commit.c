@@ -1,0 +1,3 @@
+#include "CBuildInformation.h"
+
+const char *engram_commit(void) { return GIT_COMMIT; }

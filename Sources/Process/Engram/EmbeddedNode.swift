@@ -1,0 +1,100 @@
+internal import Assembly
+internal import ClusterInterface
+internal import EmbeddedStorage
+internal import Foundation
+internal import Ingestion
+internal import Logging
+internal import ServiceLifecycle
+internal import StorageSchema
+internal import Telemetry
+
+/// The roles of a single `engram` on an SQLite file, with their background work in a task of its own.
+struct EmbeddedNode: Sendable {
+    let roles: SingleNode
+    let gate = CallGate()
+    private let group: ServiceGroup
+    /// Ends after all files are closed.
+    private let background: Task<Void, any Error>
+
+    /// Returns when the log has been replayed.
+    static func open(
+        _ directory: String,
+        limits: LimitsTable,
+        logger: Logger
+    ) async throws -> EmbeddedNode {
+        var settings = RoleSettings()
+        settings.directory = try absolutePath(directory)
+        settings.instanceID = "embedded"
+        let store = try EmbeddedStore(path: settings.defaultStorePath, settings: .alone)
+        let builder = RoleBuilder(
+            settings,
+            store: store,
+            limits: limits,
+            retention: { limits.limits(for: $0).retentionMilliseconds },
+            logger: logger
+        )
+        let roles: SingleNode
+        do {
+            try await store.migrate()
+            roles = try SingleNode(builder, readiness: Readiness())
+        } catch {
+            await release(builder)
+            throw error
+        }
+        let node = EmbeddedNode(roles, builder, logger: logger)
+        do {
+            try await node.waitForReplay()
+        } catch {
+            // The error of the background work, if it has one, is the cause.
+            try await node.close()
+            throw error
+        }
+        return node
+    }
+
+    private init(_ roles: SingleNode, _ builder: RoleBuilder, logger: Logger) {
+        self.roles = roles
+        group = ServiceGroup(services: roles.services + roles.replay, logger: logger)
+        background = Task { [group, gate] in
+            var failure: MetricsStoreError?
+            do {
+                try await group.run()
+            } catch let error as ServiceGroupError where error.errorCode == .alreadyFinished {
+                // Closed before the services began.
+            } catch {
+                failure = .failed(cause: "\(error)")
+            }
+            await gate.close(with: failure ?? .closed)
+            await roles.close()
+            await Self.release(builder)
+            if let failure { throw failure }
+        }
+    }
+
+    /// Waits for the calls that are under way, stops the background work and closes all files.
+    func close() async throws {
+        await gate.close(with: .closed)
+        await group.triggerGracefulShutdown()
+        try await background.value
+    }
+
+    private func waitForReplay() async throws {
+        while try await gate.pass({ !roles.ingester.life.takesReads }) {
+            try await Task.sleep(for: .milliseconds(5))
+        }
+    }
+
+    /// The program may change its working directory later, and SQLite would take `file:…` for a URI.
+    private static func absolutePath(_ path: String) throws(MetricsStoreError) -> String {
+        guard !path.isEmpty, !path.utf8.contains(0) else { throw .invalidDirectory(path) }
+        guard path.utf8.first != UInt8(ascii: "/") else { return path }
+        let current = FileManager.default.currentDirectoryPath
+        guard !current.isEmpty else { throw .invalidDirectory(path) }
+        return current + "/" + path
+    }
+
+    private static func release(_ builder: RoleBuilder) async {
+        await builder.store.close()
+        await builder.stopThreads()
+    }
+}

@@ -1,0 +1,5 @@
+// The types in the signatures of `MetricsStore`, so that `import Engram` is enough.
+@_exported public import ClusterInterface
+@_exported public import MetricsModel
+@_exported public import PromQL
+@_exported public import Querying
