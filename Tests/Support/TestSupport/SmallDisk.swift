@@ -26,9 +26,9 @@ public final class SmallDisk {
         try? FileManager.default.removeItem(atPath: path)
     }
 
-    /// Takes all room that is left.
+    /// Takes all room that is left; call it again to take what was freed since.
     public func fill() throws {
-        guard let file = fopen(filler, "w") else { throw TestSupportError("no \(filler)") }
+        guard let file = fopen(filler, "a") else { throw TestSupportError("no \(filler)") }
         let block = [UInt8](repeating: 1, count: 4096)
         while fwrite(block, 1, block.count, file) == block.count, fflush(file) == 0 {}
         fclose(file)

@@ -22,13 +22,11 @@ extension IntegrationTests.FullDiskTests {
         )
         var writer = LoadWriter(name: "w", start: Moment.windowBorder, ports: [engram.port])
         #expect(writer.run(until: StopFlag(), atMost: 20) == nil)
-        try disk.fill()
-        // A flush begins a new segment, for which there is no room, so the flush may fail.
-        _ = try engram.send(.post("/ingester/flush"))
         var refusal: HTTPAnswer?
-        try eventually(within: 30, "a failure of the log") {
-            if let answer = writer.run(until: StopFlag(), atMost: 1) { refusal = answer }
-            return try engram.metric("engram_ingester_wal_failures_total") >= 1
+        try eventually(within: 60, "a failure of the log") {
+            try breakLog(of: engram, on: disk)
+            refusal = writer.run(until: StopFlag(), atMost: 1)
+            return try refusal != nil && engram.metric("engram_ingester_wal_failures_total") >= 1
         }
         let refused = try #require(refusal)
         #expect(refused.status == 503)
@@ -61,10 +59,13 @@ extension IntegrationTests.FullDiskTests {
         let cluster = try LocalCluster(dataDirectories: ["b": disk.path + "/data"])
         var load = ClusterLoad(cluster, tenant: "disk")
         try load.run(atLeast: 0.3)
-        try disk.fill()
         try load.run {
-            // A flush begins a new segment, which has no room.
-            _ = try cluster.ingesters[1].send(.post("/ingester/flush"))
+            try eventually(within: 60, "READONLY in \(cluster.ingesters[1].log)", every: 0.2) {
+                try breakLog(of: cluster.ingesters[1], on: disk)
+                return
+                    (try? cluster.queriers[0].metric("engram_ring_members", where: "\"READONLY\""))
+                    == 1
+            }
             try cluster.awaitRing(1, "READONLY")
         }
         // The two others are a quorum.
@@ -76,5 +77,14 @@ extension IntegrationTests.FullDiskTests {
         try load.run(atLeast: 0.3)
         try load.expectNoRefusal("with room again")
         try load.check("with room again")
+    }
+
+    /// Makes the log begin a segment for which there is no room; repeat it until the log has failed.
+    ///
+    /// The old segment frees the room that it had reserved. Unless that is taken too, the log recovers within a second.
+    private func breakLog(of process: EngramProcess, on disk: SmallDisk) throws {
+        try disk.fill()
+        _ = try process.send(.post("/ingester/flush"))
+        try disk.fill()
     }
 }
