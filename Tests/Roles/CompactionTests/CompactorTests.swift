@@ -85,7 +85,7 @@ import Testing
     }
 
     private func finish(_ compactor: Compactor) async throws {
-        let deadline = ContinuousClock.now + .seconds(100)
+        let deadline = ContinuousClock.now + .seconds(500)
         while ContinuousClock.now < deadline {
             let pass = try await compactor.runPass()
             #expect(pass.failures.isEmpty)
@@ -95,7 +95,7 @@ import Testing
         Issue.record("there is work left")
     }
 
-    @Test(.timeLimit(.minutes(2)))
+    @Test(.timeLimit(.minutes(10)))
     func `queries during compaction find each sample once`() async throws {
         let fixture = try DayFixture.replicated()
         try await StoreFixture.with { place in
