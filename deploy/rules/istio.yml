@@ -1,40 +1,87 @@
 # Traffic of an Istio mesh by workload, and alerts on its service levels. docs/rules.md says how to use them.
 #
 # Each sum is a sum of rates, never a rate of sums: if pods were added up first, the restart of one would look like a
-# reset of all. Requests are counted where they arrive (reporter destination), so each is counted once.
+# reset of all.
+#
+# Several proxies report the same request. For each pair of caller and workload, the rules take the reporter source,
+# else waypoint, else destination. The source comes first because it sees requests that never arrive, and only the last
+# result of a retried one. The recordings hold each request once, so do not filter them by reporter.
+#
+# The workload is "unknown" if a service has no pods left or is outside the mesh. Durations, error ratios and alerts
+# then have the label destination_service. They add up workloads of the same namespace and name in all clusters.
 groups:
   - name: istio-workloads
     rules:
       - record: workload:istio_requests:rate5m
         expr: |
           sum without (instance, pod, node, pod_template_hash, job) (
-            rate(istio_requests_total{reporter=~"destination|waypoint"}[5m])
+            rate(istio_requests_total{reporter="source"}[5m])
+            or on (source_cluster, source_workload_namespace, source_workload, destination_workload_namespace, destination_workload)
+            rate(istio_requests_total{reporter="waypoint"}[5m])
+            or on (source_cluster, source_workload_namespace, source_workload, destination_workload_namespace, destination_workload)
+            rate(istio_requests_total{reporter="destination"}[5m])
           )
       - record: workload:istio_request_duration_milliseconds_bucket:rate5m
         expr: |
           sum by (le, destination_workload, destination_workload_namespace) (
-            rate(istio_request_duration_milliseconds_bucket{reporter=~"destination|waypoint"}[5m])
+            rate(istio_request_duration_milliseconds_bucket{reporter="source", destination_workload!="unknown"}[5m])
+            or on (source_cluster, source_workload_namespace, source_workload, destination_workload_namespace, destination_workload)
+            rate(istio_request_duration_milliseconds_bucket{reporter="waypoint", destination_workload!="unknown"}[5m])
+            or on (source_cluster, source_workload_namespace, source_workload, destination_workload_namespace, destination_workload)
+            rate(istio_request_duration_milliseconds_bucket{reporter="destination", destination_workload!="unknown"}[5m])
+          )
+          or
+          sum by (le, destination_workload, destination_workload_namespace, destination_service) (
+            rate(istio_request_duration_milliseconds_bucket{reporter="source", destination_workload="unknown"}[5m])
+            or on (source_cluster, source_workload_namespace, source_workload, destination_workload_namespace, destination_workload)
+            rate(istio_request_duration_milliseconds_bucket{reporter="waypoint", destination_workload="unknown"}[5m])
+            or on (source_cluster, source_workload_namespace, source_workload, destination_workload_namespace, destination_workload)
+            rate(istio_request_duration_milliseconds_bucket{reporter="destination", destination_workload="unknown"}[5m])
           )
       - record: workload:istio_tcp_sent_bytes:rate5m
         expr: |
           sum without (instance, pod, node, pod_template_hash, job) (
-            rate(istio_tcp_sent_bytes_total{reporter=~"destination|waypoint"}[5m])
+            rate(istio_tcp_sent_bytes_total{reporter="source"}[5m])
+            or on (source_cluster, source_workload_namespace, source_workload, destination_workload_namespace, destination_workload)
+            rate(istio_tcp_sent_bytes_total{reporter="waypoint"}[5m])
+            or on (source_cluster, source_workload_namespace, source_workload, destination_workload_namespace, destination_workload)
+            rate(istio_tcp_sent_bytes_total{reporter="destination"}[5m])
           )
       - record: workload:istio_tcp_received_bytes:rate5m
         expr: |
           sum without (instance, pod, node, pod_template_hash, job) (
-            rate(istio_tcp_received_bytes_total{reporter=~"destination|waypoint"}[5m])
+            rate(istio_tcp_received_bytes_total{reporter="source"}[5m])
+            or on (source_cluster, source_workload_namespace, source_workload, destination_workload_namespace, destination_workload)
+            rate(istio_tcp_received_bytes_total{reporter="waypoint"}[5m])
+            or on (source_cluster, source_workload_namespace, source_workload, destination_workload_namespace, destination_workload)
+            rate(istio_tcp_received_bytes_total{reporter="destination"}[5m])
           )
 
   - name: istio-service-levels
     rules:
+      # Code 0 means that the caller got no response. A failed gRPC call usually has code 200; its statuses here are
+      # the server errors of OpenTelemetry: Unknown, DeadlineExceeded, Unimplemented, Internal, Unavailable, DataLoss.
+      - record: workload:istio_request_errors:rate5m
+        expr: |
+          workload:istio_requests:rate5m{response_code=~"0|5.."}
+          or
+          workload:istio_requests:rate5m{grpc_response_status=~"2|4|12|13|14|15"}
+      # Failures without a workload are divided by all requests to their service, so that a few do not read as 100 %.
       - record: workload:istio_request_errors:ratio_rate5m
         expr: |
           sum by (destination_workload, destination_workload_namespace) (
-            workload:istio_requests:rate5m{response_code=~"5.."}
+            workload:istio_request_errors:rate5m{destination_workload!="unknown"}
           )
           /
           sum by (destination_workload, destination_workload_namespace) (
+            workload:istio_requests:rate5m
+          )
+          or
+          sum by (destination_workload, destination_workload_namespace, destination_service) (
+            workload:istio_request_errors:rate5m{destination_workload="unknown"}
+          )
+          / on (destination_service) group_left ()
+          sum by (destination_service) (
             workload:istio_requests:rate5m
           )
       - record: workload:istio_request_duration_milliseconds:p99_rate5m
@@ -48,7 +95,8 @@ groups:
         annotations:
           summary: >-
             {{ $value | humanizePercentage }} of the requests to
-            {{ $labels.destination_workload_namespace }}/{{ $labels.destination_workload }} fail
+            {{ with $labels.destination_service }}{{ . }}{{ else -}}
+            {{ $labels.destination_workload_namespace }}/{{ $labels.destination_workload }}{{ end }} fail
       - alert: IstioRequestsSlow
         expr: workload:istio_request_duration_milliseconds:p99_rate5m > 1000
         for: 10m
@@ -56,5 +104,6 @@ groups:
         annotations:
           summary: >-
             One of a hundred requests to
-            {{ $labels.destination_workload_namespace }}/{{ $labels.destination_workload }} takes more than
+            {{ with $labels.destination_service }}{{ . }}{{ else -}}
+            {{ $labels.destination_workload_namespace }}/{{ $labels.destination_workload }}{{ end }} takes more than
             {{ $value | printf "%.0f" }} ms
