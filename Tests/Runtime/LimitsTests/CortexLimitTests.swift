@@ -111,6 +111,22 @@ import Testing
         }
     }
 
+    @Test(arguments: [
+        "max_series_per_query: 100000", "cardinality_limit: 100000", "min_chunk_length: 0",
+        "user_subring_size: 3", "max_queriers_per_user: 2", "enable_ooo_native_histograms: true",
+        "metric_relabeling_enabled: true", "ooo_native_histograms_ingestion_enabled: true",
+        "forwarding_rules: {up: {ingest: true}}", "forwarding_drop_older_than: 1h",
+        "forwarding_endpoint: other", "active_series_custom_trackers_config: {}",
+        "compactor_in_memory_tenant_meta_cache_size: 10",
+        "ruler_max_rule_evaluation_concurrency_per_tenant: 4",
+    ])
+    func `limits of other versions are accepted with a warning`(text: String) throws {
+        let found = try Self.read(text + ", maxSeries: 7")
+        #expect(found.limits?.maxSeries == 7)
+        #expect(found.warnings.count == 1)
+        #expect(found.warnings.first?.contains("has no effect here") == true)
+    }
+
     @Test func `a limit without effect is accepted, with one warning for all tenants`() throws {
         let overrides = try TenantOverridesTests.read(
             """

@@ -1,7 +1,7 @@
 /// A limit of Cortex or Mimir that has nothing to do here.
 ///
 /// Files may have it, and get a warning with the reason. ``all`` and the limits in ``LimitKey/all`` are all names of both
-/// references.
+/// references, and those that earlier versions had.
 struct UnusedLimit: Sendable {
     let name: String
     /// Why it has no effect, and what there is instead: a clause without a full stop.
@@ -25,6 +25,8 @@ struct UnusedLimit: Sendable {
         max_estimated_fetched_chunks_per_query_multiplier max_estimated_memory_consumption_per_query
         max_chunks_per_query
         """,
+        "use `max_fetched_series_per_query`": "max_series_per_query cardinality_limit",
+        "use `ingestion_tenant_shard_size`": "user_subring_size",
         "use `max_query_length`":
             "max_partial_query_length max_labels_query_length",
         "use `max_query_response_size`":
@@ -41,7 +43,7 @@ struct UnusedLimit: Sendable {
         enabled_promql_binop_fill_modifiers enable_delayed_name_removal enable_type_and_unit_labels
         """,
         "tenants share queriers fairly; `max_concurrent_queries` and `tenant_weight` change their shares":
-            "max_query_parallelism max_queriers_per_tenant query_priority",
+            "max_query_parallelism max_queriers_per_tenant max_queriers_per_user query_priority",
         "queries are not split over processes":
             """
         query_vertical_shard_size query_sharding_total_shards query_sharding_max_sharded_queries
@@ -90,8 +92,13 @@ struct UnusedLimit: Sendable {
         enforce_metric_name enforce_metadata_metric_name enable_native_histograms
         native_histograms_ingestion_enabled enable_start_timestamp cardinality_analysis_enabled
         ruler_recording_rules_evaluation_enabled ruler_alerting_rules_evaluation_enabled
-        ruler_sync_rules_on_changes_enabled
+        ruler_sync_rules_on_changes_enabled enable_ooo_native_histograms
+        ooo_native_histograms_ingestion_enabled
         """,
+        "`metric_relabel_configs` and `drop_labels` always apply; to turn them off, set them to `[]`":
+            "metric_relabeling_enabled",
+        "samples are not forwarded; let senders write to both":
+            "forwarding_endpoint forwarding_drop_older_than forwarding_rules",
         "`haTracker.failoverTimeout` and the keys beside it are for all tenants":
             """
         ha_tracker_failover_timeout ha_tracker_sample_failover_timeout ha_tracker_update_timeout
@@ -106,6 +113,7 @@ struct UnusedLimit: Sendable {
         cost_attribution_labels_structured cost_attribution_trackers additional_cost_attribution_trackers
         max_cost_attribution_labels_per_user max_cost_attribution_cardinality_per_user
         max_cost_attribution_cardinality cost_attribution_cooldown separate_metrics_group_label
+        active_series_custom_trackers_config
         """,
         "there is no OTLP":
             """
@@ -126,7 +134,7 @@ struct UnusedLimit: Sendable {
         ruler_tenant_shard_size ruler_max_rules_per_rule_group_by_namespace
         ruler_max_rule_groups_per_tenant_by_namespace ruler_protected_namespaces
         ruler_max_independent_rule_evaluation_concurrency_per_tenant
-        ruler_evaluation_consistency_max_delay
+        ruler_max_rule_evaluation_concurrency_per_tenant ruler_evaluation_consistency_max_delay
         """,
         "the database has the blocks, so there is no bucket, store-gateway or split compaction":
             """
@@ -140,6 +148,7 @@ struct UnusedLimit: Sendable {
         compactor_block_upload_max_block_size_bytes out_of_order_blocks_external_label_enabled
         parquet_max_fetched_row_count parquet_max_fetched_chunk_bytes parquet_max_fetched_data_bytes
         parquet_converter_enabled parquet_converter_tenant_shard_size parquet_converter_sort_columns
+        compactor_in_memory_tenant_meta_cache_size
         """,
         "ingesters work in another way":
             """
@@ -147,6 +156,7 @@ struct UnusedLimit: Sendable {
         early_head_compaction_min_estimated_series_reduction_percentage float_chunk_encoding
         histogram_chunk_encoding ingestion_artificial_delay ingest_storage_read_consistency
         ingestion_partitions_tenant_shard_size ingestion_partitions_tenant_write_shard_size
+        min_chunk_length
         """,
         "there is no Alertmanager; run that of Prometheus":
             """
