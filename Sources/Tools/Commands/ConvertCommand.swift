@@ -14,7 +14,7 @@ struct ConvertCommand: ParsableCommand {
             """
     )
 
-    @Flag(help: "The files are those of Mimir, which has other defaults than Cortex.")
+    @Flag(help: "Use the defaults of Mimir, even if the configuration has none of its own keys.")
     var mimir = false
 
     @Option(help: "The folder for the new files.", completion: .directory)
@@ -47,6 +47,7 @@ struct ConvertCommand: ParsableCommand {
             throw CommandFailure("\(url.path) exists; choose another folder with --output")
         }
         for (url, text) in files { try Self.write(text, to: url) }
+        if let note = conversion.originNote { Commands.print("\n" + note) }
         Self.print(conversion.added, below: "Added, because these are defaults there:")
         Self.print(conversion.leftOut, below: "Left out or changed:")
     }

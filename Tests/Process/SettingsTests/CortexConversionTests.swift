@@ -14,19 +14,6 @@ import Testing
         return CortexConversion.File(path: name, bytes: [UInt8](try Data(contentsOf: path)))
     }
 
-    private static func convert(
-        _ text: String,
-        overrides: String? = nil,
-        from origin: CortexConversion.Origin = .cortex
-    ) throws -> CortexConversion {
-        try CortexConversion(
-            of: CortexConversion.File(path: "a", bytes: Array(text.utf8)),
-            overrides: overrides.map { CortexConversion.File(path: "b", bytes: Array($0.utf8)) },
-            from: origin,
-            overridesPath: "/o.yaml"
-        )
-    }
-
     @Test func `an operator's files become a configuration that all processes accept`() throws {
         let conversion = try CortexConversion(
             of: Self.file("cortex.yaml"),
@@ -92,18 +79,18 @@ import Testing
     }
 
     @Test func `an empty configuration has what Cortex or Mimir do by default`() throws {
-        let cortex = try Self.convert("")
+        let cortex = try CortexConversion("")
         #expect(cortex.configuration.contains("auth:\n  mode: header\n"))
         #expect(cortex.configuration.contains("tenantFederation: false\n"))
         #expect(cortex.overrides == nil && cortex.leftOut.isEmpty)
-        let mimir = try Self.convert("multitenancy_enabled: false\n", from: .mimir)
+        let mimir = try CortexConversion("multitenancy_enabled: false\n", from: .mimir)
         #expect(mimir.configuration.contains("mode: none\n"))
         #expect(mimir.configuration.contains("maxGlobalSeries: 150000\n"))
         #expect(!mimir.configuration.contains("maxSeries:"))
     }
 
     @Test func `what cannot be translated is listed with its place`() throws {
-        let conversion = try Self.convert(
+        let conversion = try CortexConversion(
             """
             server: {http_listen_port: 80, http_listen_address: "::1"}
             querier: {timeout: soon, shuffle: 1}
@@ -132,6 +119,6 @@ import Testing
 
     @Test(arguments: ["- a\n", "a: [\n"])
     func `a file without sections is refused`(text: String) {
-        #expect(throws: ConfigurationError.self) { try Self.convert(text) }
+        #expect(throws: ConfigurationError.self) { try CortexConversion(text) }
     }
 }

@@ -38,6 +38,7 @@ import Testing
         #expect(defaults.contains("\n  ingestion_rate: 0  # means no limit\n"))
         #expect(defaults.contains("\nauth_enabled: false\n"))
         #expect(defaults.contains("\n  drop_labels: []\n"))
+        #expect(defaults.contains("\n  external_labels: {}\n"))
     }
 
     @Test func `engram convert understands what is shown`() throws {

@@ -123,7 +123,7 @@ import Testing
         let lines = try refusal(file: text).message.split(separator: "\n")
         #expect(lines.count == 102 && lines.allSatisfy { $0.utf8.count < 500 })
         #expect(try refusal(file: "http: {listen: \(long)}").message.utf8.count < 500)
-        let leftOut = try convert(text).leftOut
+        let leftOut = try convert(text + "auth_enabled: true\n").leftOut
         #expect(leftOut.last == "and 1001 more keys" && leftOut.allSatisfy { $0.utf8.count < 500 })
     }
 

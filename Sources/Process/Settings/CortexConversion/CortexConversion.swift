@@ -5,41 +5,6 @@ internal import YAMLCoding
 
 /// The configuration of Cortex or Mimir as Engram needs it, with a list of what is different.
 package struct CortexConversion: Sendable {
-    /// A file that is read.
-    package struct File: Sendable {
-        /// For messages.
-        package var path: String
-        package var bytes: [UInt8]
-
-        package init(path: String, bytes: [UInt8]) {
-            self.path = path
-            self.bytes = bytes
-        }
-    }
-
-    /// Which of the two has written the files; their defaults differ.
-    package enum Origin: Sendable {
-        case cortex
-        case mimir
-
-        /// Limits that protect a tenant's neighbours there without being set, by their names here.
-        var guards: [String: String] {
-            switch self {
-            case .cortex:
-                // What Engram accepts out of order, and its exemplars, harm no other tenant.
-                LimitKey.all.filter { !["lateWindow", "maxExemplars"].contains($0.name) }
-                    .reduce(into: [:]) { $0[$1.name] = $1.definition.cortexDefault }
-            case .mimir:
-                [
-                    "ingestionRate": "10000", "ingestionBurstSize": "200000",
-                    "ingestionRateStrategy": "global", "maxGlobalSeries": "150000",
-                    "maxLabelNamesPerSeries": "30", "maxOutstandingRequestsPerTenant": "100",
-                    "haMaxClusters": "100", "maxRulesPerRuleGroup": "20", "maxRuleGroups": "70",
-                ]
-            }
-        }
-    }
-
     /// The configuration as YAML.
     package private(set) var configuration = ""
     /// The overrides file as YAML; nil if there was none.
@@ -48,6 +13,12 @@ package struct CortexConversion: Sendable {
     package private(set) var added: [String] = []
     /// What was left out or has another value, with its place and the reason.
     package private(set) var leftOut: [String] = []
+    /// A sentence for the operator if the configuration has keys of the other program; nil if it has none.
+    package let originNote: String?
+
+    /// The values, as text, by key.
+    var texts: [String: String] = [:]
+    private(set) var relatedKeys: [RelatedKey] = []
 
     /// Most keys that are listed in ``leftOut``; a configuration with all keys of Mimir has fewer.
     private static let maximumListedCount = 5000
@@ -55,9 +26,7 @@ package struct CortexConversion: Sendable {
     private let path: String
     /// Keys that were left out, and that ``leftOut`` has no room for.
     private var unlistedCount = 0
-    /// The values, as text, by key.
-    private var texts: [String: String] = [:]
-    /// Where these values come from, as far as they are in the first file.
+    /// Where the values come from, as far as they are in the first file.
     private var sources: [String: ValueSource] = [:]
     private var hosts: [String: String] = [:]
     private var ports: [String: String] = [:]
@@ -65,22 +34,22 @@ package struct CortexConversion: Sendable {
 
     /// - Parameters:
     ///   - runtime: The runtime configuration, which has the overrides; nil if there is none.
+    ///   - expected: What the operator says; Cortex gives way to keys that only Mimir has.
     ///   - overridesPath: Where the new overrides file will be.
-    /// - Throws: An error if a file is not YAML.
+    /// - Throws: An error if a file is not YAML, or is another kind of file.
     package init(
         of file: File,
         overrides runtime: File?,
-        from origin: Origin,
+        from expected: Origin,
         overridesPath: String
     ) throws(ConfigurationError) {
         path = file.path
-        if let root = try YAMLFile.document(in: file.bytes, path: file.path) {
-            guard root.mapping != nil else {
-                throw .fileMalformed(path: file.path, reason: "expected sections with keys")
-            }
-            take(root, below: "")
-        }
-        if unlistedCount > 0 { leftOut.append("and \(unlistedCount) more keys") }
+        let root = try file.configuration()
+        let (origin, note) = Origin.of(root, expected: expected)
+        originNote = note
+        take(root, below: "")
+        takeRelatedKeys()
+        noteHiddenPasswords()
         addAddresses(httpPort: origin == .cortex ? "80" : "8080")
         addDefaults(of: origin)
         removeContradictions()
@@ -89,6 +58,7 @@ package struct CortexConversion: Sendable {
             overrides = try convert(runtime)
             set("limits.overridesFile", overridesPath)
         }
+        if unlistedCount > 0 { leftOut.append("and \(unlistedCount) more keys") }
         configuration = yaml
     }
 
@@ -96,46 +66,66 @@ package struct CortexConversion: Sendable {
     ///
     /// - Parameter prefix: The names above, each with a dot after it.
     private mutating func take(_ node: YAMLNode, below prefix: String) {
+        for entry in node.mapping ?? [] { take(entry, below: prefix) }
+    }
+
+    private mutating func take(_ entry: YAMLNode.Entry, below prefix: String) {
         // A key whose value is null is not set.
-        for entry in node.mapping ?? [] where !entry.value.isNull {
-            let key = MessageLimits.excerpt(prefix + entry.name)
-            if key == "limits" {
-                takeLimits(entry.value)
-            } else if let setting = CortexSetting.at(key) {
-                take(setting, entry.value, entry.position.line)
-            } else if entry.value.mapping != nil {
-                take(entry.value, below: key + ".")
-            } else {
-                leaveOut(key, entry.position.line, "there is no such setting")
-            }
+        guard !entry.value.isNull else { return }
+        let key = MessageLimits.excerpt(prefix + entry.name)
+        if key == "limits" {
+            takeLimits(entry.value)
+        } else if let setting = CortexSetting.at(key) {
+            take(entry, as: setting)
+        } else if entry.value.mapping != nil {
+            take(entry.value, below: key + ".")
+        } else {
+            leaveOut(key, entry.position.line, "there is no such setting")
         }
     }
 
-    private mutating func take(_ setting: CortexSetting, _ value: YAMLNode, _ line: Int) {
+    private mutating func take(_ entry: YAMLNode.Entry, as setting: CortexSetting) {
+        let line = entry.position.line
+        if case .none(let reason) = setting.fate { return leaveOut(setting.path, line, reason) }
+        // An empty text is not set either.
+        guard let value = expand(entry, at: setting.path, in: path, key: setting.fate.key),
+            value.text != ""
+        else { return }
         switch setting.fate {
-        case .none(let reason): leaveOut(setting.path, line, reason)
+        case .none: return
         case .host(let key): hosts[key] = value.text ?? ""
         case .port(let key): ports[key] = value.text(as: .number) ?? ""
         case .key(let key, let spelling):
-            let ours = ConfigurationKey.all.first { $0.name == key }
-            guard let text = value.text(as: spelling.form ?? ours?.property.form ?? .text) else {
-                return leaveOut(setting.path, line, "expected a single value")
-            }
-            // The default of a cluster, and `engram` would refuse it.
-            if key == "ring.replicationFactor", text == "3" { return }
-            guard !text.contains("${") else {
-                let variable = ours?.environmentVariable
-                let reason = "files have no variables; set \(variable ?? key) in the environment"
-                return leaveOut(setting.path, line, reason)
-            }
-            guard spelling.form != .boolean || value.boolean != nil else {
-                return leaveOut(setting.path, line, "expected true or false")
-            }
-            sources[key] = .file(path: path, line: line)
-            if let reason = set(key, spelling.ours(text)) {
-                leaveOut(setting.path, line, "\(key) does not accept its value: \(reason)")
-            }
+            take(value, as: key, spelling, from: setting.path, line: line)
+        case .longest(let key):
+            let known = texts[key].flatMap { DurationText.parse($0) }
+            if let known, let new = DurationText.parse(value.text ?? ""), new <= known { return }
+            take(value, as: key, from: setting.path, line: line)
+        case .fallback, .alertmanagerDiscovery, .clientCertificates:
+            relatedKeys.append(RelatedKey(setting: setting, value: value, line: line))
         }
+    }
+
+    /// Gives a key the value of a key of the file, or lists why it cannot have it.
+    mutating func take(
+        _ value: YAMLNode,
+        as key: String,
+        _ spelling: CortexSetting.Spelling = CortexSetting.Spelling(),
+        from place: String,
+        line: Int
+    ) {
+        guard let text = value.text(as: spelling.form ?? Self.key(named: key).property.form) else {
+            return leaveOut(place, line, "expected a single value")
+        }
+        // The default of a cluster, and `engram` would refuse it.
+        if key == "ring.replicationFactor", text == "3" { return }
+        guard spelling.form != .boolean || value.boolean != nil else {
+            return leaveOut(place, line, "expected true or false")
+        }
+        if let reason = set(key, spelling.ours(text)) {
+            return leaveOut(place, line, "\(key) does not accept its value: \(reason)")
+        }
+        sources[key] = .file(path: path, line: line)
     }
 
     private mutating func takeLimits(_ node: YAMLNode) {
@@ -143,7 +133,16 @@ package struct CortexConversion: Sendable {
             .unknownKey(key: place, source: name.source, suggestion: nil)
         }
         for entry in node.mapping ?? [] {
-            reader.take(LimitsReader.Name(entry, path: path), entry.value, &findings)
+            if CortexSetting.isKnown("limits." + entry.name) {
+                take(entry, below: "limits.")
+            } else if let entry = expand(
+                limit: entry,
+                below: "limits",
+                in: path,
+                isForAllTenants: true
+            ) {
+                reader.take(LimitsReader.Name(entry, path: path), entry.value, &findings)
+            }
         }
         reader.finish(defaults: TenantLimits(), isStrategySet: true, &findings)
         for value in reader.values {
@@ -163,18 +162,29 @@ package struct CortexConversion: Sendable {
     ///
     /// - Returns: Why it does not; nil if it does.
     @discardableResult
-    private mutating func set(_ name: String, _ text: String) -> String? {
-        guard let key = ConfigurationKey.all.first(where: { $0.name == name }) else {
-            preconditionFailure("there is no key \(name)")
-        }
+    mutating func set(_ name: String, _ text: String) -> String? {
         var settings = ServiceSettings(defaultsFor: .distributor)
         do throws(ValueRefusal) {
-            try key.property.assign(text, &settings)
+            try Self.key(named: name).property.assign(text, &settings)
         } catch {
             return error.reason
         }
         texts[name] = text
         return nil
+    }
+
+    static func key(named name: String) -> ConfigurationKey {
+        guard let key = ConfigurationKey.all.first(where: { $0.name == name }) else {
+            preconditionFailure("there is no key \(name)")
+        }
+        return key
+    }
+
+    /// The new file has values as they are shown, which is without passwords.
+    private mutating func noteHiddenPasswords() {
+        let key = "rules.alertmanagers"
+        guard Self.key(named: key).property.text(settings).contains("***") else { return }
+        leftOut.append("\(key): passwords are not copied; write them in place of ***")
     }
 
     private mutating func addAddresses(httpPort: String) {
@@ -188,11 +198,7 @@ package struct CortexConversion: Sendable {
 
     /// Writes down what Cortex or Mimir do without being told, and Engram does not.
     private mutating func addDefaults(of origin: Origin) {
-        let limits = LimitKey.all.compactMap { limit in
-            origin.guards[limit.name].map { ("limits." + limit.name, $0) }
-        }
-        let others = [("auth.mode", "header"), ("querier.tenantFederation", "false")]
-        for (key, text) in others + limits where texts[key] == nil {
+        for (key, text) in origin.defaults where texts[key] == nil {
             set(key, text)
             added.append("\(key): \(text)")
         }
@@ -243,12 +249,9 @@ package struct CortexConversion: Sendable {
             isStrategySet: true,
             isConverting: true
         )
-        let root = try YAMLFile.document(
-            in: file.bytes,
-            path: file.path,
-            limits: TenantOverrides.yamlLimits
-        )
-        if let root { reader.read(root) }
+        if let root = try file.runtimeConfiguration() {
+            reader.read(expandLimits(in: root, below: nil, of: file.path))
+        }
         leftOut += Self.lines(of: reader.findings)
         return TenantOverrides(
             defaults: defaults,
@@ -258,12 +261,13 @@ package struct CortexConversion: Sendable {
         ).yaml()
     }
 
-    private mutating func leaveOut(_ key: String, _ line: Int, _ reason: String) {
+    /// - Parameter file: nil for the configuration.
+    mutating func leaveOut(_ key: String, _ line: Int, _ reason: String, in file: String? = nil) {
         guard leftOut.count < Self.maximumListedCount else {
             unlistedCount += 1
             return
         }
-        leftOut.append("\(key) in \(ValueSource.file(path: path, line: line)): \(reason)")
+        leftOut.append("\(key) in \(ValueSource.file(path: file ?? path, line: line)): \(reason)")
     }
 
     private static func lines(of findings: FileFindings) -> [String] {

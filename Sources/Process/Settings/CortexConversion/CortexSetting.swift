@@ -2,7 +2,7 @@ internal import ConfigurationText
 
 /// A key in the configuration of Cortex or Mimir, and what becomes of it.
 ///
-/// The section `limits` is not in this table: ``LimitsReader`` reads it.
+/// Of the section `limits`, this table has only what is a setting here; ``LimitsReader`` reads the rest.
 struct CortexSetting: Sendable {
     enum Fate: Sendable {
         /// The key here with the same meaning, and how its value is written.
@@ -10,8 +10,26 @@ struct CortexSetting: Sendable {
         /// A part of an address: `http.listen` or `rpc.listen`.
         case host(of: String)
         case port(of: String)
+        /// One of several durations for a key here, of which the longest counts.
+        case longest(String)
+        /// The value of a key here, unless another key of the file sets it.
+        case fallback(String)
+        /// Whether the hosts of Alertmanagers are names of SRV records.
+        case alertmanagerDiscovery
+        /// Whether clients of the HTTP server need certificates.
+        case clientCertificates
         /// Nothing here; the clause says why, or what there is instead.
         case none(String)
+
+        /// The key here that gets the value or a part of it; nil if there is none.
+        var key: String? {
+            switch self {
+            case .key(let key, _), .host(let key), .port(let key), .longest(let key),
+                .fallback(let key):
+                key
+            case .alertmanagerDiscovery, .clientCertificates, .none: nil
+            }
+        }
     }
 
     /// How a value is written on both sides, if it differs.
@@ -35,6 +53,11 @@ struct CortexSetting: Sendable {
 
     static func at(_ path: String) -> CortexSetting? { byPath[path] }
 
+    /// Whether a path is that of a setting, or of a section with settings.
+    static func isKnown(_ path: String) -> Bool {
+        byPath[path] != nil || settings.contains { $0.path.hasPrefix(path + ".") }
+    }
+
     /// What Cortex says for the value of a key here; empty if it has nothing like it.
     static func values(of key: String, _ text: String) -> [(path: String, text: String)] {
         var values: [(path: String, text: String)] = []
@@ -55,7 +78,9 @@ struct CortexSetting: Sendable {
         uniqueKeysWithValues: (settings + unused).map { ($0.path, $0) }
     )
 
-    private static let settings: [CortexSetting] = [
+    private static let settings = general + tls + rules
+
+    private static let general: [CortexSetting] = [
         // The second name is that of Mimir, here and below.
         CortexSetting("auth_enabled", .key("auth.mode", mode)),
         CortexSetting("multitenancy_enabled", .key("auth.mode", mode)),
@@ -132,9 +157,47 @@ struct CortexSetting: Sendable {
         CortexSetting("compactor.compaction_interval", .key("compactor.interval")),
         CortexSetting("compactor.compaction_concurrency", .key("compactor.concurrency")),
         CortexSetting("runtime_config.period", .key("limits.overridesReloadInterval")),
+    ]
+
+    private static let tls: [CortexSetting] = [
+        CortexSetting("server.http_tls_config.cert_file", .key("http.tlsCertificateFile")),
+        CortexSetting("server.http_tls_config.key_file", .key("http.tlsKeyFile")),
+        CortexSetting("server.http_tls_config.client_ca_file", .key("http.tlsTrustRootsFile")),
+        CortexSetting("server.http_tls_config.client_auth_type", .clientCertificates),
+        CortexSetting("server.grpc_tls_config.cert_file", .key("rpc.tlsCertificateFile")),
+        CortexSetting("server.grpc_tls_config.key_file", .key("rpc.tlsKeyFile")),
+        CortexSetting("server.grpc_tls_config.client_ca_file", .key("rpc.tlsTrustRootsFile")),
+        // Here, the same keys serve both ends of a call.
+        CortexSetting("\(ingesterClient).tls_cert_path", .fallback("rpc.tlsCertificateFile")),
+        CortexSetting("\(ingesterClient).tls_key_path", .fallback("rpc.tlsKeyFile")),
+        CortexSetting("\(ingesterClient).tls_ca_path", .fallback("rpc.tlsTrustRootsFile")),
+        CortexSetting("\(ingesterClient).tls_server_name", .key("rpc.tlsServerName")),
+        CortexSetting("\(rulerClient).tls_cert_path", .key("rules.tlsCertificateFile")),
+        CortexSetting("\(rulerClient).tls_key_path", .key("rules.tlsKeyFile")),
+        CortexSetting("\(rulerClient).tls_ca_path", .key("rules.tlsTrustRootsFile")),
+        CortexSetting("\(tenantClient).tls_cert_path", .fallback("rules.tlsCertificateFile")),
+        CortexSetting("\(tenantClient).tls_key_path", .fallback("rules.tlsKeyFile")),
+        CortexSetting("\(tenantClient).tls_ca_path", .fallback("rules.tlsTrustRootsFile")),
+    ]
+
+    private static let ingesterClient = "ingester_client.grpc_client_config"
+    /// The client for Alertmanagers.
+    private static let rulerClient = "ruler.alertmanager_client"
+    /// The same in newer versions of Mimir, where each tenant can have its own.
+    private static let tenantClient = "limits.ruler_alertmanager_client_config"
+
+    private static let rules: [CortexSetting] = [
         CortexSetting("ruler.external_url", .key("rules.externalURL")),
         CortexSetting("ruler.alertmanager_url", .key("rules.alertmanagers")),
         CortexSetting("ruler.evaluation_interval", .key("rules.evaluationInterval")),
+        CortexSetting("ruler.external_labels", .key("rules.externalLabels")),
+        CortexSetting("ruler.tenant_federation.enabled", .key("limits.ruleFederation")),
+        CortexSetting("ruler.enable_alertmanager_discovery", .alertmanagerDiscovery),
+        CortexSetting("ruler.evaluation_delay_duration", .longest("rules.queryOffset")),
+        CortexSetting("limits.ruler_evaluation_delay_duration", .longest("rules.queryOffset")),
+        CortexSetting("limits.ruler_query_offset", .longest("rules.queryOffset")),
+        CortexSetting("limits.ruler_external_url", .fallback("rules.externalURL")),
+        CortexSetting("\(tenantClient).alertmanager_url", .fallback("rules.alertmanagers")),
     ]
 
     private static let unused: [CortexSetting] = reasons.flatMap { reason, paths in
@@ -164,11 +227,36 @@ struct CortexSetting: Sendable {
         """,
         "clients ask queriers, which share their cores fairly among tenants":
             "frontend_worker query_scheduler query_range",
-        "send rules to `engram`, or put their files into `rules.directory`": "ruler_storage",
+        "send rules with `engram rules push`, or put their files into `rules.directory`, in a folder for each tenant":
+            "ruler_storage ruler.storage",
+        "TLS is on if it has its files, and certificates are always checked":
+            """
+        server.grpc_tls_config.client_auth_type \(ingesterClient).tls_enabled
+        \(ingesterClient).tls_insecure_skip_verify
+        """,
+        "URLs with `https` use TLS, and certificates are always checked for their hosts":
+            alertmanagerClients("tls_enabled", "tls_server_name", "tls_insecure_skip_verify"),
+        "certificates and keys are read from files; see docs/tls.md":
+            """
+        server.http_tls_config.cert server.http_tls_config.key server.http_tls_config.client_ca
+        server.grpc_tls_config.cert server.grpc_tls_config.key server.grpc_tls_config.client_ca
+        """,
+        "HTTP uses TLS 1.2 and 1.3, and calls between processes TLS 1.3":
+            "server.tls_min_version server.tls_cipher_suites",
+        "write user and password into the URLs of `rules.alertmanagers`":
+            alertmanagerClients("basic_auth_username", "basic_auth_password"),
+        "put a token into `rules.alertmanagerTokenFile`": alertmanagerClients("oauth2"),
+        "set `https_proxy` or `http_proxy` in the environment": alertmanagerClients("proxy_url"),
         "there is no Alertmanager; run that of Prometheus":
             "alertmanager alertmanager_storage configs configdb",
         "there is no tracing": "tracing",
+        "no statistics are sent anywhere": "usage_stats",
     ]
+
+    /// The paths of keys in both places of the client for Alertmanagers.
+    private static func alertmanagerClients(_ names: String...) -> String {
+        names.map { "\(rulerClient).\($0) \(tenantClient).\($0)" }.joined(separator: " ")
+    }
 
     private static let mode = Spelling(
         ours: { $0 == "false" ? "none" : "header" },

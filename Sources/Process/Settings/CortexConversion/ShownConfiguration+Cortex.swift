@@ -40,8 +40,9 @@ extension ShownConfiguration {
                     notes.append("means \(zero.here)")
                 }
             } else {
+                let isStructure = entry.key.property.form == .structure
                 values = CortexSetting.values(of: entry.key.name, entry.text)
-                    .map { ($0.path, YAMLScalar.text($0.text)) }
+                    .map { ($0.path, isStructure ? $0.text : YAMLScalar.text($0.text)) }
             }
             if let source = entry.source { notes.append("\(source)") }
             let comment = notes.isEmpty ? "" : "  # " + notes.joined(separator: "; ")

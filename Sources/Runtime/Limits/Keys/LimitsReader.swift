@@ -34,6 +34,7 @@ package struct LimitsReader {
         var areRejected: Value?
         var maxAge: Value?
 
+        static let names = ["reject_old_samples", "reject_old_samples_max_age"]
         /// The age in Cortex if a file does not name one.
         static let usualMaxAge = "2w"
     }
@@ -65,6 +66,11 @@ package struct LimitsReader {
         self.unknown = unknown
     }
 
+    /// The limit that a name of a file sets, alone or with another name; nil if it sets none.
+    package static func key(setBy name: String) -> LimitKey? {
+        OldSamples.names.contains(name) ? ageKey : LimitKey.named(name)
+    }
+
     /// Reads one limit.
     package mutating func take(_ name: Name, _ node: YAMLNode, _ findings: inout FileFindings) {
         if isConverting, node.isNull { return }
@@ -77,7 +83,7 @@ package struct LimitsReader {
             }
             guard let value = value(of: node, for: key, name, place, &findings) else { return }
             if !values.contains(where: { $0.key.name == value.key.name }) { values.append(value) }
-        } else if name.text == "reject_old_samples" || name.text == "reject_old_samples_max_age" {
+        } else if OldSamples.names.contains(name.text) {
             takeOldSamples(name, node, place, &findings)
         } else if let unused = UnusedLimit.named(name.text) {
             findings.warn(place, name.source, "\(name.text) has no effect here: \(unused.reason)")

@@ -1,0 +1,81 @@
+internal import ClusterInterface
+internal import Limits
+internal import YAMLCoding
+
+extension CortexConversion {
+    /// Which of the two has written the files; their defaults differ.
+    package enum Origin: Sendable {
+        case cortex
+        case mimir
+
+        /// The origin of a configuration, with a sentence for the operator if its keys contradict the expected one.
+        ///
+        /// Cortex is only the default of the command, so keys of Mimir overrule it; `--mimir` always counts.
+        static func of(_ root: YAMLNode, expected: Origin) -> (origin: Origin, note: String?) {
+            switch (expected, cortex.ownKey(in: root), mimir.ownKey(in: root)) {
+            case (.cortex, nil, let key?):
+                (.mimir, "Read as a file of Mimir, because it has the key \(key).")
+            case (.cortex, _?, let key?):
+                (.cortex, "Only Mimir has the key \(key). If the file is from Mimir, pass --mimir.")
+            case (.mimir, let key?, nil):
+                (
+                    .mimir,
+                    "Only Cortex has the key \(key). If the file is from Cortex, drop --mimir."
+                )
+            default: (expected, nil)
+            }
+        }
+
+        /// What it does without being told and Engram does not, as keys and values here.
+        var defaults: [(key: String, text: String)] {
+            let guards = guards
+            let limits = LimitKey.all.compactMap { limit in
+                guards[limit.name].map { (key: "limits." + limit.name, text: $0) }
+            }
+            return [("auth.mode", "header"), ("querier.tenantFederation", "false")] + limits
+                + (self == .mimir ? [("rules.queryOffset", "1m")] : [])
+        }
+
+        /// Limits that protect a tenant's neighbours there without being set, by their names here.
+        private var guards: [String: String] {
+            switch self {
+            case .cortex:
+                // What Engram accepts out of order, and its exemplars, harm no other tenant.
+                LimitKey.all.filter { !["lateWindow", "maxExemplars"].contains($0.name) }
+                    .reduce(into: [:]) { $0[$1.name] = $1.definition.cortexDefault }
+            case .mimir:
+                [
+                    "ingestionRate": "10000", "ingestionBurstSize": "200000",
+                    "ingestionRateStrategy": "global", "maxGlobalSeries": "150000",
+                    "maxLabelNamesPerSeries": "30", "maxOutstandingRequestsPerTenant": "100",
+                    "haMaxClusters": "100", "maxRulesPerRuleGroup": "20", "maxRuleGroups": "70",
+                ]
+            }
+        }
+
+        /// The first key of a configuration that the other program does not have.
+        private func ownKey(in root: YAMLNode) -> String? {
+            ownKeys.first { key in
+                key.split(separator: ".").reduce(Optional(root)) { node, name in
+                    node?.mapping?.first { $0.name == name }?.value
+                } != nil
+            }
+        }
+
+        private var ownKeys: [String] {
+            switch self {
+            case .cortex:
+                [
+                    "auth_enabled", "http_prefix", "storage", "query_range", "ingester.lifecycler",
+                    "distributor.shard_by_all_labels",
+                ]
+            case .mimir:
+                [
+                    "multitenancy_enabled", "common", "no_auth_tenant", "usage_stats",
+                    "activity_tracker", "ingest_storage", "overrides_exporter", "ingester.ring",
+                    "ruler.tenant_federation",
+                ]
+            }
+        }
+    }
+}

@@ -1,0 +1,69 @@
+internal import Limits
+internal import YAMLCoding
+
+/// Values such as `${KEEP:30d}`, which files cannot have here.
+extension CortexConversion {
+    /// The value of an entry with the defaults of its variables, or nil if one has none; both cases are listed.
+    ///
+    /// - Parameter key: The key here whose environment variable can have the value instead; nil if there is none.
+    mutating func expand(
+        _ entry: YAMLNode.Entry,
+        at place: String,
+        in file: String,
+        key: String?
+    ) -> YAMLNode? {
+        let expansion = VariableExpansion(of: entry)
+        guard expansion.value == nil || expansion.hasDefault else { return entry.value }
+        let advice =
+            key.map { "set \(Self.key(named: $0).environmentVariable) in the environment" }
+            ?? "edit the new file"
+        let reason =
+            expansion.value == nil
+            ? "files have no variables; \(advice)"
+            : "files have no variables, so the default is used; for another value, \(advice)"
+        leaveOut(place, entry.position.line, reason, in: file)
+        return expansion.value
+    }
+
+    /// The entry of a limit with the defaults of its variables; nil if one has none.
+    ///
+    /// - Parameter isForAllTenants: Whether the limit is in the configuration, so that the environment can set it.
+    mutating func expand(
+        limit entry: YAMLNode.Entry,
+        below section: String,
+        in file: String,
+        isForAllTenants: Bool
+    ) -> YAMLNode.Entry? {
+        // Other names are listed anyway, whatever their values are.
+        guard let limit = LimitsReader.key(setBy: entry.name) else { return entry }
+        let key = isForAllTenants ? "limits." + limit.name : nil
+        guard let value = expand(entry, at: section + "." + entry.name, in: file, key: key) else {
+            return nil
+        }
+        var entry = entry
+        entry.value = value
+        return entry
+    }
+
+    /// A part of a runtime configuration with the defaults of its variables, and without limits that have none.
+    mutating func expandLimits(
+        in node: YAMLNode,
+        below section: String?,
+        of file: String,
+        depth: Int = 0
+    ) -> YAMLNode {
+        guard let entries = node.mapping else { return node }
+        // Limits are below a section and a tenant; only hard limits for all tenants are right below their section.
+        let hasLimits = depth == 2 || section == "hard_limits"
+        let expanded = entries.compactMap { entry -> YAMLNode.Entry? in
+            if let section, hasLimits {
+                return expand(limit: entry, below: section, in: file, isForAllTenants: false)
+            }
+            let place = MessageLimits.excerpt(section.map { $0 + "." + entry.name } ?? entry.name)
+            var entry = entry
+            entry.value = expandLimits(in: entry.value, below: place, of: file, depth: depth + 1)
+            return entry
+        }
+        return YAMLNode(.mapping(expanded), at: node.position)
+    }
+}

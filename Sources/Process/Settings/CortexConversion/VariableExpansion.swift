@@ -1,0 +1,58 @@
+internal import YAMLCoding
+
+/// A value of Cortex or Mimir as they read it with `-config.expand-env`, if no variable is set.
+struct VariableExpansion {
+    /// The value with `30d` in place of `${KEEP:30d}`; nil if a variable has no default.
+    private(set) var value: YAMLNode?
+    /// Whether a default was used.
+    private(set) var hasDefault = false
+
+    private var isIncomplete = false
+
+    init(of entry: YAMLNode.Entry) {
+        let expanded = expand(entry.value, hasGroups: entry.name == "metric_relabel_configs")
+        value = isIncomplete ? nil : expanded
+    }
+
+    /// - Parameter hasGroups: Whether `${name}` stands for a group of a regular expression, and so stays.
+    private mutating func expand(_ node: YAMLNode, hasGroups: Bool) -> YAMLNode {
+        var node = node
+        switch node.content {
+        case .scalar(let text, let style):
+            node.content = .scalar(expand(text, hasGroups: hasGroups), style)
+        case .sequence(let elements):
+            node.content = .sequence(elements.map { expand($0, hasGroups: hasGroups) })
+        case .mapping(var entries):
+            for index in entries.indices {
+                entries[index].value = expand(entries[index].value, hasGroups: hasGroups)
+            }
+            node.content = .mapping(entries)
+        }
+        return node
+    }
+
+    private mutating func expand(_ text: String, hasGroups: Bool) -> String {
+        guard text.utf8.contains(UInt8(ascii: "$")) else { return text }
+        // Further back, a `$` without braces is more likely a part of a password or a regular expression.
+        if !hasGroups, text.hasPrefix("$"), text.dropFirst().first?.isLetter == true {
+            isIncomplete = true
+        }
+        var result = ""
+        var rest = text[...]
+        while let start = rest.firstRange(of: "${"),
+            let end = rest[start.upperBound...].firstIndex(of: "}")
+        {
+            let variable = rest[start.upperBound..<end]
+            if let colon = variable.firstIndex(of: ":") {
+                hasDefault = true
+                result += rest[..<start.lowerBound]
+                result += variable[colon...].dropFirst()
+            } else {
+                if !hasGroups { isIncomplete = true }
+                result += rest[...end]
+            }
+            rest = rest[end...].dropFirst()
+        }
+        return result + rest
+    }
+}
