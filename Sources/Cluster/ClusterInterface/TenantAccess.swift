@@ -29,6 +29,20 @@ public protocol ExpressionEvaluator: Sendable {
         at time: Int64
     ) async throws -> ExpressionResult
 
+    /// The same, in the order that Prometheus gives: for example, what is on the left of `or` comes first.
+    func orderedElements(
+        of expression: String,
+        of tenant: TenantID,
+        reading sources: [TenantID],
+        at time: Int64
+    ) async throws -> [SampledSeries]
+
+    /// The timestamp of the newest sample that a client has sent for a tenant; results of rules do not count.
+    ///
+    /// - Returns: Milliseconds since the Unix epoch; nil if that is not known.
+    /// - Throws: If too few ingesters answer.
+    func newestSent(by tenant: TenantID) async throws -> Int64?
+
     /// Runs long work on results, such as templates, on the cores of the queries and when it is the turn of the tenant.
     ///
     /// - Parameter work: Calls its argument often, which lets others go first, and throws when the work has to end.
@@ -39,6 +53,19 @@ public protocol ExpressionEvaluator: Sendable {
 }
 
 extension ExpressionEvaluator {
+    /// By default in the order of ``evaluate(_:of:reading:at:)``.
+    public func orderedElements(
+        of expression: String,
+        of tenant: TenantID,
+        reading sources: [TenantID],
+        at time: Int64
+    ) async throws -> [SampledSeries] {
+        try await evaluate(expression, of: tenant, reading: sources, at: time)
+    }
+
+    /// By default it is not known, so rules never wait for samples.
+    public func newestSent(by tenant: TenantID) async throws -> Int64? { nil }
+
     /// Runs the work at once, on the caller's thread.
     public func compute<Value: Sendable>(
         for tenant: TenantID,
@@ -108,6 +135,8 @@ public struct SampleWriteAnswer: Sendable, Equatable {
     public var writtenCount: Int
     /// Samples that were refused for good.
     public var refusedCount: Int
+    /// Those of them whose series has another sample at their time, or a later one.
+    public var conflictCount = 0
     /// The first refusal with its series, and the count of each reason; nil if nothing was refused.
     public var message: String?
 
@@ -116,4 +145,10 @@ public struct SampleWriteAnswer: Sendable, Equatable {
         self.refusedCount = refusedCount
         self.message = message
     }
+}
+
+/// An error of an ``ExpressionEvaluator`` or a ``SampleWriter`` that knows whether its cause passes.
+package protocol RetryableError: Error {
+    /// Whether the same call can succeed later.
+    var isTemporary: Bool { get }
 }

@@ -26,6 +26,8 @@ enum IngesterMethod: String, CaseIterable {
     case changes = "Changes"
     /// Takes a ``SelectMessage`` without matchers, whose label may say that it is about all tenants; returns a list.
     case statistics = "Statistics"
+    /// Takes a ``SelectMessage`` without matchers; returns a list with one number, or none.
+    case newestSent = "NewestSent"
 
     private static let service = "/engram.Ingester/"
 
@@ -43,13 +45,16 @@ enum IngesterMethod: String, CaseIterable {
         case .select, .streamSeries, .series, .labelNames, .labelValues, .exemplars, .countedSeries,
             .changes:
             true
-        case .write, .metadata, .storeSamples, .statistics, .wholeSince: false
+        case .write, .metadata, .storeSamples, .statistics, .wholeSince, .newestSent: false
         }
     }
 
     /// The tenant of a read, for proxies between client and server; if present, it must equal the tenant of the
     /// message.
     static let tenantHeader = "x-scope-orgid"
+
+    /// Marks a stream of writes that come from no client.
+    static let ownWritesHeader = "engram-own-writes"
 
     /// The headers of a read.
     ///
@@ -91,6 +96,9 @@ extension IngesterService {
             let departure = request.range.start
             let time = try await ingester.wholeSince(request.tenant, departure: departure)
             try await send([String(time)], call)
+        case .newestSent:
+            let time = try await ingester.newestSent(by: request.tenant)
+            try await send(time.map { [String($0)] } ?? [], call)
         case .changes:
             try await send(try await ingester.changes(of: request.tenant, in: request.range), call)
         case .statistics:

@@ -38,6 +38,10 @@ public struct TransportSettings: Sendable, Equatable {
     public var keepaliveTime: Duration = .seconds(10)
     /// How long running calls may continue after a server was told to stop.
     public var drainTimeout: Duration = .seconds(30)
+    /// False if this process writes only samples that it has made itself.
+    ///
+    /// Ingesters are told for the whole stream, because earlier versions would refuse a new flag of a batch.
+    public var writesForClients = true
     /// How the calls are protected.
     public var security = TransportSecurity.plaintextOnLoopback
 

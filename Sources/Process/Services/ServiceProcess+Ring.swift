@@ -2,6 +2,7 @@ internal import Assembly
 internal import ClusterInterface
 internal import ClusterMembership
 internal import ClusterTransport
+internal import ConfigurationText
 internal import Credentials
 internal import Distribution
 internal import HashRing
@@ -20,6 +21,7 @@ extension ServiceProcess {
         result.writeTimeout = settings.roles.writeTimeout
         result.readTimeout = .milliseconds(settings.roles.querying.timeout)
         result.security = security.transport
+        result.writesForClients = configuration.executable != .querier
         return result
     }
 

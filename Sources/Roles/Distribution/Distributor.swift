@@ -134,11 +134,27 @@ public final class Distributor: Sendable {
         now: Int64,
         limits: WriteLimits
     ) throws(PushError) -> PreparedWrite {
+        try prepare(series, tenant: tenant, now: now, limits: limits, admission: .byElection)
+    }
+
+    func prepare(
+        _ series: consuming DecodedSeries,
+        tenant: TenantID,
+        now: Int64,
+        limits: WriteLimits,
+        admission: Admission
+    ) throws(PushError) -> PreparedWrite {
         let scratch = WriteScratch(series)
         return try counted(tenant) { () throws(PushError) in
             let reservation = try reserve(scratch.series.capacity, of: tenant, limits)
             let request = ReceivedRequest(DecodedRequest(scratch, from: pool), reservation)
-            return try prepare(request, tenant: tenant, now: now, limits: limits)
+            return try prepare(
+                request,
+                tenant: tenant,
+                now: now,
+                limits: limits,
+                admission: admission
+            )
         }
     }
 

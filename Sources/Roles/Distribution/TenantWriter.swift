@@ -3,6 +3,8 @@ public import MetricsModel
 internal import RemoteWrite
 
 /// Writes samples that this process has made, within the limits of their tenant.
+///
+/// They do not count against the tenant's ingestion rate, so that a tenant that sends too much keeps its alerts.
 public struct TenantWriter: SampleWriter {
     private let distributor: Distributor
     private let limits: LimitsTable
@@ -27,7 +29,7 @@ public struct TenantWriter: SampleWriter {
         try await write(series, of: tenant, isFromClient: false)
     }
 
-    /// - Parameter isFromClient: Whether histograms are checked as in remote write.
+    /// - Parameter isFromClient: Whether the samples are checked and counted as in remote write.
     package func write(
         _ series: [SampledSeries],
         of tenant: TenantID,
@@ -47,16 +49,27 @@ public struct TenantWriter: SampleWriter {
         } catch {
             throw PushError(error)
         }
-        let outcome = try await distributor.push(
-            decoded,
-            tenant: tenant,
-            now: now(),
-            limits: limits.limits(for: tenant)
+        let outcome = try await distributor.send(
+            try distributor.prepare(
+                decoded,
+                tenant: tenant,
+                now: now(),
+                limits: limits.limits(for: tenant),
+                admission: isFromClient ? .byElection : .own
+            )
         )
-        return SampleWriteAnswer(
+        var answer = SampleWriteAnswer(
             writtenCount: outcome.samplesWritten + outcome.histogramsWritten,
             refusedCount: outcome.refused.values.reduce(0, +),
             message: outcome.message
         )
+        for reason in [DiscardReason.newValueForTimestamp, .outOfOrder, .tooOld] {
+            answer.conflictCount += outcome.refused[reason] ?? 0
+        }
+        return answer
     }
+}
+
+extension PushError: RetryableError {
+    package var isTemporary: Bool { retryAfterSeconds != nil }
 }

@@ -157,7 +157,12 @@ public final class Ingester: IngesterClient {
             }
             // The first copy of a duplicate may not be durable yet, so that the answer has to wait for it.
             guard append.stored.count + append.duplicates > 0 else { return append }
-            state.recent.note(append.stored.count, newest: batch.newestTimestamp, at: append.now)
+            state.recent.note(
+                append.stored.count,
+                newest: batch.newestTimestamp,
+                isFromClient: batch.isFromClient,
+                at: append.now
+            )
             var segment = append.segment
             var ticket: LogTicket?
             while ticket == nil {

@@ -39,6 +39,39 @@ public struct TenantQuerier: ExpressionEvaluator {
         reading sources: [TenantID],
         at time: Int64
     ) async throws -> ExpressionResult {
+        let result = try await querier.query(try request(expression, tenant, sources, time))
+        return ExpressionResult(
+            elements: try result.elements(),
+            samplesRead: result.statistics.samplesRead
+        )
+    }
+
+    /// - Throws: ``QueryError``.
+    public func orderedElements(
+        of expression: String,
+        of tenant: TenantID,
+        reading sources: [TenantID],
+        at time: Int64
+    ) async throws -> [SampledSeries] {
+        var request = try request(expression, tenant, sources, time)
+        request.features.evaluation.insert(.operandOrder)
+        return try await querier.query(request).elements()
+    }
+
+    /// - Throws: ``QueryError``.
+    public func newestSent(by tenant: TenantID) async throws -> Int64? {
+        let fetcher = querier.fetcher
+        let readers = fetcher.directory.readers(of: tenant)
+        return try await fetcher.ask(readers, within: nil) { try await $1.newestSent(by: tenant) }
+            .answer.compactMap(\.self).max()
+    }
+
+    private func request(
+        _ expression: String,
+        _ tenant: TenantID,
+        _ sources: [TenantID],
+        _ time: Int64
+    ) throws -> QueryRequest {
         let tenants =
             sources.isEmpty
             ? TenantSet(tenant) : try TenantSet(labelling: sources, forRuleOf: tenant)
@@ -51,11 +84,7 @@ public struct TenantQuerier: ExpressionEvaluator {
             features: QueryFeatures(of: tenants, by: limits)
         )
         request.isForRule = true
-        let result = try await querier.query(request)
-        return ExpressionResult(
-            elements: try result.elements(),
-            samplesRead: result.statistics.samplesRead
-        )
+        return request
     }
 }
 
@@ -82,6 +111,15 @@ extension SampleColumns {
         case .float(let value): self.init(timestamps: [timestamp], values: [value])
         case .histogram(let histogram):
             self.init(histograms: HistogramColumns(timestamps: [timestamp], values: [histogram]))
+        }
+    }
+}
+
+extension QueryError: RetryableError {
+    package var isTemporary: Bool {
+        switch self {
+        case .unavailable, .storeAway, .tooManyWaiting, .cancelled: true
+        default: false
         }
     }
 }

@@ -7,12 +7,16 @@ internal import Synchronization
 /// Samples of one tenant in memory, which rules read and write.
 package final class MemoryTenant: ExpressionEvaluator, SampleWriter {
     private let features: LanguageFeatures
+    /// The step of subqueries without one, in milliseconds.
+    private let subqueryStep: Int64
     private let series: Mutex<[Labels: SampleColumns]>
 
     package init(
         _ series: [(labels: Labels, samples: SampleColumns)] = [],
-        features: LanguageFeatures = .all
+        features: LanguageFeatures = .all,
+        subqueryStep: Int64 = QueryParameters.standardSubqueryStep
     ) {
+        self.subqueryStep = subqueryStep
         self.features = features
         self.series = Mutex(
             Dictionary(series.map { ($0.labels, $0.samples) }) { _, last in last }
@@ -47,11 +51,30 @@ package final class MemoryTenant: ExpressionEvaluator, SampleWriter {
         )
     }
 
-    func query(_ expression: String, at time: Int64) throws -> QueryResult {
+    package func orderedElements(
+        of expression: String,
+        of tenant: TenantID,
+        reading sources: [TenantID],
+        at time: Int64
+    ) async throws -> [SampledSeries] {
+        try query(expression, at: time, options: .operandOrder).elements()
+    }
+
+    func query(
+        _ expression: String,
+        at time: Int64,
+        options: EvaluationFeatures = []
+    ) throws -> QueryResult {
         let plan = try QueryPlan(
             expression: try Parser.parse(expression, features: features),
             text: expression,
-            parameters: QueryParameters(start: time, end: time, step: 0)
+            parameters: QueryParameters(
+                start: time,
+                end: time,
+                step: 0,
+                defaultSubqueryStep: subqueryStep,
+                features: options
+            )
         )
         let contents = contents
         return try Evaluator.evaluate(
@@ -79,6 +102,7 @@ package final class MemoryTenant: ExpressionEvaluator, SampleWriter {
                     answer.writtenCount += 1
                 } else {
                     answer.refusedCount += 1
+                    answer.conflictCount += 1
                     answer.message = answer.message ?? "out of order sample"
                 }
             }

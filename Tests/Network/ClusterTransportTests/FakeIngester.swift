@@ -51,6 +51,8 @@ final class FakeIngester: IngesterClient {
         return departure < .max ? departure + 1 : .max
     }
 
+    func newestSent(by tenant: TenantID) async throws -> Int64? { tenant == .anonymous ? -7 : nil }
+
     /// One that shows what it was asked.
     func changes(of tenant: TenantID, in range: TimeRange) async throws -> [SampleChange] {
         [SampleChange(range: .all, number: 1), SampleChange(range: range, number: .max)]

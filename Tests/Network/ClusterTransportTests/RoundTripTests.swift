@@ -70,6 +70,28 @@ import Testing
         }
     }
 
+    @Test(arguments: [false, true])
+    func `it arrives whether writes come from clients, and how far theirs have come`(
+        isFromClient: Bool
+    ) async throws {
+        let seen = Mutex<[Bool]>([])
+        let ingester = FakeIngester(write: { batch in
+            seen.withLock { $0.append(batch.isFromClient) }
+            return WriteAnswer()
+        })
+        var settings = Loopback.settings
+        settings.writesForClients = isFromClient
+        try await Loopback.withPair(ingester, settings: settings) { client, _ in
+            _ = try await client.write(.steady(tenant: .anonymous, rows: 1))
+            let times = [
+                try await client.newestSent(by: .anonymous),
+                try await client.newestSent(by: TenantID("other")),
+            ]
+            #expect(times == [-7, nil])
+        }
+        #expect(seen.withLock { $0 } == [isFromClient])
+    }
+
     @Test func `changes of samples arrive`() async throws {
         let ingester = FakeIngester()
         let range = TimeRange(start: -5, end: .max)

@@ -80,6 +80,10 @@ extension ForwardingIngesterClient {
         try await forward(.other) { try await $0.wholeSince(tenant, departure: departure) }
     }
 
+    public func newestSent(by tenant: TenantID) async throws -> Int64? {
+        try await forward(.other) { try await $0.newestSent(by: tenant) }
+    }
+
     public func changes(of tenant: TenantID, in range: TimeRange) async throws -> [SampleChange] {
         try await forward(.samples(SelectRequest(tenant: tenant, matchers: [], range: range))) {
             try await $0.changes(of: tenant, in: range)

@@ -67,6 +67,11 @@ public protocol IngesterClient: Sendable {
     ///   the ring and flushed everything. The result is after all timestamps that such samples can have.
     func wholeSince(_ tenant: TenantID, departure: Int64) async throws -> Int64
 
+    /// The timestamp of the newest sample that a client has sent for a tenant, but not later than its arrival.
+    ///
+    /// - Returns: Milliseconds since the Unix epoch; nil if none has come since the ingester started.
+    func newestSent(by tenant: TenantID) async throws -> Int64?
+
     /// The changes of a tenant's samples in memory, the latest last.
     ///
     /// Begins with the start of the ingester, which counts as a change of all times. Contains the latest change, whatever
@@ -131,6 +136,11 @@ extension IngesterClient {
     /// By default the call is refused: an empty list would say that there are no tenants.
     public func statistics(of tenant: TenantID?) async throws -> [TenantStatistics] {
         throw IngesterError.invalidRequest("it has no statistics")
+    }
+
+    /// By default the call is refused: nil would say that the tenant sends nothing.
+    public func newestSent(by tenant: TenantID) async throws -> Int64? {
+        throw IngesterError.invalidRequest("it does not know the newest sample of a tenant")
     }
 
     /// By default the call is refused: a deletion would miss the samples that are in memory.

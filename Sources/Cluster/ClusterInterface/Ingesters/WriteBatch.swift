@@ -29,6 +29,8 @@ public struct WriteBatch: Sendable, Equatable {
     public var exemplars: [Exemplar] = []
     /// Metadata of metrics that this ingester owns on the ring; independent of the rows.
     public var metadata: [MetricMetadata] = []
+    /// False for samples that Engram has made itself, such as results of rules.
+    public var isFromClient = true
 
     public init(tenant: TenantID) { self.tenant = tenant }
 

@@ -52,11 +52,19 @@ extension Evaluation {
         _ columns: [SeriesColumn],
         by expression: Expression
     ) throws(EvaluationError) -> [SeriesColumn] {
-        switch expression.withoutParentheses {
-        case .call(let call) where call.function.definition.ordersElements: return columns
-        case .aggregation(let node) where node.operation == .topK || node.operation == .bottomK:
+        guard !expression.ordersElements, !parameters.features.contains(.operandOrder) else {
             return columns
-        default: break
+        }
+        return try control.sorted(columns) { $0.labels < $1.labels }
+    }
+
+    /// Sorts the elements of a part of the query that has no order of its own, for ``EvaluationFeatures/operandOrder``.
+    func ordered(
+        operand columns: [SeriesColumn],
+        _ expression: Expression
+    ) throws(EvaluationError) -> [SeriesColumn] {
+        guard parameters.features.contains(.operandOrder), !expression.hasOrder else {
+            return columns
         }
         return try control.sorted(columns) { $0.labels < $1.labels }
     }
@@ -149,5 +157,28 @@ extension Evaluation {
         samplesRead += memory.samplesRead
         guard Set(result.map(\.labels)).count == result.count else { throw .duplicateLabels }
         return try sorted(result)
+    }
+}
+
+extension Expression {
+    /// Whether the order of the result has a meaning.
+    fileprivate var ordersElements: Bool {
+        switch withoutParentheses {
+        case .call(let call): call.function.definition.ordersElements
+        case .aggregation(let node): node.operation == .topK || node.operation == .bottomK
+        default: false
+        }
+    }
+
+    /// Whether the result has an order of its own or of an operand.
+    fileprivate var hasOrder: Bool {
+        guard valueType == .vector else { return false }
+        return switch withoutParentheses {
+        case .binary(let node):
+            node.left.valueType == node.right.valueType || node.left.hasOrder || node.right.hasOrder
+        case .unary(let node): node.operand.hasOrder
+        case .call(let call): ordersElements || call.arguments.contains(where: \.hasOrder)
+        default: ordersElements
+        }
     }
 }

@@ -54,7 +54,7 @@ final class Evaluation {
         try control.check()
         let mark = budget.current
         recorder?.begin(expression, self)
-        let columns = try vectorNode(expression, grid)
+        let columns = try ordered(operand: try vectorNode(expression, grid), expression)
         recorder?.end(elementCount: columns.count, self)
         let size = columns.reduce(0) { $0 + $1.values.count }
         budget.release(to: mark)

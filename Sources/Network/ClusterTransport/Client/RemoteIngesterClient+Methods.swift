@@ -63,6 +63,17 @@ extension RemoteIngesterClient {
         return time
     }
 
+    public func newestSent(by tenant: TenantID) async throws -> Int64? {
+        let request = SelectRequest(tenant: tenant, matchers: [], range: .all)
+        do {
+            let answer: [String] = try await read(.newestSent, SelectMessage(request))
+            return answer.first.flatMap { Int64($0) }
+        } catch TransportError.notSupported {
+            // An ingester of an earlier version does not know.
+            return nil
+        }
+    }
+
     public func changes(of tenant: TenantID, in range: TimeRange) async throws -> [SampleChange] {
         let request = SelectRequest(tenant: tenant, matchers: [], range: range)
         do {

@@ -104,6 +104,10 @@ public final class RemoteIngesterClient: IngesterClient {
     private func pushThroughOneStream() async -> (opened: Bool, cause: String) {
         // Writes wait for the first attempt, so that it has to fail quickly. Nobody waits for later attempts.
         let isRetry = if case .retrying = pushes.link { true } else { false }
+        var headers = headers
+        if !settings.writesForClients {
+            headers.add(name: IngesterMethod.ownWritesHeader, value: "1")
+        }
         do {
             return try await client.call(.write, headers, isPatient: isRetry) {
                 call in

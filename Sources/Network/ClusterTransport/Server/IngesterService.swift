@@ -48,6 +48,7 @@ struct IngesterService: Sendable {
             call.begin(start, isUrgent: true)
             let receiver = PushReceiver(
                 ingester: ingester,
+                isFromClients: !headers.contains(name: IngesterMethod.ownWritesHeader),
                 executors: executors,
                 maximumConcurrentWrites: settings.maximumConcurrentWrites,
                 draining: draining

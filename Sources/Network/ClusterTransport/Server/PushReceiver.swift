@@ -4,6 +4,8 @@ internal import MetricsModel
 /// The server side of one push stream.
 struct PushReceiver: Sendable {
     let ingester: any IngesterClient
+    /// Whether the samples of the stream come from clients.
+    let isFromClients: Bool
     /// Where the batches of a tenant are stored.
     let executors: @Sendable (TenantID) -> (any TaskExecutor)?
     /// Maximum number of batches of this stream that are processed at the same time; no more are read meanwhile.
@@ -45,11 +47,10 @@ struct PushReceiver: Sendable {
     }
 
     private func reply(to message: PushMessage) async -> PushReply {
+        var batch = message.batch
+        batch.isFromClient = isFromClients
         do {
-            return .answer(
-                sequence: message.sequence,
-                try await ingester.write(message.batch)
-            )
+            return .answer(sequence: message.sequence, try await ingester.write(batch))
         } catch {
             return .failure(sequence: message.sequence, RemoteFailure(error))
         }

@@ -22,4 +22,6 @@ enum Admission {
     case byElection
     /// It comes from the failover buffer, and its replica was elected since; samples up to a time are left out.
     case replay(after: Int64)
+    /// This process has made its samples. They have no HA replica, and do not count against the tenant's rate.
+    case own
 }

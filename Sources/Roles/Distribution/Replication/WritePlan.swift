@@ -56,7 +56,7 @@ struct WritePlan {
         member: Int,
         of destinations: WriteTargets
     ) -> Target {
-        var batch = WriteBatch(tenant: write.tenant)
+        var batch = write.emptyBatch
         batch.fingerprints = write.fingerprints
         batch.sampleEnds = write.sampleEnds
         batch.timestamps = write.timestamps
@@ -150,7 +150,7 @@ struct WritePlan {
             targets.append(
                 Target(
                     member: member,
-                    batch: WriteBatch(tenant: write.tenant),
+                    batch: write.emptyBatch,
                     rows: [],
                     metadataEntries: [],
                     rowsWithKey: []
@@ -243,7 +243,7 @@ extension WritePlan.Target {
     func resend(_ unknownRows: [UInt32], of write: PreparedWrite) -> WritePlan.Target {
         var target = WritePlan.Target(
             member: member,
-            batch: WriteBatch(tenant: batch.tenant),
+            batch: write.emptyBatch,
             rows: [],
             rowsWithKey: []
         )
@@ -298,5 +298,13 @@ extension Fingerprint {
     fileprivate init(metricName: String, seed: TenantSeed) {
         var name = metricName
         self = name.withUTF8 { Fingerprint(seed: seed, key: UnsafeRawBufferPointer($0)) }
+    }
+}
+
+extension PreparedWrite {
+    fileprivate var emptyBatch: WriteBatch {
+        var batch = WriteBatch(tenant: tenant)
+        batch.isFromClient = isFromClient
+        return batch
     }
 }

@@ -17,6 +17,7 @@ extension Distributor {
             now: now,
             maximumLabels: settings.requestLimits.maximumLabels
         )
+        if case .own = admission { preparation.isFromClient = false }
         var masks = try confirmLabels(of: request.scratch, &preparation)
         if limits.blockWrites {
             let count = request.scratch.series.sampleCount
@@ -144,7 +145,7 @@ extension Distributor {
         to preparation: inout WritePreparation
     ) throws(PushError) -> HAStanding {
         let limits = preparation.limits
-        guard let labels = limits.highAvailability, let tracker,
+        guard preparation.isFromClient, let labels = limits.highAvailability, let tracker,
             let claim = try request.scratch.claim(
                 by: labels,
                 tenant: preparation.tenant,
@@ -154,7 +155,7 @@ extension Distributor {
         else { return .stored }
         switch admission {
         case .replay(let time): preparation.supersededTime = time
-        case .byElection:
+        case .byElection, .own:
             let now = preparation.time
             switch tracker.decide(claim, at: now, maximumClusters: labels.maximumClusters) {
             case .accept(let time): preparation.supersededTime = time

@@ -9,6 +9,7 @@ internal import Scheduling
 /// share of the in-flight limit.
 public final class PreparedWrite: Sendable {
     public let tenant: TenantID
+    let isFromClient: Bool
     /// What HA deduplication decided; the columns are empty unless the request is stored.
     let standing: HAStanding
     /// The HA replica that the request comes from, if there is one and the request is stored.
@@ -68,6 +69,7 @@ public final class PreparedWrite: Sendable {
     ) {
         let columns = preparation.columns
         tenant = preparation.tenant
+        isFromClient = preparation.isFromClient
         self.standing = standing
         claim = preparation.claim
         supersededCount = preparation.supersededCount

@@ -27,6 +27,7 @@ struct WritePreparation {
     var takesExemplars = false
     /// What relabelling does to each row; empty without relabelling rules.
     var fates: [RowFate] = []
+    var isFromClient = true
     /// The HA replica that the request comes from; nil if there is none.
     var claim: HAClaim?
     /// The label that is different for each HA replica and is not stored.

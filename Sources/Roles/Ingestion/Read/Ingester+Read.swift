@@ -101,6 +101,10 @@ extension Ingester {
         return newest < .max ? newest + 1 : .max
     }
 
+    public func newestSent(by tenant: TenantID) async throws -> Int64? {
+        try readable(tenant)?.state.withReadLock { $0.recent.newestSent }
+    }
+
     public func changes(of tenant: TenantID, in range: TimeRange) async throws -> [SampleChange] {
         let head = try readable(tenant)
         return [SampleChange(range: .all, number: firstChange)]

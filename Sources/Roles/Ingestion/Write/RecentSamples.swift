@@ -6,15 +6,23 @@ struct RecentSamples {
     /// The timestamp of the newest sample since the start of the process or in its log, in milliseconds since the Unix
     /// epoch; `Int64.min` if there is none.
     private(set) var newest = Int64.min
+    /// See ``Ingester/newestSent(by:)``.
+    private(set) var newestSent: Int64?
     /// When the current span began, in milliseconds since the Unix epoch.
     private var start: Int64 = 0
     private var count = 0
     private var countBefore = 0
 
-    mutating func note(_ stored: Int, newest time: Int64, at now: Int64) {
+    mutating func note(
+        _ stored: Int,
+        newest time: Int64,
+        isFromClient: Bool = true,
+        at now: Int64
+    ) {
         advance(to: now)
         count += stored
         noteNewest(time)
+        if isFromClient { newestSent = min(now, max(newestSent ?? time, time)) }
     }
 
     mutating func noteNewest(_ time: Int64) { newest = max(newest, time) }
