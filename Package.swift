@@ -147,8 +147,8 @@ let roles = layer("Roles") {
     fast(
         "Ruling",
         [
-            "CHashing", "ClusterInterface", "Machine", "MetricsModel", "PromQL", "Telemetry",
-            "YAMLCoding", lifecycle, logging, metrics,
+            "CHashing", "ClusterInterface", "MetricsModel", "PromQL", "Telemetry", "YAMLCoding",
+            lifecycle, logging, metrics,
         ]
     )
     tests(
@@ -176,8 +176,8 @@ let roles = layer("Roles") {
     tests(
         "RulingTests",
         [
-            "ClusterInterface", "EmbeddedStorage", "Machine", "MetricsModel", "PromQL",
-            "QueryScripts", "RuleScripts", "Ruling", "StorageSchema", logging,
+            "AlertSending", "ClusterInterface", "EmbeddedStorage", "Machine", "MetricsModel",
+            "PromQL", "QueryScripts", "RuleScripts", "Ruling", "StorageSchema", logging,
         ]
     )
 }
@@ -268,9 +268,9 @@ let network = layer("Network") {
     plain(
         "AlertSending",
         [
-            "CResolver", "ConfigurationText", "JSONCoding", "Machine", "MetricsModel", "PromQL",
-            "QueryClient", "Ruling", "Telemetry", httpClient, lifecycle, logging, metrics, nioCore,
-            nioHTTP1, nioPosix, nioSSL,
+            "CHashing", "CResolver", "ClusterInterface", "ConfigurationText", "JSONCoding",
+            "Machine", "MetricsModel", "PromQL", "QueryClient", "Ruling", httpClient, lifecycle,
+            logging, nioCore, nioHTTP1, nioPosix, nioSSL,
         ]
     )
     tests(
@@ -295,8 +295,8 @@ let network = layer("Network") {
     tests(
         "AlertSendingTests",
         [
-            "AlertSending", "JSONCoding", "Machine", "MetricsModel", "QueryClient", "RuleScripts",
-            "Ruling", logging,
+            "AlertSending", "ClusterInterface", "JSONCoding", "Machine", "MetricsModel",
+            "QueryClient", "RuleScripts", "Ruling", logging,
         ]
     )
     tests(
@@ -399,11 +399,11 @@ let tools = layer("Tools") {
     plain(
         "Commands",
         [
-            "AccessControl", "Assembly", "BlockInspection", "CapacityPlanning", "ClusterInterface",
-            "Compaction", "ConfigurationText", "Credentials", "Diagnosis", "EmbeddedStorage",
-            "HashRing", "Limits", "Machine", "MetricsModel", "PostgresStorage", "PromQL",
-            "QueryClient", "QueryScripts", "Querying", "RemoteWrite", "RuleScripts", "Ruling",
-            "Services", "Settings", "StorageSchema", argumentParser, logging,
+            "AccessControl", "Assembly", "BlockInspection", "CHashing", "CapacityPlanning",
+            "ClusterInterface", "Compaction", "ConfigurationText", "Credentials", "Diagnosis",
+            "EmbeddedStorage", "HashRing", "Limits", "Machine", "MetricsModel", "PostgresStorage",
+            "PromQL", "QueryClient", "QueryScripts", "Querying", "RemoteWrite", "RuleScripts",
+            "Ruling", "Services", "Settings", "StorageSchema", argumentParser, logging,
         ]
     )
     tests(
@@ -444,8 +444,8 @@ let support = layer("Support", in: "Tests") {
         "ClusterSimulation",
         [
             "ChunkCoding", "ClusterInterface", "ClusterMembership", "Compaction", "Distribution",
-            "HashRing", "Ingestion", "MetricsModel", "PromQL", "Querying", "TestSupport",
-            "WriteAheadLog",
+            "HashRing", "Ingestion", "MetricsModel", "PromQL", "Querying", "Ruling", "Telemetry",
+            "TestSupport", "WriteAheadLog", logging,
         ]
     )
     executable("engram-simulation", ["ClusterSimulation", argumentParser])
@@ -466,8 +466,8 @@ let system = layer("System") {
     tests(
         "IntegrationTests",
         [
-            "AlertSending", "MetricsModel", "RemoteWrite", "engram-main", "engram-distributor",
-            "engram-ingester", "engram-querier",
+            "AlertSending", "ClusterInterface", "MetricsModel", "RemoteWrite", "RuleScripts",
+            "Ruling", "engram-main", "engram-distributor", "engram-ingester", "engram-querier",
         ]
     )
     tests("QueryFuzzingTests", ["MetricsModel", "PromQL", "QueryFuzzing"])

@@ -37,21 +37,20 @@ public struct YAMLReader {
         return root
     }
 
-    /// Reads the first document of a text that may have more.
-    ///
-    /// - Returns: The document, or nil if it is empty or null; and where more than empty documents follow, if they do.
-    public static func firstDocument(
+    /// Reads all documents of a text, except those that are empty or null; the limits are for all together.
+    public static func documents(
         in text: String,
         limits: YAMLLimits = .standard
-    ) throws(YAMLError) -> (root: YAMLNode?, rest: YAMLPosition?) {
+    ) throws(YAMLError) -> [YAMLNode] {
         var reader = YAMLReader(text, limits)
-        let root = try reader.firstDocument()
-        do throws(YAMLError) {
-            try reader.expectEnd()
-            return (root, nil)
-        } catch {
-            return (root, error.position)
+        var roots: [YAMLNode] = []
+        while case .documentStart = try reader.parser.next().kind,
+            let root = try reader.value(depth: 0)?.node
+        {
+            _ = try reader.parser.next()
+            if !root.isNull { roots.append(root) }
         }
+        return roots
     }
 
     private init(_ text: String, _ limits: YAMLLimits) {

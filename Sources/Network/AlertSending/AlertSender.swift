@@ -1,13 +1,17 @@
 package import Logging
-package import MetricsModel
+internal import Machine
+internal import MetricsModel
 package import QueryClient
 package import Ruling
 internal import ServiceLifecycle
 
-/// Sends alerts to Alertmanagers and webhooks, none of which waits for another.
+/// Sends alerts to Alertmanagers and webhooks over HTTP; no receiver and no tenant waits for another.
 package final class AlertSender: Service {
     private let alertmanagers: [AlertmanagerSet]
-    private let webhooks: [(webhook: Webhook, delivery: AlertDelivery)]
+    private let webhooks:
+        [(url: AlertReceiverURL, receiver: AlertReceiver, metrics: DeliveryMetrics)]
+    private let transport: AlertTransport
+    private let lookupInterval: Duration
 
     /// - Parameter externalURL: Where users reach Engram or Grafana.
     package init(
@@ -18,42 +22,36 @@ package final class AlertSender: Service {
         lookupInterval: Duration = .seconds(15),
         logger: Logger
     ) {
-        let credentials = AlertCredentials(settings, logger: logger)
+        transport = AlertTransport(
+            requests: requests,
+            credentials: AlertCredentials(settings, logger: logger),
+            externalURL: externalURL
+        )
+        self.lookupInterval = lookupInterval
         alertmanagers = settings.alertmanagers.map { url in
-            AlertmanagerSet(
-                url,
-                credentials,
-                requests: requests,
-                lookup: lookup,
-                lookupInterval: lookupInterval,
-                logger: logger
-            )
+            AlertmanagerSet(url, requests: requests, lookup: lookup, logger: logger)
         }
         // Webhooks of one server have the same metrics.
-        var deliveries: [ByteString: AlertDelivery] = [:]
-        webhooks = settings.webhooks.map { url in
-            let webhook = Webhook(
+        var shared: [ByteString: DeliveryMetrics] = [:]
+        webhooks = zip(settings.webhooks, settings.webhookIDs).map { url, id in
+            let metrics = shared[bytesOf: url.origin] ?? DeliveryMetrics(("webhook", url.origin))
+            shared[bytesOf: url.origin] = metrics
+            var logger = logger
+            logger[metadataKey: "webhook"] = "\(url.origin)"
+            return (
                 url,
-                externalURL: externalURL,
-                credentials,
-                logger: logger
+                AlertReceiver(webhook: id, metrics: metrics, clock: SystemClock(), logger: logger),
+                metrics
             )
-            let delivery =
-                deliveries[bytesOf: url.origin]
-                ?? AlertDelivery(webhook.name, requests: requests, logger: logger)
-            deliveries[bytesOf: url.origin] = delivery
-            return (webhook, delivery)
         }
     }
+
+    /// Takes the alerts for all receivers.
+    package var sink: any AlertSink { alertmanagers + webhooks.map(\.receiver) as [any AlertSink] }
 
     /// Since when any receiver takes no alerts, in milliseconds since the Unix epoch; nil if all do.
     var failingSince: Int64? {
-        (alertmanagers.map(\.delivery) + webhooks.map(\.delivery)).compactMap(\.failingSince).min()
-    }
-
-    package func send(_ alerts: [AlertNotification], of tenant: TenantID) {
-        for set in alertmanagers { set.add(alerts, of: tenant.name) }
-        for (webhook, _) in webhooks { webhook.add(alerts, of: tenant.name) }
+        (alertmanagers.map(\.metrics) + webhooks.map(\.metrics)).compactMap(\.failingSince).min()
     }
 
     func run() async throws {
@@ -62,9 +60,15 @@ package final class AlertSender: Service {
             try? await gracefulShutdown()
             return
         }
-        await withDiscardingTaskGroup { tasks in
-            for set in alertmanagers { tasks.addTask { await set.run() } }
-            for (webhook, delivery) in webhooks { tasks.addTask { await delivery.run(webhook) } }
+        await withDiscardingTaskGroup { [transport, lookupInterval] tasks in
+            for set in alertmanagers {
+                tasks.addTask { await set.run(by: transport, lookupInterval: lookupInterval) }
+            }
+            for (url, receiver, _) in webhooks {
+                tasks.addTask {
+                    await transport.serve(receiver, at: AlertEndpoint(url: url, isWebhook: true))
+                }
+            }
         }
     }
 }

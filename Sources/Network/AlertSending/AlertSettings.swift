@@ -1,3 +1,5 @@
+internal import CHashing
+
 /// Where alerts go.
 package struct AlertSettings: Sendable, Equatable {
     /// URLs without the path of their API.
@@ -12,4 +14,12 @@ package struct AlertSettings: Sendable, Equatable {
     package var tlsKeyFile = ""
 
     package init() {}
+
+    /// Identify the webhooks in the stored states of alerts, which must not have their secret URLs.
+    package var webhookIDs: [String] {
+        webhooks.map { url in
+            let bytes = Array((url.origin + url.path).utf8)
+            return String(engram_xxh3_64(bytes, bytes.count), radix: 16)
+        }
+    }
 }

@@ -1,6 +1,7 @@
-internal import CoreMetrics
+internal import ClusterInterface
 internal import Logging
 internal import Machine
+internal import MetricsModel
 internal import QueryClient
 internal import Ruling
 internal import ServiceLifecycle
@@ -9,81 +10,87 @@ internal import Synchronization
 /// The Alertmanagers behind one URL.
 ///
 /// Each of their addresses gets all alerts, at its own pace.
-final class AlertmanagerSet: Sendable {
+final class AlertmanagerSet: AlertSink {
+    private typealias Member = (server: FoundServer?, receiver: AlertReceiver)
+
     private struct State {
-        var members: [Alertmanager] = []
-        /// What waits while no address is known.
-        var unsent = AlertQueue()
+        /// Until an address is known, there is one without a server, for which the alerts wait.
+        var members: [Member]
         var isNameUnknown = false
     }
 
     private let url: AlertReceiverURL
-    private let credentials: AlertCredentials
     private let requests: OutgoingRequests
     private let lookup: ServerLookup
-    private let lookupInterval: Duration
+    private let clock = SystemClock()
     private let logger: Logger
-    let delivery: AlertDelivery
-    private let waiting: Gauge
-    private let state = Mutex(State())
+    let metrics: DeliveryMetrics
+    private let state: Mutex<State>
 
-    /// - Parameter lookupInterval: The time between two lookups of the name.
     init(
         _ url: AlertReceiverURL,
-        _ credentials: AlertCredentials,
         requests: OutgoingRequests,
         lookup: ServerLookup,
-        lookupInterval: Duration,
         logger: Logger
     ) {
         self.url = url
-        self.credentials = credentials
         self.requests = requests
         self.lookup = lookup
-        self.lookupInterval = lookupInterval
+        var logger = logger
+        logger[metadataKey: "alertmanager"] = "\(url)"
         self.logger = logger
-        let name = ("alertmanager", "\(url)")
-        delivery = AlertDelivery(name, requests: requests, logger: logger)
-        waiting = AlertDelivery.waitingGauge(name)
+        metrics = DeliveryMetrics(("alertmanager", "\(url)"))
+        state = Mutex(
+            State(members: [(nil, AlertReceiver(metrics: metrics, clock: clock, logger: logger))])
+        )
     }
 
-    func add(_ alerts: [AlertNotification], of tenant: String) {
-        state.withLock { state in
-            for member in state.members { member.add(alerts, of: tenant) }
-            if state.members.isEmpty { state.unsent.add(alerts, of: tenant) }
-        }
+    func send(_ alerts: [AlertNotification], of group: RuleGroupKey) {
+        withReceivers { $0.send(alerts, of: group) }
     }
 
-    func run() async {
+    func forget(_ groups: Set<RuleGroupKey>) { withReceivers { $0.forget(groups) } }
+
+    func takeReceipts() -> [AlertReceipt] { [] }
+
+    func deliveryError(of tenant: TenantID) -> String? {
+        withReceivers { $0.deliveryError(of: tenant) }
+    }
+
+    /// The Alertmanagers are not replaced during the call.
+    private func withReceivers<Value: Sendable>(_ body: ([any AlertSink]) -> Value) -> Value {
+        state.withLock { body($0.members.map(\.receiver)) }
+    }
+
+    /// - Parameter lookupInterval: The time between two lookups of the name.
+    func run(by transport: AlertTransport, lookupInterval: Duration) async {
         await withDiscardingTaskGroup { tasks in
-            var nextLookup = ContinuousClock.now
-            while !Task.isShuttingDownGracefully, !Task.isCancelled {
-                if ContinuousClock.now >= nextLookup {
-                    for member in await newMembers() {
-                        tasks.addTask { await self.delivery.run(member) }
+            var isFirst = true
+            repeat {
+                do {
+                    for (server, receiver) in try await newMembers() {
+                        let endpoint = AlertEndpoint(url: url, server: server)
+                        tasks.addTask { await transport.serve(receiver, at: endpoint) }
                     }
-                    nextLookup = ContinuousClock.now + lookupInterval
+                } catch  where isFirst {
+                    // So the alerts count as not delivered.
+                    for (_, unknown) in state.withLock({ $0.members }) {
+                        tasks.addTask { await unknown.run { _, _ in throw error } }
+                    }
+                } catch {
+                    // The last addresses stay in use.
                 }
-                waiting.record(waitingCount)
-                // Without an address no request is made that could fail.
-                let isStuck = state.withLock { $0.isNameUnknown && $0.unsent.count > 0 }
-                delivery.note(self, failingSince: isStuck ? SystemClock.now() : nil)
-                await AlertDelivery.pause(.milliseconds(250))
-            }
-        }
-        waiting.record(waitingCount)
-    }
-
-    private var waitingCount: Int {
-        state.withLock { state in
-            state.members.reduce(state.unsent.count) { $0 + $1.waiting.count }
+                isFirst = false
+            } while (try? await cancelWhenGracefulShutdown {
+                try await self.clock.sleep(lookupInterval)
+            }) != nil
         }
     }
 
     /// Looks the name up, and dismisses Alertmanagers that are no longer behind it.
     ///
     /// - Returns: Those that are new.
-    private func newMembers() async -> [Alertmanager] {
+    private func newMembers() async throws -> [Member] {
         do {
             let found = try await cancelWhenGracefulShutdown { try await self.servers() }
             return state.withLock { state in
@@ -91,17 +98,14 @@ final class AlertmanagerSet: Sendable {
                 return replaceMembers(by: found, &state)
             }
         } catch {
-            let wasUnknown = state.withLock { state in
-                defer { state.isNameUnknown = true }
-                return state.isNameUnknown
-            }
+            let wasUnknown = state.withLock { exchange(&$0.isNameUnknown, with: true) }
             if !wasUnknown, !(error is CancellationError) {
                 logger.warning(
                     "Alertmanagers are not found by their name, the last addresses stay in use",
-                    metadata: ["alertmanager": "\(url)", "error": "\(error)"]
+                    metadata: ["error": "\(error)"]
                 )
             }
-            return []
+            throw error
         }
     }
 
@@ -117,7 +121,7 @@ final class AlertmanagerSet: Sendable {
             let direct = try await lookup.servers(of: url).filter { !isProxied($0) }
             return direct.isEmpty ? [byName] : direct
         } catch is LookupFailure {
-            let known = state.withLock { $0.members.map(\.server) }
+            let known = state.withLock { $0.members.compactMap(\.server) }
             return known.isEmpty ? [byName] : known
         }
     }
@@ -135,18 +139,22 @@ final class AlertmanagerSet: Sendable {
         }
     }
 
-    private func replaceMembers(by found: [FoundServer], _ state: inout State) -> [Alertmanager] {
-        let gone = state.members.filter { !found.contains($0.server) }
-        let known = Set(state.members.map(\.server))
+    private func replaceMembers(by found: [FoundServer], _ state: inout State) -> [Member] {
+        func stays(_ member: Member) -> Bool { member.server.map(found.contains) ?? false }
+        let gone = state.members.filter { !stays($0) }.map(\.receiver)
+        for receiver in gone { receiver.leave() }
         // An Alertmanager that comes back with another address gets what waited for it.
-        let queue = gone.map(\.waiting).max { $0.count < $1.count } ?? state.unsent
-        for member in gone { member.leave() }
-        let new = Set(found).subtracting(known).map { server in
-            Alertmanager(server, of: url, credentials, queue: queue, logger: logger)
+        let former = gone.max { $0.count < $1.count }
+        var known = Set(state.members.compactMap(\.server))
+        let new = found.filter { known.insert($0).inserted }.map { server -> Member in
+            var logger = logger
+            logger[metadataKey: "address"] = "\(server.address ?? server.host)"
+            return (
+                server,
+                AlertReceiver(replacing: former, metrics: metrics, clock: clock, logger: logger)
+            )
         }
-        state.members.removeAll(where: \.isGone)
-        state.members += new
-        state.unsent = AlertQueue()
+        state.members = state.members.filter(stays) + new
         return new
     }
 }

@@ -1,31 +1,35 @@
 internal import JSONCoding
+internal import MetricsModel
 internal import PromQL
 internal import Ruling
 
 /// A message of Alertmanager's webhooks, version 4.
 struct WebhookContent {
-    let message: WebhookQueue.Message
+    let batch: AlertBatch
+    let tenant: TenantID
     let externalURL: String
 
     var json: JSON {
-        let alerts = message.alerts
+        let alerts = batch.alerts
         return [
             "alerts": alerts.map(Self.json),
             "commonAnnotations": Self.common(alerts.map(\.annotations)),
             "commonLabels": Self.common(alerts.map(\.labels)),
             "externalURL": externalURL,
             "groupKey": groupKey,
-            "groupLabels": ["alertname": message.rule] as JSON,
+            "groupLabels": ["alertname": rule] as JSON,
             "receiver": "engram",
             "status": Self.status(isResolved: alerts.allSatisfy(\.isResolved)),
-            "truncatedAlerts": message.truncatedCount,
+            "truncatedAlerts": batch.truncatedCount,
             "version": "4",
         ]
     }
 
+    private var rule: String { batch.alerts.first?.labels["alertname"] ?? "" }
+
     /// The same in all messages about a rule of a tenant.
     private var groupKey: String {
-        "{tenant=\(QuotedText.quote(message.tenant))}:{alertname=\(QuotedText.quote(message.rule))}"
+        "{tenant=\(QuotedText.quote(tenant.name))}:{alertname=\(QuotedText.quote(rule))}"
     }
 
     private static func json(_ alert: AlertNotification) -> JSON {

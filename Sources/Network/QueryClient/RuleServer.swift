@@ -18,9 +18,9 @@ public struct RuleServer: Sendable {
         self.server = server
     }
 
-    /// All groups by namespace, as YAML.
+    /// All groups by namespace, as YAML, but those of the folder of the server.
     public func groups(environment: [String: String]) async throws -> String {
-        try await send(.GET, "", nil, environment)
+        try await send(.GET, "?source=api", nil, environment)
     }
 
     /// Creates or replaces a group.

@@ -26,7 +26,13 @@ package struct SingleNode: Sendable {
     private let record: SingleLogRecord
 
     /// Opens the log, and locks the data directory for this process.
-    package init(_ builder: RoleBuilder, readiness: Readiness) throws {
+    ///
+    /// - Parameter deletionCopy: nil if no query is answered without the store.
+    package init(
+        _ builder: RoleBuilder,
+        readiness: Readiness,
+        deletionCopy: DeletionCopy? = nil
+    ) throws {
         let node = try builder.ingesterNode { nil }
         self.node = node
         local = LocalIngester(node.ingester, instance: builder.settings.instanceID)
@@ -38,7 +44,7 @@ package struct SingleNode: Sendable {
         self.distributor = distributor
         writer = builder.writer(through: distributor)
         let losses = builder.lossWatch(hasIngester: true)
-        querier = try builder.querier(local, losses: losses)
+        querier = try builder.querier(local, losses: losses, deletionCopy: deletionCopy)
         let compaction = builder.compaction(local)
         compactor = compaction.compactor
         services =

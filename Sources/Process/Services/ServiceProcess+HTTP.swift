@@ -37,7 +37,7 @@ extension ServiceProcess {
     func addQueries(
         to parts: inout HTTPServer.Parts,
         _ querier: Querier,
-        _ rules: StoredRules,
+        _ rules: RuleSources,
         _ ruler: Ruler?
     ) {
         let query = QueryAPI(

@@ -29,14 +29,14 @@ extension ServiceProcess {
             let copy = DeletionCopy()
             services.append(builder.refreshing(copy))
             let querier = try builder.querier(ring.watch, losses: losses, deletionCopy: copy)
-            let stored = storedRules()
+            let sources = try ruleSources()
             var ruler: Ruler?
             if evaluates {
-                let own = try sharedRuler(querier, ring.targets, stored)
+                let own = sharedRuler(querier, ring.targets, sources)
                 (ruler, rules) = (own.0, own.1)
             }
             if answers {
-                addQueries(to: &parts, querier, stored, ruler)
+                addQueries(to: &parts, querier, sources, ruler)
                 parts.statistics = statisticsAPI(ring.watch)
             }
         }

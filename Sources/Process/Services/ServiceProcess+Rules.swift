@@ -21,11 +21,22 @@ extension ServiceProcess {
             let own = limits.limits(for: tenant).externalLabels.pairs.map { ($0.name, $0.value) }
             return TextMap(common + own)
         }
+        ruling.webhooks = settings.alerts.webhookIDs
         return ruling
     }
 
-    func storedRules() -> StoredRules {
-        StoredRules(store: store.kind, logger: logger)
+    func ruleSources() throws -> RuleSources {
+        let (path, tenant) = (settings.rules.directory, try TenantID(settings.auth.noneTenant))
+        let folder =
+            path.isEmpty
+            ? nil
+            : RuleFolder(
+                path: path,
+                tenant: tenant,
+                uptime: { SystemClock().uptime },
+                logger: logger
+            )
+        return RuleSources(store: store.kind, folder: folder, logger: logger)
     }
 
     /// Adds the APIs of rules.
@@ -33,11 +44,11 @@ extension ServiceProcess {
     /// - Parameter ruler: nil if only other processes evaluate rules.
     func addRules(
         to parts: inout HTTPServer.Parts,
-        _ stored: StoredRules,
+        _ sources: RuleSources,
         _ ruler: Ruler?
     ) {
         let rules = TenantRules(
-            stored: stored,
+            sources: sources,
             store: store.kind,
             ruler: ruler,
             settings: ruling,
@@ -47,12 +58,13 @@ extension ServiceProcess {
         parts.ruleConfiguration = RuleConfigurationAPI(
             store: store.kind,
             limits: limits.table,
-            onChange: stored.poll
+            folderGroups: sources.folderGroups,
+            onChange: sources.poll
         )
         parts.query?.canEditRules = true
         parts.deletions?.willDeleteTenant = { [store] tenant in
             try await store.kind.deleteRuleGroups(of: tenant)
-            await stored.poll()
+            await sources.poll()
         }
     }
 
@@ -62,9 +74,9 @@ extension ServiceProcess {
     func ruler(
         _ querier: Querier,
         _ writer: some SampleWriter,
-        _ stored: StoredRules,
+        _ sources: RuleSources,
         leases: WorkerLeases? = nil
-    ) throws -> (Ruler, [any Service]) {
+    ) -> (Ruler, [any Service]) {
         let sender = AlertSender(
             settings.alerts,
             externalURL: settings.ruling.externalURL,
@@ -76,24 +88,19 @@ extension ServiceProcess {
                 writer: writer,
                 settings: ruling,
                 limits: limits.table,
-                clock: SystemClock.seconds,
-                isTemporary: Self.isTemporary
+                clock: SystemClock.seconds
             ),
             store: store.kind,
             deletions: store.kind,
             leases: leases,
+            sink: sender.sink,
             logger: logger
-        ) { tenant, alerts in
-            sender.send(alerts, of: tenant)
-        }
-        let folder = settings.rules.directory
-        let tenant = try TenantID(settings.auth.noneTenant)
+        )
         let service = RulerService(
             ruler: ruler,
-            folder: folder.isEmpty
-                ? nil : RuleFolder(path: folder, tenant: tenant, logger: logger),
-            stored: stored,
+            sources: sources,
             readiness: readiness,
+            clock: SystemClock(),
             logger: logger
         )
         return (ruler, [sender, service])
@@ -103,8 +110,8 @@ extension ServiceProcess {
     func sharedRuler(
         _ querier: Querier,
         _ targets: TenantTargets,
-        _ stored: StoredRules
-    ) throws -> (Ruler, [any Service]) {
+        _ sources: RuleSources
+    ) -> (Ruler, [any Service]) {
         let (writer, drain) = builder.writer(to: targets)
         let address = settings.http.listen.reachable().description
         let leases = WorkerLeases(
@@ -113,18 +120,7 @@ extension ServiceProcess {
             store: store.kind,
             clock: { SystemClock().uptime }
         )
-        let (ruler, services) = try ruler(querier, writer, stored, leases: leases)
+        let (ruler, services) = ruler(querier, writer, sources, leases: leases)
         return (ruler, [drain] + services)
-    }
-
-    /// Whether a rule can succeed later because the cluster did not answer.
-    private static func isTemporary(_ error: any Error) -> Bool {
-        switch error {
-        case QueryError.unavailable, QueryError.storeAway, QueryError.tooManyWaiting,
-            QueryError.cancelled:
-            true
-        case let error as PushError: error.retryAfterSeconds != nil
-        default: error is CancellationError
-        }
     }
 }

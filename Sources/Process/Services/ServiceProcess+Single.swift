@@ -5,6 +5,7 @@ internal import Machine
 internal import MetricsModel
 internal import PostgresStorage
 internal import PrometheusAPI
+internal import Querying
 internal import ServiceLifecycle
 internal import Settings
 internal import Telemetry
@@ -12,22 +13,25 @@ internal import Telemetry
 extension ServiceProcess {
     /// Runs `engram`, which has all roles.
     func runSingle(after shared: [any Service]) async throws -> ExitCode {
-        let node = try SingleNode(builder, readiness: readiness)
+        // A database of its own can be away while this process runs.
+        let copy = store.failover == nil ? nil : DeletionCopy()
+        let node = try SingleNode(builder, readiness: readiness, deletionCopy: copy)
         store.failover?.wait(until: node.hasChecked)
         telemetry.registry.addCollector(node.ingester.collectMetrics)
         telemetry.registry.addCollector(node.distributor.collectMetrics)
-        let stored = storedRules()
-        let (ruler, rules) = try ruler(node.querier, node.writer, stored)
+        let sources = try ruleSources()
+        let (ruler, rules) = ruler(node.querier, node.writer, sources)
 
         var parts = parts(title: "Engram")
         addWrites(to: &parts, node.distributor)
-        addQueries(to: &parts, node.querier, stored, ruler)
+        addQueries(to: &parts, node.querier, sources, ruler)
         parts.ingester = IngesterAPI(ingester: node.ingester, control: nil)
         parts.ring = RingAPI(members: { [node.member] }, forget: nil, now: SystemClock.now)
         parts.statistics = TenantStatisticsAPI(replicationFactor: 1, statistics: node.statistics)
         parts.compactor = CompactorAPI { node.compactor.status }
 
         var services = shared + node.services
+        if let copy { services.append(builder.refreshing(copy)) }
         if settings.telemetry.selfMonitoringInterval > .zero {
             services.append(
                 SelfMonitoring(

@@ -1,18 +1,32 @@
 internal import Foundation
+internal import Glibc
 internal import MetricsModel
 
 /// Files that people write and commands read.
 enum TextFile {
+    /// The most bytes of a file; a pipe may never end.
+    private static let maximumSize = 1 << 30
+
+    /// - Parameter path: It may be a pipe; `-` is the standard input.
     /// - Throws: The cause, without the path.
     static func read(_ path: String) throws(CommandFailure) -> String {
-        guard access(path, R_OK) == 0 else {
-            throw CommandFailure(String(cString: strerror(errno)).lowercased())
+        let file = path == "-" ? dup(STDIN_FILENO) : open(path, O_RDONLY | O_CLOEXEC)
+        guard file >= 0 else { throw lastFailure }
+        defer { close(file) }
+        var bytes: [UInt8] = []
+        var buffer = [UInt8](repeating: 0, count: 1 << 16)
+        while case let count = Glibc.read(file, &buffer, buffer.count), count != 0 {
+            guard count > 0 || errno == EINTR else { throw lastFailure }
+            bytes += buffer.prefix(max(0, count))
+            guard bytes.count <= maximumSize else {
+                throw CommandFailure("it has more than \(maximumSize) bytes")
+            }
         }
-        do {
-            return try FileText.decode([UInt8](Data(contentsOf: URL(fileURLWithPath: path))))
-        } catch {
-            throw CommandFailure("\(error)")
-        }
+        do { return try FileText.decode(bytes) } catch { throw CommandFailure("\(error)") }
+    }
+
+    private static var lastFailure: CommandFailure {
+        CommandFailure(String(cString: strerror(errno)).lowercased())
     }
 
     /// The access token in a file.

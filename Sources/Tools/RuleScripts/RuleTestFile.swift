@@ -33,6 +33,9 @@ package struct RuleTestFile: Sendable {
         ruleFiles = try fields.list("rule_files", TestFields.text)
         evaluationInterval = try fields.duration("evaluation_interval")
         groupOrder = try fields.list("group_eval_order", TestFields.text).map { ByteString($0) }
+        guard Set(groupOrder).count == groupOrder.count else {
+            throw RuleFileError("group_eval_order has a name twice", at: root.position)
+        }
         tests = try fields.list("tests", Test.init)
     }
 

@@ -1,5 +1,5 @@
 internal import ClusterInterface
-internal import MetricsModel
+package import MetricsModel
 internal import PromQL
 internal import QueryScripts
 package import Ruling
@@ -9,8 +9,6 @@ package struct RuleTestRun {
     /// A label or an annotation.
     private typealias Field = (key: ByteString, value: String)
 
-    /// The longest virtual time of a test: a year.
-    private static let maximumTime: Int64 = 365 * 86_400_000
     /// The most evaluations of all groups in a test.
     private static let maximumEvaluationCount: Int64 = 1_000_000
 
@@ -27,6 +25,15 @@ package struct RuleTestRun {
             }
             return (places[0], left.offset) < (places[1], right.offset)
         }.map(\.element)
+    }
+
+    /// The names in checks that no alerting rule has; such an alert never fires.
+    package var unknownAlerts: [ByteString] {
+        let known = groups.flatMap(\.rules).filter { $0.kind == .alerting }.map {
+            ByteString($0.name)
+        }
+        return Set(file.tests.flatMap(\.alertChecks).map { ByteString($0.name) }).subtracting(known)
+            .sorted()
     }
 
     /// - Returns: What was different from what the tests expect, one text for each check; and the number of checks.
@@ -46,12 +53,14 @@ package struct RuleTestRun {
     }
 
     private func run(_ test: RuleTestFile.Test) async throws -> [String] {
-        let interval = max(1, file.evaluationInterval ?? 60_000)
-        let step = test.interval ?? interval
+        // As in promtool, 0 is the default.
+        let interval = file.evaluationInterval.flatMap { $0 > 0 ? $0 : nil } ?? 60_000
+        let step = test.interval.flatMap { $0 > 0 ? $0 : nil } ?? interval
         let tenant = MemoryTenant(
             try test.series.map {
                 try SeriesNotation.series($0.series, $0.values, from: test.start, step: step)
-            }
+            },
+            subqueryStep: interval
         )
         var settings = RulingSettings()
         let externalLabels = TextMap(test.externalLabels.map { ($0.key.string, $0.value) })
@@ -72,9 +81,10 @@ package struct RuleTestRun {
             test.alertChecks.map(\.time)
             + test.expressionChecks.map(\.time)
         let end = times.max() ?? 0
-        guard end <= Self.maximumTime, end / interval <= Self.maximumEvaluationCount else {
+        guard end / interval <= Self.maximumEvaluationCount else {
             return [
-                "the last check is at \(DurationText.text(milliseconds: end)), which is too late"
+                "the last check is at \(DurationText.text(milliseconds: end)), after more than "
+                    + "\(Self.maximumEvaluationCount) evaluations; raise evaluation_interval"
             ]
         }
         var failures: [String] = []
@@ -110,7 +120,6 @@ package struct RuleTestRun {
         let rules = zip(groups, states).flatMap { zip($0.rules, $1.rules) }
             .filter { $0.0.kind == .alerting && ByteString($0.0.name) == ByteString(check.name) }
         let time = DurationText.text(milliseconds: check.time)
-        guard !rules.isEmpty else { return ["there is no alert \(check.name)"] }
         let found = rules.flatMap(\.1.alerts.active).filter { $0.state == .firing }.map { alert in
             Self.text(
                 alert.labels.pairs.map { (ByteString($0.name), $0.value) },
@@ -118,7 +127,7 @@ package struct RuleTestRun {
             )
         }
         let expected = check.alerts.map { alert in
-            let labels = alert.labels.merging(["alertname": check.name]) { own, _ in own }
+            let labels = alert.labels.merging(["alertname": check.name]) { _, name in name }
             // A label with an empty value is no label.
             return Self.text(
                 labels.filter { !$0.value.isEmpty }.map { $0 },

@@ -93,14 +93,16 @@ import YAMLCoding
 
     @Test func `empty documents may follow the first one`() throws {
         #expect(try read("---\na: 100%TAG x\n---\n# nothing\n---\n")["a"]?.text == "100%TAG x")
-        #expect(try YAMLReader.firstDocument(in: "a: 1\n---\n").rest == nil)
     }
 
-    @Test(arguments: ["b: 2", "[broken", "'open"])
-    func `the first document is read whatever follows it`(second: String) throws {
-        let (root, rest) = try YAMLReader.firstDocument(in: "a: 1\n---\n" + second)
-        #expect(root?["a"]?.integer == 1)
-        #expect(try #require(rest).line >= 2)
+    @Test func `all documents are read but the empty ones, within one limit`() throws {
+        let roots = try YAMLReader.documents(in: "---\n---\na: 1\n---\n~\n...\n---\na: 2\n---\n")
+        #expect(roots.map { $0["a"]?.integer } == [1, 2])
+        #expect(throws: YAMLError.self) { try YAMLReader.documents(in: "a: 1\n---\n[broken") }
+        let limits = YAMLLimits(maximumNodeCount: 5, maximumRepeatedSize: 0)
+        #expect(throws: YAMLError.self) {
+            try YAMLReader.documents(in: "a: 1\n---\nb: 2", limits: limits)
+        }
     }
 
     @Test(arguments: [("[", "]"), ("{<<: [", "]}")])

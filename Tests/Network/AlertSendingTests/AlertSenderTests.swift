@@ -1,3 +1,4 @@
+import ClusterInterface
 import Foundation
 import JSONCoding
 import Logging
@@ -12,6 +13,9 @@ import Testing
 @testable import AlertSending
 
 @Suite(.timeLimit(.minutes(2))) struct AlertSenderTests {
+    /// The year 2100, so that no alert is too old to be sent.
+    private static let start: Int64 = 4_102_444_800_000
+
     private static func wait(_ condition: () -> Bool) async throws {
         while !condition() { try await Task.sleep(for: .milliseconds(10)) }
     }
@@ -21,7 +25,10 @@ import Testing
         private let group: RuleGroup
         private var state = GroupState()
 
-        init() throws {
+        private var settings = RulingSettings()
+
+        init(to receivers: AlertSettings = AlertSettings()) throws {
+            settings.webhooks = receivers.webhookIDs
             let yaml =
                 "groups: [{name: g, rules: [{alert: A, expr: 'vector(1) unless done', "
                 + "labels: {a: b}}]}]"
@@ -45,7 +52,7 @@ import Testing
             return try await GroupEvaluator(
                 evaluator: tenant,
                 writer: tenant,
-                settings: RulingSettings(),
+                settings: settings,
                 clock: { 0 }
             ).evaluate(group, of: .anonymous, &state, at: time)
         }
@@ -90,14 +97,14 @@ import Testing
             "http://user:secret@localhost:\(healthy.port)/am/"
         )
         var rule = try FiringRule()
-        let alerts = try await rule.evaluate(at: 1500)
+        let alerts = try await rule.evaluate(at: Self.start + 1500)
         try await withSender(settings) { sender in
-            sender.send(alerts, of: .anonymous)
+            sender.sink.send(alerts, of: .example)
             try await Self.wait { healthy.requests == 1 && away.requests >= 2 }
             let body = healthy.lastBody
             for part in [
-                #""alertname":"A""#, #""a":"b""#, #""startsAt":"1970-01-01T00:00:01.500Z""#,
-                #""endsAt":"1970-01-01T00:04:01.500Z""#,
+                #""alertname":"A""#, #""a":"b""#, #""startsAt":"2100-01-01T00:00:01.500Z""#,
+                #""endsAt":"2100-01-01T00:04:01.500Z""#,
             ] {
                 #expect(body.contains(part), "\(body)")
             }
@@ -116,16 +123,16 @@ import Testing
         let lookup = ServerLookup(nameServerPort: UInt16(names.port))
         var rule = try FiringRule()
         try await withSender(settings, lookup: lookup) { sender in
-            sender.send(try await rule.evaluate(at: 0), of: .anonymous)
+            sender.sink.send(try await rule.evaluate(at: Self.start), of: .example)
             try await Self.wait { servers.map(\.requests) == [1, 1, 0] }
             names.setServers([])
             // Longer than several lookups.
             try await Task.sleep(for: .milliseconds(500))
-            sender.send(try await rule.evaluate(at: 100_000), of: .anonymous)
+            sender.sink.send(try await rule.evaluate(at: Self.start + 100_000), of: .example)
             try await Self.wait { servers.map(\.requests) == [2, 2, 0] }
             // What the second one has not taken is for the server that comes in its place.
             servers[1].answer("", status: 503)
-            sender.send(try await rule.evaluate(at: 200_000), of: .anonymous)
+            sender.sink.send(try await rule.evaluate(at: Self.start + 200_000), of: .example)
             try await Self.wait { servers[0].requests == 3 && servers[1].requests > 2 }
             names.setServers([servers[0].port, servers[2].port])
             try await Self.wait { servers[2].requests > 0 }
@@ -140,7 +147,7 @@ import Testing
         let lookup = ServerLookup(nameServerPort: UInt16(names.port))
         var rule = try FiringRule()
         try await withSender(settings, lookup: lookup) { sender in
-            sender.send(try await rule.evaluate(at: 0), of: .anonymous)
+            sender.sink.send(try await rule.evaluate(at: Self.start), of: .example)
             try await Self.wait { sender.failingSince != nil }
             #expect(server.requests == 0)
             names.setServers([server.port])
@@ -167,7 +174,10 @@ import Testing
                 } else {
                     try FileManager.default.removeItem(at: file)
                 }
-                sender.send(try await rule.evaluate(at: Int64(index) * 100_000), of: .anonymous)
+                sender.sink.send(
+                    try await rule.evaluate(at: Self.start + Int64(index) * 100_000),
+                    of: .example
+                )
                 try await Self.wait { server.requests == index + 1 }
                 let token = index == 0 ? "first" : "second"
                 #expect(server.lastHeaders["authorization"] == "Bearer \(token)")
@@ -190,12 +200,12 @@ import Testing
             silenceLimit: .seconds(600),
             timeLimit: .seconds(600)
         )
-        var rule = try FiringRule()
+        var rule = try FiringRule(to: settings)
         try await withSender(settings, requests: patient) { sender in
             let now = SystemClock.now()
-            sender.send(try await rule.evaluate(at: now), of: .anonymous)
+            sender.sink.send(try await rule.evaluate(at: now), of: .example)
             try await Self.wait { server.requests == 1 }
-            sender.send(try await rule.evaluate(at: now + 1000, isDone: true), of: .anonymous)
+            sender.sink.send(try await rule.evaluate(at: now + 1000, isDone: true), of: .example)
             try await Self.wait { server.requests == 2 }
             #expect(sender.failingSince == nil)
         }
@@ -210,7 +220,7 @@ import Testing
         let hasty = OutgoingRequests(environment: [:], silenceLimit: .seconds(1))
         var rule = try FiringRule()
         try await withSender(settings, requests: hasty) { sender in
-            sender.send(try await rule.evaluate(at: SystemClock.now()), of: .anonymous)
+            sender.sink.send(try await rule.evaluate(at: SystemClock.now()), of: .example)
             try await Self.wait { server.requests >= 2 && sender.failingSince != nil }
         }
     }
@@ -223,7 +233,7 @@ import Testing
         var rule = try FiringRule()
         try await withSender(settings(isWebhook: isWebhook, "http://127.0.0.1:\(server.port)")) {
             sender in
-            sender.send(try await rule.evaluate(at: SystemClock.now()), of: .anonymous)
+            sender.sink.send(try await rule.evaluate(at: SystemClock.now()), of: .example)
             try await Self.wait { sender.failingSince != nil }
             let (since, count) = (sender.failingSince, server.requests)
             try await Self.wait { server.requests > count + 1 }
@@ -231,6 +241,23 @@ import Testing
             #expect(server.lastHeaders["user-agent"] == "engram/\(BuildInformation.version)")
             server.answer("", status: 200)
             try await Self.wait { sender.failingSince == nil }
+        }
+    }
+
+    @Test(arguments: [false, true], [302, 307, 413])
+    func `an alert that is redirected or too large counts as not delivered`(
+        isWebhook: Bool,
+        status: Int
+    ) async throws {
+        let server = try DocumentServer("")
+        server.answer("", status: status)
+        var rule = try FiringRule()
+        try await withSender(settings(isWebhook: isWebhook, "http://127.0.0.1:\(server.port)")) {
+            sender in
+            sender.sink.send(try await rule.evaluate(at: SystemClock.now()), of: .example)
+            try await Self.wait { sender.sink.deliveryError(of: .anonymous) != nil }
+            let ending = status == 413 ? "because they were refused" : "status \(status)"
+            #expect(sender.sink.deliveryError(of: .anonymous)?.hasSuffix(ending) == true)
         }
     }
 
@@ -245,7 +272,7 @@ import Testing
         // Only the proxy knows the name.
         let lookup = ServerLookup { _ in throw LookupFailure(description: "no such host") }
         try await withSender(settings, requests: requests, lookup: lookup) { sender in
-            sender.send(try await rule.evaluate(at: SystemClock.now()), of: .anonymous)
+            sender.sink.send(try await rule.evaluate(at: SystemClock.now()), of: .example)
             try await Self.wait { proxy.requests > 0 }
             #expect(proxy.lastHeaders["host"]?.hasPrefix("receiver.test") == true)
         }
@@ -263,7 +290,7 @@ import Testing
             requests: OutgoingRequests(environment: environment),
             lookup: ServerLookup { _ in ["127.0.0.1"] }
         ) { sender in
-            sender.send(try await rule.evaluate(at: 0), of: .anonymous)
+            sender.sink.send(try await rule.evaluate(at: Self.start), of: .example)
             try await Self.wait { server.requests == 1 }
             #expect(proxy.requests == 0)
         }
@@ -281,23 +308,27 @@ import Testing
         var settings = AlertSettings()
         let url = try #require(AlertReceiverURL("http://127.0.0.1:\(server.port)/hook?key=1"))
         settings.webhooks = [url]
-        var rule = try FiringRule()
+        var rule = try FiringRule(to: settings)
         try await withSender(settings) { sender in
             let now = SystemClock.now()
-            sender.send(try await rule.evaluate(at: now), of: .anonymous)
+            sender.sink.send(try await rule.evaluate(at: now), of: .example)
             try await Self.wait { server.requests >= 2 }
             let before = server.answer("", status: 200)
             try await Self.wait { server.requests > before }
             #expect(server.lastBody.contains(#""status":"firing""#))
             // The same alert again, and then its end.
             let count = server.requests
-            sender.send(try await rule.evaluate(at: now + 100_000), of: .anonymous)
+            sender.sink.send(try await rule.evaluate(at: now + 100_000), of: .example)
             try await Task.sleep(for: .milliseconds(300))
             #expect(server.requests == count)
-            sender.send(try await rule.evaluate(at: now + 160_000, isDone: true), of: .anonymous)
+            sender.sink.send(try await rule.evaluate(at: now + 160_000, isDone: true), of: .example)
             try await Self.wait { server.requests == count + 1 }
             #expect(server.lastBody.contains(#""status":"resolved""#))
             #expect(server.lastHeaders["x-scope-orgid"] == "anonymous")
         }
     }
+}
+
+extension RuleGroupKey {
+    fileprivate static let example = RuleGroupKey(tenant: .anonymous, namespace: "n", name: "g")
 }

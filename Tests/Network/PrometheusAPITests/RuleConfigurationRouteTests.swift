@@ -10,15 +10,24 @@ import Testing
 @Suite struct RuleConfigurationRouteTests {
     private func serve(
         limits: TenantLimits = TenantLimits(),
+        folder: String? = nil,
         _ body: @Sendable @escaping (Client) async throws -> Void
     ) async throws {
         try await TemporaryStore.with { store in
             let api = RuleConfigurationAPI(
                 store: store,
                 limits: LimitsTable(defaults: limits),
+                folderGroups: { [folder] tenant in
+                    folder.map { [RuleGroupKey(tenant: tenant, namespace: "a.yml", name: "g"): $0] }
+                        ?? [:]
+                },
                 onChange: {}
             )
-            try await Client.serve(api.routes, authentication: .header, body)
+            try await Client.serve(
+                api.routes(beside: RulesAPI { _ in [] }),
+                authentication: .header,
+                body
+            )
         }
     }
 
@@ -92,6 +101,76 @@ import Testing
             let none = try await client.send(.delete, Self.base + "/ns", tenant: "red")
             #expect(none.status == 404 && none.body == "group namespace does not exist\n")
             #expect(try await client.get(Self.base + "/ns", tenant: "red").body == "{}\n")
+        }
+    }
+
+    @Test(arguments: ["/prometheus", "/api/prom", ""])
+    func `groups of the folder are listed below every prefix, and cannot be changed`(
+        prefix: String
+    ) async throws {
+        let group = "{name: g, rules: [{record: a, expr: up}]}"
+        try await serve(folder: group) { client in
+            let base = prefix + "/config/v1/rules"
+            for path in ["", "/a.yml", "/a.yml/g"] {
+                #expect(try await client.get(base + path, tenant: "red").body.contains("record: a"))
+            }
+            #expect(try await client.get(base + "?source=api", tenant: "red").body == "{}\n")
+            let answers = [
+                try await post(client, group, to: base + "/a.yml"),
+                try await client.send(.delete, base + "/a.yml/g", tenant: "red"),
+                try await client.send(.delete, base + "/a.yml", tenant: "red"),
+            ]
+            #expect(answers.allSatisfy { $0.status == 403 && $0.body.contains("rules.directory") })
+            #expect(try await post(client, group, to: base + "/other").status == 202)
+        }
+    }
+
+    @Test func `a request that asks for the JSON of Prometheus gets it without a prefix`()
+        async throws
+    {
+        try await serve { client async throws in
+            let empty = #"{"status":"success","data":{"groups":[]}}"#
+            #expect(try await client.get("/api/v1/rules", tenant: "red").body == "{}\n")
+            #expect(try await client.get("/api/v1/rules?type=alert", tenant: "red").body == empty)
+            for headers in [[.accept: "application/json"], [.userAgent: "Grafana/12.0.0"]]
+                as [HTTPFields]
+            {
+                #expect(
+                    try await client.send(.get, "/api/v1/rules", tenant: "red") {
+                        $0.append(contentsOf: headers)
+                    }.body == empty
+                )
+                #expect(
+                    try await client.send(.get, Self.base, tenant: "red") {
+                        $0.append(contentsOf: headers)
+                    }.body == "{}\n"
+                )
+            }
+        }
+    }
+
+    @Test
+    func `Grafana sees the labels of a group in its rules, and fields without effect are named`()
+        async throws
+    {
+        try await serve { client in
+            let group =
+                "{name: g, labels: {a: b, c: d}, partial_response_strategy: warn, rules: [{record: a, expr: up, labels: {a: x}}]}"
+            #expect(
+                try await post(client, group).body.contains(
+                    "partial_response_strategy has no effect"
+                )
+            )
+            for path in [Self.base, Self.base + "/ns/g"] {
+                let text = try await client.send(.get, path, tenant: "red") {
+                    $0[.userAgent] = "Grafana/12.0.0"
+                }.body
+                #expect(
+                    text.ranges(of: "labels:").count == 1 && text.contains(#"a: "x""#)
+                        && text.contains(#"c: "d""#),
+                    "\(text)"
+                )
+            }
         }
     }
 

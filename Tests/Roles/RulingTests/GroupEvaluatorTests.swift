@@ -2,8 +2,9 @@ import ClusterInterface
 import MetricsModel
 import QueryScripts
 import RuleScripts
-import Ruling
 import Testing
+
+@testable import Ruling
 
 @Suite struct GroupEvaluatorTests {
     private static let minute: Int64 = 60_000
@@ -13,6 +14,14 @@ import Testing
         let tenant: MemoryTenant
         var group: RuleGroup
         var state = GroupState()
+        var settings = RulingSettings()
+        var options = EvaluationOptions()
+
+        var alerts: [Alert] { state.rules.flatMap(\.alerts.active) }
+
+        mutating func replace(_ rules: String) throws {
+            group = try RuleFile(yaml: "groups:\n- name: g\n  rules:\n" + rules).groups[0]
+        }
 
         init(up points: String, _ rules: String) throws {
             tenant = MemoryTenant([
@@ -27,16 +36,20 @@ import Testing
         mutating func evaluate(
             _ time: Int64,
             isMadeUp: Bool = false,
+            sentUntil newest: Int64? = nil,
             limits: TenantLimits = TenantLimits()
         ) async throws -> [AlertNotification] {
             state.adapt(to: group)
+            var options = options
+            options.isMadeUp = isMadeUp
+            options.newestSent = newest.map { min($0, time) * minute }
             return try await GroupEvaluator(
                 evaluator: tenant,
                 writer: tenant,
-                settings: RulingSettings(),
+                settings: settings,
                 limits: LimitsTable(defaults: limits),
                 clock: { 0 }
-            ).evaluate(group, of: .anonymous, &state, at: time * minute, isMadeUp: isMadeUp)
+            ).evaluate(group, of: .anonymous, &state, at: time * minute, options: options)
         }
 
         func values(_ expression: String, at time: Int64) async throws -> [Double] {
@@ -84,9 +97,15 @@ import Testing
         let rules = Self.down + "  - {record: a, expr: up + 1}\n"
         var bench = try Bench(up: "0x3", rules)
         for time in 0...20 as ClosedRange<Int64> {
-            let sent = try await bench.evaluate(time)
+            let sent = try await bench.evaluate(time, sentUntil: 3)
             #expect(sent.allSatisfy { !$0.isResolved && $0.startsAt == 2 * Self.minute })
         }
+        #expect(
+            bench.alerts.map { $0.annotations["engram_held"] }
+                == [
+                    "no samples of the tenant have arrived for the time after 1970-01-01T00:03:00.000Z"
+                ]
+        )
         #expect(try await bench.values("ALERTS", at: 20) == [1])
         #expect(try await bench.values("count_over_time(a[1h])", at: 20) == [8])
         for time in 4...21 as ClosedRange<Int64> {
@@ -94,29 +113,169 @@ import Testing
             let series = SampledSeries(labels: ["__name__": "up", "job": "api"], samples: sample)
             _ = try await bench.tenant.write([series], of: .anonymous)
         }
-        #expect(try await bench.evaluate(21).map(\.isResolved) == [true])
+        let end = try await bench.evaluate(21, sentUntil: 21)
+        #expect(end.map(\.isResolved) == [true] && end.map(\.annotations) == [[:]])
         #expect(try await bench.values("count_over_time(a[1h])", at: 21) == [22])
         #expect(try await bench.values("a", at: 15) == [16])
     }
 
     @Test func `an alert without data is resolved after an hour`() async throws {
         var bench = try Bench(up: "0x3", Self.down)
-        for time in 0...68 as ClosedRange<Int64> { _ = try await bench.evaluate(time) }
+        for time in 0...68 as ClosedRange<Int64> {
+            _ = try await bench.evaluate(time, sentUntil: 3)
+        }
         #expect(bench.state.rules[0].alerts.active.isEmpty)
-        // Nothing is found from the eighth minute on.
-        #expect(bench.state.rules[0].alerts.alerts.map(\.resolvedAt) == [68 * Self.minute])
+        #expect(bench.state.rules[0].alerts.alerts.map(\.resolvedAt) == [63 * Self.minute])
     }
 
-    @Test func `alerts of evaluations that are made up for are sent with the last one`()
+    @Test(
+        arguments: [
+            // The tenant goes on sending other series.
+            (points: "0x3", expression: "up == 0", sentUntil: 99, end: 8),
+            (points: "0x3 stale", expression: "max_over_time(up[5m]) == 0", sentUntil: 99, end: 8),
+            // The last thing that it has sent is the end of the series, or its recovery.
+            (points: "0x3 stale", expression: "max_over_time(up[5m]) == 0", sentUntil: 4, end: 8),
+            (points: "0x3", expression: "vector(time()) < 300", sentUntil: 3, end: 5),
+        ] as [(String, String, Int64, Int64)]
+    )
+    func `an alert ends as in Prometheus unless samples are missing`(
+        points: String,
+        expression: String,
+        sentUntil: Int64,
+        end: Int64
+    ) async throws {
+        var bench = try Bench(
+            up: points,
+            "  - {alert: A, expr: '\(expression)'}\n  - {record: a, expr: '\(expression)'}\n"
+        )
+        for time in 0...end { _ = try await bench.evaluate(time, sentUntil: sentUntil) }
+        #expect(bench.state.rules[0].alerts.alerts.map(\.resolvedAt) == [end * Self.minute])
+        #expect(try await bench.values("a", at: end) == [])
+    }
+
+    @Test(arguments: ["up{job!=\"api\"} == 0", "up > 0"])
+    func `the alert of a narrowed rule ends, also while the sender is away`(
+        expression: String
+    ) async throws {
+        var bench = try Bench(up: "0", "  - {alert: A, expr: up == 0}\n")
+        for time in 0...9 as ClosedRange<Int64> { _ = try await bench.evaluate(time, sentUntil: 0) }
+        #expect(bench.alerts.count == 1)
+        try bench.replace("  - {alert: A, expr: '\(expression)'}\n")
+        #expect(try await bench.evaluate(10, sentUntil: 0).map(\.isResolved) == [true])
+    }
+
+    @Test(arguments: [(points: "0x3", isHeld: true), (points: "0x3 stale", isHeld: false)])
+    func `an alert over a recording that the outage of the store has stopped is held`(
+        points: String,
+        isHeld: Bool
+    ) async throws {
+        let rules = ["up == 0", "absent(up)", "absent(never)"].enumerated().map {
+            "  - {alert: A\($0), expr: \($1)}\n"
+        }
+        var bench = try Bench(up: points, rules.joined())
+        bench.options.mayLackRecording = { _ in true }
+        for time in 0...20 as ClosedRange<Int64> {
+            _ = try await bench.evaluate(time, sentUntil: 99)
+        }
+        let texts = bench.alerts.map {
+            ($0.labels.value(of: "alertname") ?? "")
+                + ($0.annotations["engram_held"].map { ": " + $0 } ?? "")
+        }
+        #expect(texts == [isHeld ? "A0: an outage has stopped the recording of up" : "A1", "A2"])
+    }
+
+    @Test func `of evaluations that catch up, only the ends of alerts are sent at once`()
         async throws
     {
-        var bench = try Bench(up: "0 0 0 1 1", Self.down)
-        for time in 0...3 as ClosedRange<Int64> {
-            #expect(try await bench.evaluate(time, isMadeUp: true).isEmpty)
+        var bench = try Bench(up: "0 0 0 1 0 0 0 0", Self.down)
+        var sent: [AlertNotification] = []
+        for time in 0...7 as ClosedRange<Int64> {
+            sent += try await bench.evaluate(time, isMadeUp: time < 7)
         }
-        let sent = try await bench.evaluate(4)
-        #expect(sent.map(\.startsAt) == [2 * Self.minute])
-        #expect(sent.map(\.endsAt) == [3 * Self.minute])
+        #expect(
+            sent.map { [$0.startsAt, $0.endsAt].map { $0 / Self.minute } } == [[2, 3], [6, 11]]
+        )
+        #expect(sent.map(\.isResolved) == [true, false] && sent.allSatisfy(\.isNew))
+    }
+
+    @Test func `alerts name their tenant from when there are several, and keep their labels`()
+        async throws
+    {
+        var bench = try Bench(up: "0x9", "  - {alert: A, expr: up == 0}\n")
+        #expect(try await bench.evaluate(0).map(\.labels) == [["alertname": "A", "job": "api"]])
+        bench.options.hasSeveralTenants = true
+        try bench.replace(
+            "  - {alert: A, expr: up == 0}\n  - {alert: B, expr: up == 0, labels: {engram_tenant: other}}\n"
+        )
+        #expect(
+            try await bench.evaluate(2).map(\.labels) == [
+                ["alertname": "A", "job": "api"],
+                [
+                    "alertname": "B", "job": "api", "engram_tenant": "anonymous",
+                    "exported_engram_tenant": "other",
+                ],
+            ]
+        )
+        bench.settings.tenantLabel = "tenant"
+        #expect(
+            try await bench.evaluate(4).map { $0.labels["tenant"] } == ["anonymous", "anonymous"]
+        )
+    }
+
+    @Test(arguments: [([1, 2, 3], [2, 3]), ([2, 3], [1, 2, 3]), ([1, 2], [2, 1])])
+    func `rules of one name keep their series and alerts when others come and go`(
+        before: [Int],
+        after: [Int]
+    ) async throws {
+        func rules(_ codes: [Int]) -> String {
+            codes.map { code in
+                let expression = "'label_replace(vector(1), \"code\", \"\(code)\", \"\", \"\")'"
+                return
+                    "  - {record: x, expr: \(expression)}\n  - {alert: A, expr: \(expression), for: 1m}\n"
+            }.joined()
+        }
+        var bench = try Bench(up: "1", rules(before))
+        for time in 0...1 as ClosedRange<Int64> { _ = try await bench.evaluate(time) }
+        try bench.replace(rules(after))
+        _ = try await bench.evaluate(2)
+        #expect(bench.state.rules.allSatisfy { $0.health == .good })
+        #expect(try await bench.values("count(x)", at: 2) == [Double(after.count)])
+        #expect(bench.alerts.map(\.state) == after.map { before.contains($0) ? .firing : .pending })
+    }
+
+    @Test func `an alert of two rules is resolved when both have ended it`() async throws {
+        var bench = try Bench(
+            up: "0 1 2 3",
+            "  - {alert: A, expr: up < 1}\n  - {alert: A, expr: up < 3}\n"
+        )
+        for time in 0...3 as ClosedRange<Int64> {
+            #expect(
+                try await bench.evaluate(time).count(where: \.isResolved) == (time == 3 ? 1 : 0)
+            )
+        }
+    }
+
+    @Test(arguments: [false, true])
+    func `a repeated evaluation is no failure`(mayBeRepeated: Bool) async throws {
+        var bench = try Bench(up: "1", "  - {record: n, expr: sum(n) + 1 or vector(1)}\n")
+        bench.options.mayBeRepeated = mayBeRepeated
+        for _ in 0..<2 { _ = try await bench.evaluate(0) }
+        #expect(bench.state.rules[0].health == (mayBeRepeated ? .good : .failed))
+        #expect(try await bench.values("n", at: 0) == [1])
+    }
+
+    @Test(arguments: [
+        ("up or vector(0)", "7"), ("(up * 2 or vector(0)) + 1", "15"),
+        ("sort_desc(up or vector(0)) * 2", "14"), ("vector(0) or up", "0"),
+    ])
+    func `a query in a template keeps the order of Prometheus`(
+        query: String,
+        first: String
+    ) async throws {
+        let rule =
+            "  - {alert: A, expr: up, annotations: {a: '{{ query \"\(query)\" | first | value }}'}}\n"
+        var bench = try Bench(up: "7", rule)
+        #expect(try await bench.evaluate(0).map { $0.annotations["a"] } == [first])
     }
 
     @Test func `a rule sees the results of those before, and ended series are marked`() async throws

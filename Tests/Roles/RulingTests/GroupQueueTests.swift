@@ -10,6 +10,20 @@ import Testing
         RuleGroupKey(tenant: try TenantID(tenant), namespace: "n", name: "g\(number)")
     }
 
+    @Test func `a group with a shorter interval is not evaluated at times before the change`()
+        throws
+    {
+        let key = try Self.key("a", 0)
+        var queue = GroupQueue(settings: RulingSettings())
+        queue.replaceGroups([key: RuleGroup(name: "g0", interval: 60 * Self.minute)], at: 0)
+        let schedule = EvaluationSchedule(interval: 60 * Self.minute, namespace: "n", group: "g0")
+        queue.begin(queue.keep(HeldPartition.all), with: [:], at: schedule.offset)
+        let change = schedule.offset + 40 * Self.minute
+        queue.replaceGroups([key: RuleGroup(name: "g0", interval: Self.minute)], at: change)
+        let due = queue.takeDue(at: change + Self.minute, atMost: 1) { _ in true }
+        #expect(due.map(\.times.count) == [1])
+    }
+
     /// A tenant with more work than can be done, and others.
     @Test func `groups of a tenant do not wait for those of another one`() throws {
         var groups: [RuleGroupKey: RuleGroup] = [:]
@@ -28,7 +42,7 @@ import Testing
         queue.replaceGroups(groups, at: 5 * Self.minute)
         let second = queue.takeDue(at: 6 * Self.minute, atMost: 4) { _ in true }
         #expect(second.map(\.key.tenant.name) == ["calm"])
-        for group in first.prefix(2) { queue.end(group) }
+        for group in first.prefix(2) { queue.end(group.key) }
         // Both have one group less than they could have; the calm tenant has fewer.
         let third = queue.takeDue(at: 6 * Self.minute, atMost: 4) { _ in true }
         #expect(third.map(\.key.tenant.name) == ["calm"])

@@ -12,8 +12,9 @@ import Testing
     @Test func `the same files are refused, with the same reasons`() throws {
         let cases = try References.cases("rulefiles.jsonl", Case.self)
         #expect(cases.count > 70)
-        // Only Mimir has groups over several tenants.
-        for one in cases where one.id != "source-tenants" {
+        // We also read what Mimir and Thanos add, and all documents of a file.
+        let differing = ["source-tenants", "namespace", "partial-response", "second-document"]
+        for one in cases where !differing.contains(one.id) {
             var problems: [RuleProblem] = []
             do throws(RuleFileError) {
                 _ = try RuleFile(yaml: one.yaml)

@@ -85,15 +85,73 @@ import Testing
         #expect(problems.allSatisfy { $0.description.utf8.count < 1500 })
     }
 
-    @Test func `a second document is ignored with a warning, as in Prometheus`() throws {
-        let group = "groups: [{name: a, rules: [{record: a, expr: up}]}]\n"
-        let file = try RuleFile(yaml: group + "---\n" + group)
-        #expect(file.groups.count == 1)
+    private static let groups = "groups: [{name: a, rules: [{record: a, expr: up}]}]"
+
+    private static func resource(_ metadata: String) -> String {
+        "{apiVersion: monitoring.coreos.com/v1, kind: PrometheusRule, metadata: {\(metadata)}, spec: {\(groups)}}"
+    }
+
+    @Test(
+        arguments: [
+            (resource("name: x, labels: {a: b}"), ["x"]),
+            (
+                resource("name: x, namespace: shop") + "\n---\n" + resource("name: y"),
+                ["shop/x", "y"]
+            ),
+            ("{kind: List, items: [\(resource("name: x")), \(resource("name: y"))]}", ["x", "y"]),
+            (
+                "{kind: PrometheusRuleList, items: [{metadata: {name: x}, spec: {\(groups)}}]}",
+                ["x"]
+            ),
+            ("[\(resource("name: x"))]", ["x"]),
+            ("namespace: shop\n\(groups)\n---\nnamespace: bank\n\(groups)", ["shop", "bank"]),
+            (
+                "---\n\(groups)\n---\n\(groups.replacing("name: a", with: "name: b"))\n---\n",
+                [nil, nil]
+            ),
+        ] as [(String, [String?])]
+    )
+    func `resources, namespaces and further documents are read`(
+        yaml: String,
+        namespaces: [String?]
+    ) throws {
+        let file = try RuleFile(yaml: yaml)
+        #expect(file.parts.map(\.namespace) == namespaces)
+        #expect(file.groups.map(\.rules.count) == namespaces.map { _ in 1 } && file.warnings == [])
+    }
+
+    @Test(arguments: [
+        ("\(groups)\n---\n\(groups)", #"3:10: groupname: "a" is repeated in the same file"#),
+        ("kind: PrometheusRule\n\(groups)", #"2:1: a PrometheusRule has no field "groups""#),
+        ("kind: List\nitem: []", #"2:1: a list has no field "item""#),
+        ("kind: PrometheusRule\nspec: {group: []}", #"2:8: spec has no field "group""#),
+        (
+            "kind: ConfigMap",
+            #"1:1: the file has no rules: a resource of the kind "ConfigMap" is no PrometheusRule, and is ignored"#
+        ),
+    ])
+    func `no rules are left out without a word`(yaml: String, message: String) {
         #expect(
-            file.warnings.map(\.description)
-                == ["2:1: only the first YAML document is read; the rest of the file is ignored"]
+            #expect(throws: RuleFileError.self) { try RuleFile(yaml: yaml) }?.description == message
         )
-        #expect(try RuleFile(yaml: "---\n" + group + "---\n").warnings == [])
+    }
+
+    @Test func `fields of Mimir and Thanos are taken, with a warning if they have no effect`()
+        throws
+    {
+        let file = try RuleFile(
+            yaml: """
+                kind: Service
+                ---
+                groups:
+                - {name: a, evaluation_delay: 1m, align_evaluation_time_on_interval: true}
+                - {name: b, partial_response_strategy: warn}
+                - {name: c, partial_response_strategy: ABORT, align_evaluation_time_on_interval: false}
+                - {name: d, query_offset: 2m, evaluation_delay: 1m}
+                """
+        )
+        #expect(file.groups.map(\.queryOffset) == [60_000, nil, nil, 120_000])
+        #expect(file.warnings.map(\.line) == [1, 4, 5, 7])
     }
 
     @Test func `a label of a group is a template only for its alerts`() throws {

@@ -29,7 +29,8 @@ import Testing
             """
         #expect(try RuleGroupDocument(yaml: yaml).yaml == Self.plain)
         let file = "groups:\n- " + yaml.replacing("\n", with: "\n  ")
-        #expect(try RuleGroupDocument.groups(inFile: file).map(\.yaml) == [Self.plain])
+        #expect(try RuleFile(yaml: file).parts.flatMap(\.documents).map(\.yaml) == [Self.plain])
+        #expect(try RuleFile(yaml: file).groups.map(\.queryOffset) == [nil])
     }
 
     @Test func `a group that was stored with the text null is in force, and listed without it`()

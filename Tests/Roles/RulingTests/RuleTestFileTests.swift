@@ -22,11 +22,29 @@ import Testing
         "promql_expr_test: [{<<: {expr: time()}, eval_time: 1m, exp_samples: [{value: 60}]}]",
         "start_timestamp: 1_600_000_000, input_series: [{series: up, values: 0 0}], promql_expr_test: [{expr: timestamp(up), eval_time: 1m, exp_samples: [{value: 1600000060}]}]",
         "start_timestamp: 2020-09-13T14:26:40+02:00, promql_expr_test: [{expr: time(), exp_samples: [{value: 1600000000}]}]",
+        // No alert is held when its series ends.
+        "input_series: [{series: up, values: 0 0}], alert_rule_test: [{eval_time: 10m, alertname: Down, exp_alerts: []}]",
+        "input_series: [{series: up, values: 0}], alert_rule_test: [{alertname: Down, exp_alerts: [{exp_labels: {alertname: Old}}]}]",
+        "alert_rule_test: [{alertname: Unknown}]",
     ])
-    func `nulls, numbers, times and merge keys are read as promtool reads them`(
+    func `a test passes that passes in promtool`(
         test: String
     ) async throws {
         #expect(try await failures(test) == [])
+    }
+
+    @Test func `a subquery without a step has that of the evaluations`() async throws {
+        let check =
+            "{expr: 'count_over_time(vector(1)[95s:])', eval_time: 5m, exp_samples: [{value: 10}]}"
+        let yaml = "{evaluation_interval: 10s, tests: [{promql_expr_test: [\(check)]}]}"
+        #expect(await RuleTestRun(try RuleTestFile(yaml: yaml), groups: []).run().failures == [])
+    }
+
+    @Test func `a check may be years away if the evaluations are few`() async throws {
+        let yaml =
+            "{evaluation_interval: 100d, tests: [{promql_expr_test: [{expr: time(), eval_time: 400d, exp_samples: [{value: 34560000}]}]}]}"
+        let result = await RuleTestRun(try RuleTestFile(yaml: yaml), groups: []).run()
+        #expect(result.failures == [] && result.checkCount == 1)
     }
 
     @Test func `a label that only looks like the expected one fails the check`() async throws {
@@ -46,6 +64,7 @@ import Testing
             "tests:\n- promql_expr_test: [{eval_time: 1m}]",
             "2:22: a check of an expression has no expr"
         ),
+        ("group_eval_order: [g, g]", "1:1: group_eval_order has a name twice"),
         ("tests: {}", "1:8: tests must be a list"),
         (
             "tests: []\n---\ntests: []",

@@ -170,8 +170,6 @@ struct StoryRun {
         tenant = MemoryTenant(inputs)
         var settings = RulingSettings()
         settings.externalURL = "http://ruler.example"
-        // A Prometheus scrapes, and never waits for data.
-        settings.silenceTolerance = 0
         settings.resendDelay = (story.resendDelay ?? 60) * 1000
         evaluator = GroupEvaluator(
             evaluator: tenant,

@@ -67,6 +67,22 @@ import Testing
         #expect(worker.mayBegin(partition, at: 200_000))
     }
 
+    @Test func `while the store is away a worker goes on, and afterwards it lets others renew`()
+        throws
+    {
+        var (worker, all) = worker(own: 32, free: 32)
+        let partition = try #require(worker.partitions.first)
+        worker.rest(at: 0)
+        worker.failed(at: 60_000)
+        #expect(!worker.mayBegin(partition, at: 60_000))
+        for time in stride(from: 65_000, to: 900_000, by: 30_000) as StrideTo<Int64> {
+            worker.failed(at: time)
+            #expect(worker.mayBegin(partition, at: time + 30_000))
+        }
+        let counts = (0..<4).map { worker.renewed(all, asked: 900_000 + 5000 * $0).count }
+        #expect(counts == [0, 0, 0, 32])
+    }
+
     @Test func `a partition that is given away finishes what has begun`() throws {
         var (worker, all) = worker(own: 64, others: 1)
         guard case .release(let partition) = worker.renewed(all, asked: 0).last else {

@@ -42,6 +42,9 @@ public struct SimulationFigures: Sendable, Equatable {
     public var faults = 0
     public var blocksStored = 0
     public var merges = 0
+    public var ruleEvaluations = 0
+    /// Times that a condition of an alert was true, and whose notification was checked.
+    public var alertsChecked = 0
     public var steps = 0
 
     public init() {}
@@ -59,6 +62,8 @@ public struct SimulationFigures: Sendable, Equatable {
         faults += other.faults
         blocksStored += other.blocksStored
         merges += other.merges
+        ruleEvaluations += other.ruleEvaluations
+        alertsChecked += other.alertsChecked
         steps += other.steps
     }
 }

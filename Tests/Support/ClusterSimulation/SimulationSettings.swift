@@ -9,8 +9,13 @@ public struct SimulationSettings: Sendable {
     public var plantedBug: PlantedBug?
     /// How long clients are active and faults occur, in seconds of virtual time.
     public var stormSeconds: Int64 = 750
+    /// Whether ``run(seed:)`` leaves out the simulation of the cluster.
+    public var hasOnlyRules = false
     /// Whether to keep the whole trace, not only its last lines.
     public var keepsWholeTrace = false
+
+    /// Whether it is a run of ``SimulatedRules``, in which ingesters flush as rarely as real ones.
+    var hasRules = false
 
     public init() {}
 
@@ -27,9 +32,9 @@ public struct SimulationSettings: Sendable {
         return settings
     }
 
-    /// Windows of five minutes, so that a run has several.
     var ingestion: IngestionSettings {
         var settings = IngestionSettings()
+        guard !hasRules else { return settings }
         settings.blockDuration = 300_000
         settings.flushDelay = 15_000
         settings.flushSpread = 10_000

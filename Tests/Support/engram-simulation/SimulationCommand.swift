@@ -34,6 +34,9 @@ internal import Glibc
     )
     var faults: FaultKinds?
 
+    @Flag(help: "Simulate only rules and alerts.")
+    var rules = false
+
     func validate() throws {
         guard first.addingReportingOverflow(seeds).overflow else { return }
         throw ValidationError("the last seed is larger than \(UInt64.max)")
@@ -42,6 +45,7 @@ internal import Glibc
     func run() throws {
         var settings = SimulationSettings()
         settings.plantedBug = planted
+        settings.hasOnlyRules = rules
         if let faults { settings.faults = faults }
         let isGood = seed.map { trace($0, settings) } ?? runAll(settings)
         if !isGood { throw ExitCode.failure }
@@ -51,13 +55,14 @@ internal import Glibc
     private func trace(_ seed: UInt64, _ settings: SimulationSettings) -> Bool {
         var settings = settings
         settings.keepsWholeTrace = true
-        let report = SimulatedCluster(seed: seed, settings: settings).run()
-        for line in report.trace { print(line) }
-        for failure in report.failures { print("FAILED: \(failure)") }
-        show(
-            "seed \(seed): \(report.isGood ? "all checks held" : "a check failed"); \(report.figures)"
-        )
-        return report.isGood
+        return settings.run(seed: seed).allSatisfy { report in
+            for line in report.trace { print(line) }
+            for failure in report.failures { print("FAILED: \(failure)") }
+            show(
+                "seed \(seed): \(report.isGood ? "all checks held" : "a check failed"); \(report.figures)"
+            )
+            return report.isGood
+        }
     }
 
     private func runAll(_ settings: SimulationSettings) -> Bool {
@@ -67,13 +72,13 @@ internal import Glibc
         var done: UInt64 = 0
         var shownAt = Duration.zero
         while done < seeds, failed.count < Self.maximumFailures {
-            let report = SimulatedCluster(seed: first + done, settings: settings).run()
-            done += 1
-            figures.add(report.figures)
-            if !report.isGood {
+            for report in settings.run(seed: first + done) {
+                figures.add(report.figures)
+                guard !report.isGood else { continue }
                 failed.append(report.seed)
                 show(report.text)
             }
+            done += 1
             let elapsed = ContinuousClock.now - start
             guard elapsed - shownAt >= .seconds(5) else { continue }
             shownAt = elapsed

@@ -17,7 +17,7 @@ enum OwnNames {
         "AlertSending/AlertReceiverURL.swift",
         "StorageSchema/KnownProcess.swift",
         // The tenant of an alert; its labels and its rule compare by bytes.
-        "Ruling/Alerts/AlertQueue.swift", "Ruling/Alerts/WebhookQueue.swift",
+
         // Names of the database's terms.
         "ClusterInterface/Failover/StoreHistory.swift", "Ingestion/Flush/FlushJournal.swift",
         "PostgresStorage/",

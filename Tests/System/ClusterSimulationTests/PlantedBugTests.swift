@@ -6,7 +6,7 @@ import Testing
     /// A bug, the faults that expose it, and the seeds of which one has to find it, best the first.
     struct Case: Sendable, CustomTestStringConvertible {
         var bug: PlantedBug
-        var faults: FaultKinds
+        var faults = FaultKinds.all
         var seeds: ClosedRange<UInt64> = 1...40
 
         var testDescription: String { bug.rawValue }
@@ -32,6 +32,12 @@ import Testing
         Case(bug: .lossNotSaid, faults: [.lostDisks]),
         Case(bug: .flushedBlocksNotKept, faults: [.goingBack]),
         Case(bug: .lateSamplesUnreported, faults: []),
+        Case(bug: .alertQueueShared),
+        Case(bug: .tenantLabelMissing),
+        Case(bug: .receiptsLost),
+        Case(bug: .sendersIgnored),
+        Case(bug: .alertsNeedDatabase, seeds: 14...40),
+        Case(bug: .ruleLeasesIgnored),
     ]
 
     @Test func `there is a case for every bug that can be planted`() {
@@ -42,13 +48,14 @@ import Testing
     func `the checks find a planted bug`(planted: Case) {
         var settings = SimulationSettings()
         settings.faults = planted.faults
+        settings.hasOnlyRules = planted.bug.isOfRules
         for seed in planted.seeds {
             settings.plantedBug = planted.bug
-            guard !SimulatedCluster(seed: seed, settings: settings).run().isGood else { continue }
+            guard !settings.run(seed: seed).allSatisfy(\.isGood) else { continue }
             // Without the bug the same seed must pass.
+            if planted.bug.isOfRules, SimulationTests.ruleSeeds.contains(seed) { return }
             settings.plantedBug = nil
-            let sound = SimulatedCluster(seed: seed, settings: settings).run()
-            #expect(sound.isGood, "\(sound.text)")
+            for sound in settings.run(seed: seed) { #expect(sound.isGood, "\(sound.text)") }
             return
         }
         Issue.record("\(planted.bug) was not found within the seeds \(planted.seeds)")

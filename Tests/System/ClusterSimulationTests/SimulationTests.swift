@@ -4,6 +4,8 @@ import Testing
 @Suite(.timeLimit(.minutes(10))) struct SimulationTests {
     /// A few, since each takes a second in a debug build; `make simulate` runs many.
     static let seeds: [UInt64] = Array(1...12)
+    /// Each takes several seconds.
+    static let ruleSeeds: [UInt64] = [1, 2]
 
     @Test(arguments: seeds)
     func `all checks hold`(seed: UInt64) {
@@ -32,6 +34,14 @@ import Testing
         #expect(report.figures.queriesFailed == 0)
         #expect(report.figures.cachedAnswersCompared > 0)
         #expect(report.figures.steps > 1000)
+    }
+
+    @Test(arguments: ruleSeeds)
+    func `all checks of rules and alerts hold`(seed: UInt64) {
+        let report = SimulatedRules(seed: seed).run()
+        #expect(report.isGood, "\(report.text)")
+        #expect(report.figures.ruleEvaluations > 100 && report.figures.alertsChecked > 0)
+        if seed == 1 { #expect(SimulatedRules(seed: seed).run().traceHash == report.traceHash) }
     }
 
     @Test func `a failure report says how to repeat the run`() {

@@ -50,7 +50,7 @@ public final class TokenAuthentication: Sendable {
                     try meshCaller(request, from: peer, hasTLS: hasTLS)
                 }
             known = caller
-            try caller.require(scope)
+            if route.otherScope.map(caller.scopes.contains) != true { try caller.require(scope) }
             guard caller.visible.isEmpty || route.showsOnlyVisible else {
                 throw AccessRefusal.partialView
             }

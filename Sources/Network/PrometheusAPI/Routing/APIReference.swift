@@ -88,7 +88,10 @@ enum APIReference {
         let methods = route.methods.map(\.rawValue).joined(separator: ", ")
         var text = "\n### \(methods) `\(route.paths[0])`\n\n\(route.summary)\n\n"
         text += "- For: \(caller(route.access))\n"
-        if let scope = route.scope { text += "- Scope: `\(scope.rawValue)`\n" }
+        if let scope = route.scope {
+            let other = route.otherScope.map { " or `\($0.rawValue)`" } ?? ""
+            text += "- Scope: `\(scope.rawValue)`\(other)\n"
+        }
         if route.paths.count > 1 {
             let others = route.paths.dropFirst().map { "`\($0)`" }.joined(separator: ", ")
             text += "- Also at: \(others)\n"

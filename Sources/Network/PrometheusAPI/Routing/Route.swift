@@ -74,6 +74,8 @@ struct Route: Sendable {
     let changesState: Bool
     /// The scope that an access token needs; nil if the route needs no token.
     let scope: Scope?
+    /// A scope that is enough too.
+    var otherScope: Scope?
     /// Whether the answer has only series that the caller may see.
     ///
     /// Other routes refuse callers that may see only a part.

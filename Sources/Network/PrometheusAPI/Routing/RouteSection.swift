@@ -60,8 +60,8 @@ extension HTTPServer.Parts {
                 "Configuration of rules",
                 on: [.querier],
                 note:
-                    "The API of Cortex and Mimir: cortextool, mimirtool and Grafana can use it.",
-                ruleConfiguration?.routes
+                    "The API of Cortex and Mimir: cortextool, mimirtool and Grafana can use it. Groups of the folder are listed, and cannot be changed. GET /api/v1/rules answers in the JSON of Prometheus if the request accepts only that, has one of its parameters, or comes from Grafana.",
+                ruleConfiguration?.routes(beside: rules)
             ),
             RouteSection(
                 "Running queries",

@@ -3,7 +3,7 @@ public import ClusterInterface
 internal import HTTPTypes
 internal import Hummingbird
 internal import JSONCoding
-internal import MetricsModel
+public import MetricsModel
 internal import NIOCore
 internal import PromQL
 internal import Ruling
@@ -12,23 +12,29 @@ internal import Ruling
 public struct RuleConfigurationAPI: Sendable {
     private let store: any RuleStore
     private let limits: LimitsTable
+    private let folderGroups: @Sendable (TenantID) -> [RuleGroupKey: String]
     private let onChange: @Sendable () async -> Void
 
     /// Most bytes of a group.
     static let maximumBodySize = 4 << 20
     /// Most versions of a group that are shown, and can be restored.
     private static let maximumHistory = 100
-    /// The paths of Mimir and Cortex.
-    private static let bases = ["/prometheus/config/v1/rules", "/api/v1/rules", "/api/prom/rules"]
+    /// The path of Mimir, which Grafana appends to the URL of its data source, and those of Cortex.
+    private static let bases =
+        Route.prefixes.map { $0 + "/config/v1/rules" } + ["/api/v1/rules", "/api/prom/rules"]
 
-    /// - Parameter onChange: Called after each change, so that it takes effect at once in this process.
+    /// - Parameters:
+    ///   - folderGroups: The groups of a tenant that come from files, as YAML.
+    ///   - onChange: Called after each change, so that it takes effect at once in this process.
     public init(
         store: any RuleStore,
         limits: LimitsTable,
+        folderGroups: @escaping @Sendable (TenantID) -> [RuleGroupKey: String] = { _ in [:] },
         onChange: @escaping @Sendable () async -> Void
     ) {
         self.store = store
         self.limits = limits
+        self.folderGroups = folderGroups
         self.onChange = onChange
     }
 
@@ -39,28 +45,60 @@ public struct RuleConfigurationAPI: Sendable {
     )
     private static let group = Route.Parameter("group", "the group, in the path", example: "disks")
 
-    var routes: [Route] {
+    /// - Parameter states: Answers requests that want the JSON of Prometheus.
+    func routes(beside states: RulesAPI? = nil) -> [Route] {
+        // Grafana lists the groups with a token that may only read.
+        reading(beside: states).map { route in
+            var route = route
+            route.otherScope = .read
+            return route
+        } + changing
+    }
+
+    private func reading(beside states: RulesAPI?) -> [Route] {
         [
-            route([.get], "", "Lists the rule groups of the tenant as YAML, by namespace.") {
-                try await list(of: $0.tenant, in: nil)
+            route(
+                [.get],
+                "",
+                "Lists the rule groups of the tenant as YAML, by namespace; the parameters after the first are for the JSON of Prometheus.",
+                parameters: [.init("source", "`api` leaves out the groups of the folder")]
+                    + RuleFilter.parameters
+            ) {
+                call in
+                guard let states, RulesAPI.isAsked(by: call.request, call.context) else {
+                    let source = FormParameters(urlOf: call.request, call.context).first("source")
+                    return try await list(call, in: nil, hasFolder: source != "api")
+                }
+                do {
+                    try call.context.caller?.require(.read)
+                    return try await states.groups(call.request, call.context)
+                } catch {
+                    return APIError(error).response()
+                }
             },
             route(
                 [.get],
                 "/{namespace}",
                 "Lists the rule groups of one namespace.",
                 parameters: [Self.namespace]
-            ) { try await list(of: $0.tenant, in: try $0.name("namespace")) },
+            ) { try await list($0, in: try $0.name("namespace")) },
             route(
                 [.get],
                 "/{namespace}/{group}",
                 "Shows one rule group.",
                 parameters: [Self.namespace, Self.group]
             ) { call in
-                let key = try call.key
-                guard let row = try await rows(of: call.tenant).first(where: { $0.key == key })
-                else { throw APIError(.notFound, "group does not exist") }
-                return Self.yaml(row.document)
+                guard let document = try await documents(of: call.tenant)[try call.key] else {
+                    throw APIError(.notFound, "group does not exist")
+                }
+                guard call.request.isFromGrafana else { return Self.yaml(document) }
+                return Self.yaml(try RuleGroupDocument.withoutGroupLabels(document))
             },
+        ]
+    }
+
+    private var changing: [Route] {
+        [
             route(
                 [.post],
                 "/{namespace}",
@@ -161,22 +199,41 @@ public struct RuleConfigurationAPI: Sendable {
 
     // MARK: Handlers
 
-    private func rows(of tenant: TenantID) async throws -> [RuleGroupRow] {
-        try await store.ruleGroups(of: tenant)
+    /// The groups in force, as YAML.
+    private func documents(
+        of tenant: TenantID,
+        hasFolder: Bool = true
+    ) async throws -> [RuleGroupKey: String] {
+        var documents = hasFolder ? folderGroups(tenant) : [:]
+        for row in try await store.ruleGroups(of: tenant) where documents[row.key] == nil {
+            documents[row.key] = row.document
+        }
+        return documents
     }
 
-    private func list(of tenant: TenantID, in namespace: String?) async throws -> Response {
-        var documents: [(namespace: String, groups: [String])] = []
-        for row in try await rows(of: tenant)
-        where namespace?.hasSameBytes(as: row.key.namespace) ?? true {
-            if documents.last?.namespace.hasSameBytes(as: row.key.namespace) == true {
-                documents[documents.count - 1].groups.append(row.document)
-            } else {
-                documents.append((row.key.namespace, [row.document]))
+    private func list(
+        _ call: Call,
+        in namespace: String?,
+        hasFolder: Bool = true
+    ) async throws -> Response {
+        let found = try await documents(of: call.tenant, hasFolder: hasFolder)
+            .filter { namespace?.hasSameBytes(as: $0.key.namespace) ?? true }
+        let namespaces = Dictionary(grouping: found) { ByteString($0.key.namespace) }
+            .sorted { $0.key < $1.key }.map { namespace, groups in
+                let sorted = groups.sorted { ByteString($0.key.name) < ByteString($1.key.name) }
+                return (namespace: namespace.string, groups: sorted.map(\.value))
             }
-        }
-        return Self.yaml(try RuleGroupDocument.yaml(documents))
+        // Grafana refuses the whole list if a group has labels.
+        return Self.yaml(
+            try RuleGroupDocument.yaml(namespaces, hasGroupLabels: !call.request.isFromGrafana)
+        )
     }
+
+    private static let folderRefusal = APIError(
+        .badData,
+        "the group is in a file of the server (rules.directory), and can be changed only there",
+        status: .forbidden
+    )
 
     @Sendable private func write(_ call: Call) async throws -> Response {
         let namespace = try call.name("namespace")
@@ -215,6 +272,7 @@ public struct RuleConfigurationAPI: Sendable {
             namespace: namespace,
             name: document.group.name
         )
+        guard folderGroups(call.tenant)[key] == nil else { throw Self.folderRefusal }
         do {
             try await store.writeRuleGroups(
                 [key: document.yaml],
@@ -228,7 +286,7 @@ public struct RuleConfigurationAPI: Sendable {
                 "per-user rule groups limit (limit: \(error.limit) actual: \(error.count)) exceeded"
             )
         }
-        return await accepted()
+        return await accepted(warnings: document.warnings)
     }
 
     /// Refuses other tenants' data unless both the owner of the group and the client may read it.
@@ -254,8 +312,11 @@ public struct RuleConfigurationAPI: Sendable {
         _ missing: String,
         where isDeleted: (RuleGroupKey) -> Bool
     ) async throws -> Response {
-        let keys = try await rows(of: call.tenant).map(\.key).filter(isDeleted)
-        guard !keys.isEmpty else { throw APIError(.notFound, missing) }
+        let keys = try await store.ruleGroups(of: call.tenant).map(\.key).filter(isDeleted)
+        guard !keys.isEmpty else {
+            let isInFolder = folderGroups(call.tenant).keys.contains(where: isDeleted)
+            throw isInFolder ? Self.folderRefusal : APIError(.notFound, missing)
+        }
         try await store.writeRuleGroups(
             keys.reduce(into: [:]) { $0[$1] = "" },
             of: call.tenant,
@@ -298,9 +359,12 @@ public struct RuleConfigurationAPI: Sendable {
         return try await put(try Self.document(row.document), in: key.namespace, call)
     }
 
-    private func accepted() async -> Response {
+    private func accepted(warnings: [RuleProblem] = []) async -> Response {
         await onChange()
-        let answer: JSON = ["status": "success", "data": JSON.null, "errorType": "", "error": ""]
+        let answer: JSON = [
+            "status": "success", "data": JSON.null, "errorType": "", "error": "",
+            "warnings": warnings.isEmpty ? nil : warnings.map(\.description),
+        ]
         return .json(JSONBuffer(answer), status: .accepted)
     }
 

@@ -26,22 +26,12 @@ public struct RulesAPI: Sendable {
                     `data.groups`, as in Prometheus; `file` is the file or the namespace. Each rule also has \
                     `samplesRead` by the last evaluation, how many evaluations failed \
                     (`evaluationsFailed`), were late by an interval or more (`evaluationsMadeUp`) or were left \
-                    out (`evaluationsMissed`), and `noSeriesSince` if its query has found no series for a day
+                    out (`evaluationsMissed`), and `noSeriesSince` if its query has found no series for a day. \
+                    A group has `deliveryError` while its alerts do not reach a receiver
                     """
-                ]
-            ) { request, context in
-                let filter = try RuleFilter(FormParameters(urlOf: request, context))
-                let page = filter.page(of: try await source(try context.tenant))
-                var json = JSONBuffer()
-                json.raw("{\"status\":\"success\",\"data\":{\"groups\":")
-                json.list(page.groups) { $0.group($1, alerts: !filter.excludesAlerts) }
-                if let token = page.nextToken {
-                    json.raw(",\"groupNextToken\":")
-                    json.string(token)
-                }
-                json.raw("}}")
-                return .json(json)
-            },
+                ],
+                handler: groups
+            ),
             Route(
                 [.get],
                 QueryAPI.paths("alerts"),
@@ -58,6 +48,34 @@ public struct RulesAPI: Sendable {
             },
         ]
     }
+
+    @Sendable func groups(_ request: Request, _ context: APIContext) async throws -> Response {
+        let filter = try RuleFilter(FormParameters(urlOf: request, context))
+        let page = filter.page(of: try await source(try context.tenant))
+        var json = JSONBuffer()
+        json.raw("{\"status\":\"success\",\"data\":{\"groups\":")
+        json.list(page.groups) { $0.group($1, alerts: !filter.excludesAlerts) }
+        if let token = page.nextToken {
+            json.raw(",\"groupNextToken\":")
+            json.string(token)
+        }
+        json.raw("}}")
+        return .json(json)
+    }
+
+    /// Whether a request for a path that the configuration API has too wants this one.
+    static func isAsked(by request: Request, _ context: APIContext) -> Bool {
+        guard request.uri.path.hasSuffix("/api/v1/rules") else { return false }
+        let accepted = request.headers[.accept]?.lowercased() ?? ""
+        let form = FormParameters(urlOf: request, context)
+        return accepted.contains("application/json") && !accepted.contains("yaml")
+            || request.isFromGrafana
+            || RuleFilter.parameters.contains { !form.all($0.name).isEmpty }
+    }
+}
+
+extension Request {
+    var isFromGrafana: Bool { headers[.userAgent]?.hasPrefix("Grafana") ?? false }
 }
 
 extension RuleState {
@@ -86,6 +104,10 @@ extension JSONBuffer {
         if !evaluated.group.sourceTenants.isEmpty {
             raw(",\"sourceTenants\":")
             list(evaluated.group.sourceTenants) { $0.string($1.name) }
+        }
+        if let error = evaluated.state.deliveryError {
+            raw(",\"deliveryError\":")
+            string(error)
         }
         evaluation(evaluated.state.evaluationSeconds, evaluated.state.evaluatedAt)
         raw("}")

@@ -1,5 +1,6 @@
 internal import AlertSending
 internal import ConfigurationText
+internal import Ruling
 
 extension RulesSettings {
     /// The keys of what sends alerts.
@@ -12,6 +13,16 @@ extension RulesSettings {
             """
             Labels that alerts get before they are sent, unless they have them; templates see them as \
             `$externalLabels`. `limits.externalLabels` adds labels for single tenants.
+            """
+        ),
+        ConfigurationKey(
+            "rules.tenantLabel",
+            \.ruling.tenantLabel,
+            .optionalAlertLabel,
+            for: rulers,
+            """
+            The name of a label with the tenant that every alert gets before it is sent, and that no rule can set. \
+            Without it, alerts get the label `engram_tenant` once more than one tenant has had rules.
             """
         ),
         ConfigurationKey(

@@ -17,12 +17,12 @@ package struct RulesSettings: Sendable, Equatable {
                 "rules.directory",
                 \.rules.directory,
                 .optionalPath,
-                for: [.engram],
+                for: rulers,
                 """
-                Folder with rule files of Prometheus, `*.yml` and `*.yaml`. Files in a subfolder belong to the tenant \
-                with its name, the others to the tenant of requests without one. Changes take effect within some \
-                seconds. If a file has a mistake, its previous rules stay in force and \
-                `engram_rules_refused_files` is above 0.
+                Folder with rule files, `*.yml` and `*.yaml`; all queriers need the same one. Files in a subfolder \
+                belong to the tenant with its name, the others to the tenant of requests without one. Hidden entries \
+                are ignored. Changes take effect within some seconds. If a file has a mistake, its previous rules \
+                stay in force and `engram_rules_refused_files` is above 0.
                 """
             ),
             ConfigurationKey(

@@ -34,3 +34,15 @@ extension ValueType where Value == [AlertReceiverURL] {
         }
     }
 }
+
+extension ValueType where Value == String {
+    /// The name of a label that every version of Alertmanager takes, or nothing.
+    static var optionalAlertLabel: Self {
+        Self("LABEL", "letters, digits and underscores, other than alertname, or nothing") { text in
+            let isValid = text.wholeMatch(of: /[a-zA-Z_][a-zA-Z0-9_]{0,127}/) != nil
+            return text.isEmpty || isValid && text != "alertname" ? text : nil
+        } format: {
+            $0
+        }
+    }
+}

@@ -25,6 +25,16 @@ public struct Alert: Sendable, Equatable, Codable {
     public var resolvedAt: Int64?
     /// When it was last handed over to be sent.
     public var sentAt: Int64?
+    /// What the webhooks have taken that were there while it fired; nil until it fires.
+    var receipts: [WebhookReceipt]?
+    /// Whether several tenants had rules when it began to fire; its labels stay the same until it ends.
+    var hasTenantLabel: Bool?
+
+    /// The annotation that says why an alert goes on firing although its rule does not find it.
+    static let heldAnnotation = "engram_held"
+
+    /// Tells the alert from earlier ones with the same labels.
+    var startsAt: Int64 { firedAt ?? activeAt }
 
     init(_ draft: AlertDraft, activeAt: Int64) {
         labels = draft.labels

@@ -6,8 +6,14 @@ public struct AlertList: Sendable, Equatable, Codable {
     /// How long resolved alerts are remembered, in milliseconds.
     static let resolvedRetention: Int64 = 15 * 60_000
 
+    /// The most alerts of ``undelivered``.
+    static let maximumUndelivered = 1000
+
     /// Sorted by labels.
     public private(set) var alerts: [Alert] = []
+
+    /// Alerts that have left ``alerts`` before a webhook has taken their end, oldest first; nil if there are none.
+    private(set) var undelivered: [Alert]?
 
     public init() {}
 
@@ -20,7 +26,7 @@ public struct AlertList: Sendable, Equatable, Codable {
     /// Takes the result of an evaluation.
     ///
     /// - Parameters:
-    ///   - keepFiringTime: How long alerts go on firing after the condition has ended.
+    ///   - hold: The alerts that go on firing although they are not in the result.
     ///   - limit: The most active alerts; 0 for no limit.
     ///   - room: For the texts of all alerts, also of those that have ended.
     ///   - time: The evaluation time.
@@ -30,7 +36,7 @@ public struct AlertList: Sendable, Equatable, Codable {
     mutating func update(
         with drafts: [AlertDraft],
         of rule: Rule,
-        keepFiringTime: Int64,
+        hold: AlertHold? = nil,
         limit: Int,
         room: LargeTexts.Room,
         at time: Int64,
@@ -58,7 +64,11 @@ public struct AlertList: Sendable, Equatable, Codable {
         let updated = found.values.compactMap { alert -> Alert? in
             var alert = alert
             if !seen.contains(alert.labels) {
-                guard alert.end(at: time, keeping: keepFiringTime) else { return nil }
+                let reason = alert.state == .firing ? hold?.reason(for: alert.labels) : nil
+                alert.note(heldBecause: reason)
+                guard reason != nil || alert.end(at: time, keeping: rule.keepFiringTime) else {
+                    return nil
+                }
             }
             alert.advance(at: time, after: rule.pendingTime)
             return alert
@@ -68,21 +78,77 @@ public struct AlertList: Sendable, Equatable, Codable {
             throw RuleFault(message: "exceeded limit of \(limit) with \(count) alerts")
         }
         try room.check(Self.excess(of: updated))
+        keepUndelivered(besides: updated, at: time)
         alerts = updated.sorted { $0.labels < $1.labels }
+    }
+
+    private mutating func keepUndelivered(besides kept: [Alert], at time: Int64) {
+        var ended = alerts.filter { $0.state == .inactive && $0.awaitsWebhook }
+        guard !ended.isEmpty || undelivered != nil else { return }
+        let remembered = Set(kept.filter { $0.state == .inactive }.map(\.labels))
+        ended.removeAll {
+            remembered.contains($0.labels) || LargeTexts.excess($0.labels, $0.annotations) > 0
+        }
+        let all = ((undelivered ?? []) + ended).filter {
+            $0.awaitsWebhook && time - ($0.resolvedAt ?? time) < QueueLimits.maximumAge
+        }
+        undelivered = all.isEmpty ? nil : all.suffix(Self.maximumUndelivered)
+    }
+
+    /// Forgets resolved alerts with these labels.
+    mutating func removeResolved(_ labels: Set<Labels>) {
+        alerts.removeAll { $0.state == .inactive && labels.contains($0.labels) }
     }
 
     private static func excess(of alerts: [Alert]) -> Int {
         alerts.reduce(0) { $0 + LargeTexts.excess($1.labels, $1.annotations) }
     }
 
-    /// The alerts that are due to be sent.
+    /// Whether a firing alert is not among these.
+    func hasFiringAlert(besides drafts: [AlertDraft]) -> Bool {
+        let found = Set(drafts.map(\.labels))
+        return alerts.contains { $0.state == .firing && !found.contains($0.labels) }
+    }
+
+    /// Decides for firing alerts what has to be known before they are sent.
+    mutating func prepareSending(to webhooks: [String], hasSeveralTenants: Bool) {
+        for index in alerts.indices where alerts[index].state == .firing {
+            let known = alerts[index].receipts ?? []
+            alerts[index].receipts = webhooks.map { webhook in
+                known.first { $0.webhook == webhook } ?? WebhookReceipt(webhook: webhook)
+            }
+            // One that an earlier release has sent keeps its labels, too.
+            alerts[index].hasTenantLabel =
+                alerts[index].hasTenantLabel ?? (hasSeveralTenants && alerts[index].sentAt == nil)
+        }
+    }
+
+    /// The alerts that are due to be sent, as they were before this call.
     ///
-    /// - Parameter delay: How long after it was sent an alert is sent again, in milliseconds.
-    mutating func takeDue(at time: Int64, resendDelay delay: Int64) -> [Alert] {
-        for index in alerts.indices where alerts[index].isDue(at: time, resendDelay: delay) {
+    /// - Parameters:
+    ///   - delay: How long after it was sent an alert is sent again, in milliseconds.
+    ///   - isMadeUp: Whether a later evaluation follows at once. Only alerts that have just ended are due then, because
+    ///     the next evaluation may replace them.
+    mutating func takeDue(at time: Int64, resendDelay delay: Int64, isMadeUp: Bool) -> [Alert] {
+        var due: [Alert] = []
+        for (index, alert) in alerts.enumerated()
+        where isMadeUp ? alert.resolvedAt == time : alert.isDue(at: time, resendDelay: delay) {
+            due.append(alert)
             alerts[index].sentAt = time
         }
-        return alerts.filter { $0.sentAt == time }
+        return due
+    }
+
+    /// Notes what webhooks have taken.
+    ///
+    /// - Returns: Whether anything has changed.
+    mutating func take(_ receipts: [Labels: [AlertReceipt]]) -> Bool {
+        var isChanged = false
+        for index in alerts.indices where alerts[index].take(receipts) { isChanged = true }
+        for index in (undelivered ?? []).indices where undelivered?[index].take(receipts) == true {
+            isChanged = true
+        }
+        return isChanged
     }
 
     /// The samples of `ALERTS` and `ALERTS_FOR_STATE`.
@@ -106,7 +172,39 @@ public struct AlertList: Sendable, Equatable, Codable {
     }
 }
 
+/// The alerts of a rule that do not end, because samples are missing.
+struct AlertHold {
+    /// For people who get the alert.
+    var reason: String
+    /// nil for all that fire.
+    var alerts: Set<Labels>?
+
+    func reason(for alert: Labels) -> String? { alerts?.contains(alert) ?? true ? reason : nil }
+}
+
 extension Alert {
+    fileprivate var awaitsWebhook: Bool { receipts?.contains { $0.status != .resolved } ?? false }
+
+    /// - Returns: Whether anything has changed.
+    fileprivate mutating func take(_ all: [Labels: [AlertReceipt]]) -> Bool {
+        var isChanged = false
+        for new in all[labels] ?? [] where new.startsAt == startsAt {
+            let place = receipts?.firstIndex {
+                $0.webhook == new.receipt.webhook && new.receipt.isNewer(than: $0)
+            }
+            guard let place else { continue }
+            receipts?[place] = new.receipt
+            isChanged = true
+        }
+        return isChanged
+    }
+
+    fileprivate mutating func note(heldBecause reason: String?) {
+        guard annotations[Self.heldAnnotation] != reason else { return }
+        let own = annotations.pairs.filter { $0.0 != Self.heldAnnotation }
+        annotations = TextMap(own + (reason.map { [(Self.heldAnnotation, $0)] } ?? []))
+    }
+
     /// The condition no longer holds.
     ///
     /// - Returns: Whether the alert is still remembered.
@@ -135,7 +233,7 @@ extension Alert {
             firedAt = time
         } else if state == .firing, !isOldEnough {
             state = .pending
-            firedAt = nil
+            (firedAt, receipts) = (nil, nil)
         }
     }
 

@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// An alert as it is sent.
 ///
 /// Times are milliseconds since the Unix epoch.
@@ -10,23 +12,17 @@ public struct AlertNotification: Sendable, Equatable {
     public var endsAt: Int64
     /// The page of the rule's expression.
     public var generatorURL: String
+    /// Whether the alert was never handed over before.
+    var isNew: Bool
+    /// What webhooks have taken, as far as the ruler knows.
+    var receipts: [WebhookReceipt]
+    /// The labels that identify the alert within its rule.
+    var ownLabels: Labels
 
-    /// - Parameters:
-    ///   - labels: Labels that the alert gets unless it has them.
-    ///   - validity: How long a firing alert lasts without being sent again, in milliseconds.
-    init(
-        _ alert: Alert,
-        adding labels: TextMap,
-        at time: Int64,
-        validity: Int64,
-        generatorURL: String
-    ) {
-        self.labels = TextMap(labels.pairs + TextMap(alert.labels).pairs)
-        annotations = alert.annotations
-        isResolved = alert.state == .inactive
-        startsAt = alert.firedAt ?? alert.activeAt
-        endsAt = alert.resolvedAt ?? time + validity
-        self.generatorURL = generatorURL
+    /// About the bytes that it takes in a queue; the link is shared by all alerts of a rule.
+    var size: Int {
+        labels.size + annotations.size + ownLabels.key.count
+            + LargeTexts.sizeOfEntry * (labels.count + annotations.count + 8)
     }
 
     /// Identifies the alert by its labels, with the hash that Alertmanager has in its messages: FNV-1a in 16 digits.

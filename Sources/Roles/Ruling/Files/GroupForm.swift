@@ -14,17 +14,12 @@ enum GroupForm {
         "interval", "query_offset", "evaluation_delay", "for", "keep_firing_for",
     ]
 
-    /// The group as a rule file has it: without fields of Mimir that have no effect here, and with the old name of one
-    /// replaced.
+    /// The group with Mimir's old name of `query_offset` replaced.
     ///
     /// Earlier versions stored a field that was null with the text "null" or "~". Where that text cannot be meant, the
     /// field is dropped.
     static func adapted(_ group: YAMLNode) -> YAMLNode {
         guard var entries = group.mapping?.filter({ !isNullDuration($0) }) else { return group }
-        entries.removeAll {
-            $0.key == "align_evaluation_time_on_interval"
-                && ($0.value.isNull || $0.value.boolean == false)
-        }
         let hasOffset = entries.contains { $0.key == "query_offset" }
         for (index, entry) in entries.enumerated() {
             if entry.key == "evaluation_delay", !hasOffset { entries[index].key = "query_offset" }
@@ -42,6 +37,22 @@ enum GroupForm {
             entries.removeAll { $0.key == unset.key }
         }
         return YAMLNode(.mapping(entries), at: rule.position)
+    }
+
+    /// The same group, in which each rule has the labels of the group.
+    static func withoutGroupLabels(_ group: YAMLNode) -> YAMLNode {
+        guard let common = group["labels"]?.mapping, let entries = group.mapping else {
+            return group
+        }
+        let rules = list(group["rules"] ?? group) { rule in
+            let own = rule["labels"]?.mapping ?? []
+            let names = Set(own.map(\.key))
+            let labels = YAMLNode(.mapping(own + common.filter { !names.contains($0.key) }))
+            let others = rule.mapping?.filter { $0.key != "labels" } ?? []
+            return YAMLNode(.mapping(others + [YAMLNode.Entry("labels", labels)]))
+        }
+        let others = entries.filter { $0.key != "labels" && $0.key != "rules" }
+        return YAMLNode(.mapping(others + [YAMLNode.Entry("rules", rules)]))
     }
 
     private static func isName(_ entry: YAMLNode.Entry) -> Bool {

@@ -14,3 +14,12 @@ extension Rule {
         return plan.selectors.map(\.matchers)
     }
 }
+
+extension [LabelMatcher] {
+    /// The only metric that a selector can match; nil if it names none.
+    var metric: ByteString? {
+        first { $0.name == Labels.metricName && $0.operation == .equal }.map {
+            ByteString($0.value)
+        }
+    }
+}

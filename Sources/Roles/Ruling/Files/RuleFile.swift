@@ -1,38 +1,41 @@
 public import PromQL
 package import YAMLCoding
 
-/// A file with groups of rules, in the format of Prometheus.
+/// A file with groups of rules.
+///
+/// Each of its YAML documents is a rule file of Prometheus, one of `mimirtool` with a `namespace`, a `PrometheusRule` of
+/// Kubernetes, or a list of such resources.
 public struct RuleFile: Sendable {
-    public var groups: [RuleGroup]
+    /// The groups of one document or resource.
+    public struct Part: Sendable {
+        /// nil if only the name of the file can give one.
+        public var namespace: String?
+        public var documents: [RuleGroupDocument]
+    }
+
+    public var parts: [Part]
     /// What the file has that is ignored.
     public var warnings: [RuleProblem]
 
-    /// Reads and checks a file.
+    public var groups: [RuleGroup] { parts.flatMap(\.documents).map(\.group) }
+
+    /// Reads and checks a file; an empty one has no groups.
     ///
-    /// - Parameters:
-    ///   - yaml: Only its first document counts, as in Prometheus; an empty one has no groups.
-    ///   - features: The language of the expressions.
+    /// - Parameter features: The language of the expressions.
     /// - Throws: ``RuleFileError`` with everything that is wrong.
     public init(
         yaml: String,
         features: LanguageFeatures = .standard
     ) throws(RuleFileError) {
-        let (root, warnings) = try Self.firstDocument(in: yaml)
-        groups = try RuleFileReader.groups(in: root, features: features)
-        self.warnings = warnings
-    }
-
-    static func firstDocument(
-        in yaml: String
-    ) throws(RuleFileError) -> (root: YAMLNode?, warnings: [RuleProblem]) {
+        let roots: [YAMLNode]
         do throws(YAMLError) {
-            let (root, rest) = try YAMLReader.firstDocument(in: yaml)
-            guard let rest else { return (root, []) }
-            let reason = "only the first YAML document is read; the rest of the file is ignored"
-            return (root, [RuleProblem(reason, at: rest)])
+            roots = try YAMLReader.documents(in: yaml)
         } catch {
             throw RuleFileError(error)
         }
+        var reader = RuleFileReader(features: features)
+        parts = reader.parts(in: roots)
+        warnings = try reader.finish()
     }
 }
 

@@ -14,6 +14,12 @@ extension RuleFileReader {
         problems.append(RuleProblem(reason(), at: position, place: place))
     }
 
+    mutating func warn(_ reason: String, at node: YAMLNode) {
+        warningCount += 1
+        guard warnings.count < MessageLimits.maximumCount else { return }
+        warnings.append(RuleProblem(reason, at: node.position))
+    }
+
     /// A name of the file for a message.
     static func quote(_ name: String) -> String { QuotedText.quote(MessageLimits.excerpt(name)) }
 

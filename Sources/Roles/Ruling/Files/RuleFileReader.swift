@@ -11,60 +11,55 @@ struct RuleFileReader {
     /// What a copy of a label takes beside its name and its text, bytes.
     private static let labelOverhead = 64
 
+    /// Fields of groups in Mimir, Thanos and `cortextool`, and why they have no effect.
+    private static let unusedFields: [ByteString: String] = [
+        "align_evaluation_time_on_interval": "groups are spread over their interval",
+        "partial_response_strategy": "rules never use partial results",
+        "remote_write": "results are written to the tenant of the group",
+    ]
+
     let features: LanguageFeatures
     var problems: [RuleProblem] = []
     /// All problems, also those that are not listed.
     var problemCount = 0
+    var warnings: [RuleProblem] = []
+    var warningCount = 0
     /// The group and the rule that are being read.
     var place = ""
     var entryCount = 0
     private var inheritedSize = 0
 
-    /// The groups of a file.
-    ///
+    init(features: LanguageFeatures) { self.features = features }
+
+    /// - Returns: The warnings.
     /// - Throws: ``RuleFileError`` with everything that is wrong.
-    static func groups(
-        in root: YAMLNode?,
-        features: LanguageFeatures
-    ) throws(RuleFileError) -> [RuleGroup] {
-        var reader = RuleFileReader(features: features)
-        let groups = root.map { reader.groups(in: $0) } ?? []
-        guard reader.problemCount > 0 else { return groups }
-        let unlisted = reader.problemCount - reader.problems.count
-        let rest = unlisted > 0 ? [RuleProblem(reason: "and \(unlisted) more mistakes")] : []
-        throw RuleFileError(problems: reader.problems + rest)
+    func finish() throws(RuleFileError) -> [RuleProblem] {
+        guard problemCount > 0 else { return Self.listed(warnings, of: warningCount, "warnings") }
+        throw RuleFileError(problems: Self.listed(problems, of: problemCount, "mistakes"))
     }
 
-    private init(features: LanguageFeatures) {
-        self.features = features
-    }
-
-    private mutating func groups(in root: YAMLNode) -> [RuleGroup] {
-        var groups: [RuleGroup] = []
-        var names: Set<ByteString> = []
-        for (_, value) in entries(of: root, "the file", ["groups"]) {
-            for node in elements(of: value, "groups") {
-                let group = self.group(node)
-                if !group.name.isEmpty, !names.insert(ByteString(group.name)).inserted {
-                    let quoted = Self.quote(group.name)
-                    report("groupname: \(quoted) is repeated in the same file", at: node)
-                }
-                groups.append(group)
-            }
-        }
-        return groups
+    private static func listed(
+        _ first: [RuleProblem],
+        of count: Int,
+        _ noun: String
+    ) -> [RuleProblem] {
+        first
+            + (count > first.count
+                ? [RuleProblem(reason: "and \(count - first.count) more \(noun)")] : [])
     }
 
     // MARK: Groups
 
-    private mutating func group(_ node: YAMLNode) -> RuleGroup {
+    mutating func group(_ node: YAMLNode) -> RuleGroup {
         var group = RuleGroup(name: "")
         var labels: [Rule.Field] = []
         var rules: [YAMLNode] = []
-        let known: Set<ByteString> = [
-            "name", "interval", "query_offset", "limit", "labels", "source_tenants", "rules",
-        ]
-        for (name, value) in entries(of: node, "a group", known) {
+        var delay: Int64?
+        let known = Set(Self.unusedFields.keys).union([
+            "name", "interval", "query_offset", "evaluation_delay", "limit", "labels",
+            "source_tenants", "rules",
+        ])
+        for (name, value) in entries(of: node, "a group", known) where !value.isNull {
             switch name {
             case "name": group.name = text(value, name)
             case "interval": group.interval = duration(value, name)
@@ -72,9 +67,16 @@ struct RuleFileReader {
             case "limit": group.limit = max(0, integer(value, name))
             case "labels": labels = fields(value, name)
             case "source_tenants": group.sourceTenants = tenants(value, name)
-            default: rules = elements(of: value, name)
+            case "evaluation_delay": delay = duration(value, name)
+            case "rules": rules = elements(of: value, name)
+            default: noteUnused(name, value)
             }
         }
+        // The older name in Mimir.
+        if let delay, delay != 0, delay != group.queryOffset ?? delay {
+            warn("evaluation_delay has no effect beside query_offset", at: node)
+        }
+        group.queryOffset = group.queryOffset ?? delay
         // An interval of 0 means the default, as in Prometheus.
         if group.interval == 0 { group.interval = nil }
         if group.name.isEmpty { report("Groupname must not be empty", at: node) }
@@ -89,6 +91,14 @@ struct RuleFileReader {
             if let rule = self.rule(rule, position, inherited) { group.rules.append(rule) }
         }
         return group
+    }
+
+    /// Warns of a field without effect, unless it asks for what happens anyway.
+    private mutating func noteUnused(_ name: String, _ value: YAMLNode) {
+        guard value.boolean != false, value.text?.lowercased() != "abort", value.text != "",
+            value.sequence?.isEmpty != true, let reason = Self.unusedFields[bytesOf: name]
+        else { return }
+        warn("\(name) has no effect: \(reason)", at: value)
     }
 
     /// - Returns: Whether the rules of a group may inherit its labels.

@@ -18,8 +18,16 @@ public struct RuleGroupDocument: Sendable {
     )
 
     public let group: RuleGroup
+    /// What the group has that is ignored; those of a file are in ``RuleFile/warnings``.
+    public private(set) var warnings: [RuleProblem] = []
+    private let source: YAMLNode
+
     /// The group as YAML: with the fields in a fixed order, and without empty ones.
-    public let yaml: String
+    public var yaml: String { YAMLWriter.text(of: normalized) }
+
+    private var normalized: YAMLNode {
+        GroupForm.normalized(GroupForm.adapted(source), limit: group.limit)
+    }
 
     /// Reads and checks a group.
     ///
@@ -33,34 +41,21 @@ public struct RuleGroupDocument: Sendable {
     }
 
     private init(_ source: YAMLNode, _ features: LanguageFeatures) throws(RuleFileError) {
-        let node = GroupForm.adapted(source)
-        let file = YAMLNode(.mapping([YAMLNode.Entry("groups", YAMLNode(.sequence([node])))]))
-        // One node gives one group, or an error.
-        group = try RuleFileReader.groups(in: file, features: features)[0]
+        var reader = RuleFileReader(features: features)
+        self.init(reader.group(GroupForm.adapted(source)), from: source)
+        warnings = try reader.finish()
         guard !group.rules.isEmpty else {
             let name = MessageLimits.excerpt(group.name)
             throw RuleFileError("rule group '\(name)' has no rules", at: source.position)
         }
-        yaml = YAMLWriter.text(of: GroupForm.normalized(node, limit: group.limit))
     }
 
-    /// The groups of a rule file.
-    ///
-    /// - Throws: ``RuleFileError`` with everything that is wrong.
-    public static func groups(
-        inFile yaml: String,
-        features: LanguageFeatures = .standard
-    ) throws(RuleFileError) -> [RuleGroupDocument] {
-        let root = try RuleFile.firstDocument(in: yaml).root
-        _ = try RuleFileReader.groups(in: root, features: features)
-        var documents: [RuleGroupDocument] = []
-        for node in root?["groups"]?.sequence ?? [] {
-            documents.append(try RuleGroupDocument(node, features))
-        }
-        return documents
+    init(_ group: RuleGroup, from source: YAMLNode) {
+        self.group = group
+        self.source = source
     }
 
-    /// Reads what ``yaml(_:)`` writes.
+    /// Reads what ``yaml(_:hasGroupLabels:)`` writes.
     public static func namespaces(
         _ yaml: String
     ) throws(RuleFileError) -> [ByteString: [RuleGroupDocument]] {
@@ -75,13 +70,37 @@ public struct RuleGroupDocument: Sendable {
 
     /// A mapping of namespaces to lists of groups, as YAML.
     ///
-    /// - Parameter documents: Stored groups by namespace.
-    public static func yaml(_ documents: [(namespace: String, groups: [String])]) throws -> String {
+    /// - Parameters:
+    ///   - documents: Stored groups by namespace.
+    ///   - hasGroupLabels: If false, the labels of a group are shown as labels of each of its rules.
+    public static func yaml(
+        _ documents: [(namespace: String, groups: [String])],
+        hasGroupLabels: Bool = true
+    ) throws -> String {
         let entries = try documents.map { namespace, groups in
-            let nodes = try groups.map { GroupForm.adapted(try root(of: $0, limits)) }
+            let nodes = try groups.map { try node(of: $0, hasGroupLabels: hasGroupLabels) }
             return YAMLNode.Entry(namespace, YAMLNode(.sequence(nodes)))
         }
         return YAMLWriter.text(of: YAMLNode(.mapping(entries)))
+    }
+
+    /// A stored group whose labels have moved to its rules.
+    public static func withoutGroupLabels(_ document: String) throws -> String {
+        YAMLWriter.text(of: try node(of: document, hasGroupLabels: false))
+    }
+
+    /// A rule file with groups.
+    ///
+    /// - Parameter namespace: nil for a file that Prometheus can read too.
+    public static func file(_ groups: [RuleGroupDocument], namespace: String?) -> String {
+        let name = namespace.map { [YAMLNode.Entry("namespace", YAMLNode(.scalar($0, .quoted)))] }
+        let list = YAMLNode.Entry("groups", YAMLNode(.sequence(groups.map(\.normalized))))
+        return YAMLWriter.text(of: YAMLNode(.mapping((name ?? []) + [list])))
+    }
+
+    private static func node(of document: String, hasGroupLabels: Bool) throws -> YAMLNode {
+        let node = GroupForm.adapted(try root(of: document, listLimits))
+        return hasGroupLabels ? node : GroupForm.withoutGroupLabels(node)
     }
 
     /// The only document of a text; an empty mapping if there is none.

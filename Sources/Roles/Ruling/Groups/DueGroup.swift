@@ -16,4 +16,10 @@ public struct DueGroup: Sendable {
     /// That costs a second write. So it is done only for the first evaluation in a process or after a change, and for
     /// groups that take long.
     public let isWatched: Bool
+    /// Evaluations up to this time may have written their results already.
+    let interruptedAt: Int64
+    /// Whether what the group reads may still be catching up after an outage.
+    let mayHaveBacklog: Bool
+    /// See ``EvaluationOptions/skipsUnavailable``.
+    let skipsUnavailable: Bool
 }

@@ -5,43 +5,6 @@ public import MetricsModel
 ///
 /// Times are milliseconds since the Unix epoch.
 public struct GroupQueue: Sendable {
-    private struct Entry {
-        var group: RuleGroup
-        var version: GroupVersion
-        var state: GroupState
-        var schedule: EvaluationSchedule
-        let partition: HeldPartition
-        /// After the cluster did not answer.
-        var retryAt: Int64 = 0
-        /// Whether a rule may have had alerts in another group, which are looked for before the next evaluation.
-        var awaitsAlerts = false
-        /// Whether this process has completed an evaluation of this version.
-        var isProven = false
-
-        var isSuspect: Bool { state.deathCount > 0 }
-
-        /// Prepares the state for the rules of the group.
-        mutating func adapt(at now: Int64) {
-            state.take(version, at: now, latestSlot: schedule.latest(at: now))
-            state.adapt(to: group)
-            awaitsAlerts = state.rules.contains(where: \.mayHaveEarlierAlerts)
-        }
-
-        /// The evaluation time before those that are due; earlier than that in the state if the clock was set back.
-        func last(at now: Int64) -> Int64 {
-            let latest = schedule.latest(at: now)
-            let lastSlot = state.lastSlot ?? latest
-            let isSetBack = lastSlot > latest + max(schedule.interval, GroupQueue.clockTolerance)
-            return isSetBack ? latest - schedule.interval : lastSlot
-        }
-
-        func isDue(at now: Int64) -> Bool {
-            let waits = retryAt > now && retryAt <= now + GroupQueue.retryInterval
-            return !waits && !awaitsAlerts && !state.isStopped
-                && schedule.latest(at: now) > last(at: now)
-        }
-    }
-
     /// The wait after the cluster did not answer.
     public static let retryInterval: Int64 = 5000
     /// How far the clock of the worker before may have been ahead.
@@ -52,17 +15,19 @@ public struct GroupQueue: Sendable {
     /// From this many seconds on, storing a state twice adds little to an evaluation.
     private static let longEvaluationSeconds = 1.0
 
-    private let settings: RulingSettings
+    let settings: RulingSettings
     /// All groups in force, whoever evaluates them.
-    private var groups: [RuleGroupKey: RuleGroup] = [:]
+    private(set) var groups: [RuleGroupKey: RuleGroup] = [:]
     /// When those of the store were written.
     private var storedAt: [RuleGroupKey: Int64] = [:]
+    /// The groups of each tenant that record a metric, by its name.
+    private(set) var recorders: [TenantID: [ByteString: Set<RuleGroupKey>]] = [:]
     /// The partitions of this worker, by number.
     private var partitions: [Int: HeldPartition] = [:]
-    private var entries: [RuleGroupKey: Entry] = [:]
+    var entries: [RuleGroupKey: ScheduledGroup] = [:]
     private var removed: [RuleGroupKey: RemovedGroup] = [:]
-    /// The groups that are being evaluated, perhaps some that are gone.
-    private var running: Set<RuleGroupKey> = []
+    /// The groups that are being evaluated or stored, perhaps some that are gone.
+    var running: Set<RuleGroupKey> = []
     private var probation = Probation()
 
     public init(settings: RulingSettings) { self.settings = settings }
@@ -72,7 +37,7 @@ public struct GroupQueue: Sendable {
             counts.groups += 1
             if entry.state.isSetAside { counts.setAside += 1 }
             guard !entry.state.isStopped else { return }
-            if entry.retryAt > 0 { counts.waiting += 1 }
+            if entry.isPostponed { counts.waiting += 1 }
             counts.failingRules += entry.state.rules.count { $0.health == .failed }
         }
     }
@@ -94,6 +59,12 @@ public struct GroupQueue: Sendable {
     ) {
         self.groups = groups
         self.storedAt = storedAt
+        recorders = groups.reduce(into: [:]) { recorders, group in
+            for rule in group.value.rules where rule.kind == .recording {
+                recorders[group.key.tenant, default: [:]][ByteString(rule.name), default: []]
+                    .insert(group.key)
+            }
+        }
         for (key, entry) in entries where groups[key] == nil {
             entries[key] = nil
             remove(key, entry.state, entry.partition, entry.schedule.interval, at: now)
@@ -104,7 +75,7 @@ public struct GroupQueue: Sendable {
                 if version != entry.version { entry.isProven = false }
                 entry.group = group
                 entry.version = version
-                entry.schedule = schedule(key, group)
+                entry.reschedule(schedule(key, group), at: now)
                 entry.adapt(at: now)
                 entries[key] = entry
             } else if let partition = partitions[key.partition] {
@@ -140,6 +111,7 @@ public struct GroupQueue: Sendable {
         for (key, group) in groups where numbers.contains(key.partition) {
             guard let partition = partitions[key.partition] else { continue }
             add(key, group, states[key], partition, at: now)
+            if states[key] != nil { entries[key]?.takeOver(at: now, settings) }
         }
         for (key, state) in states where groups[key] == nil {
             guard numbers.contains(key.partition), let partition = partitions[key.partition] else {
@@ -148,7 +120,7 @@ public struct GroupQueue: Sendable {
             remove(key, state, partition, settings.evaluationInterval, at: now)
         }
         return entries.filter { new.contains($1.partition) && $1.state.isSetAside }
-            .map { ($0, $1.partition, $1.state) }
+            .map { ($0, $1.partition, $1.state) }.sorted { $0.key < $1.key }
     }
 
     private mutating func add(
@@ -162,7 +134,7 @@ public struct GroupQueue: Sendable {
         var state = known ?? GroupState()
         // The first evaluation is the next one that is due.
         state.lastSlot = state.lastSlot ?? schedule.latest(at: now)
-        var entry = Entry(
+        var entry = ScheduledGroup(
             group: group,
             version: GroupVersion(group, storedAt: storedAt[key]),
             state: state,
@@ -210,8 +182,8 @@ public struct GroupQueue: Sendable {
     }
 
     /// Tenants whose groups wait for ``takeOverAlerts(of:from:)``.
-    public var tenantsWithNewAlerts: Set<TenantID> {
-        Set(entries.filter(\.value.awaitsAlerts).map(\.key.tenant))
+    public var tenantsWithNewAlerts: [TenantID] {
+        Set(entries.filter(\.value.awaitsAlerts).map(\.key.tenant)).sorted()
     }
 
     /// Lets alerting rules that have moved to another group, or whose group was renamed, keep their alerts.
@@ -221,7 +193,9 @@ public struct GroupQueue: Sendable {
         of tenant: TenantID,
         from states: [RuleGroupKey: GroupState]
     ) {
-        let departed = states.flatMap { key, state in state.departures(from: groups[key]) }
+        let departed = states.sorted { $0.key < $1.key }.flatMap { key, state in
+            state.departures(from: groups[key])
+        }
         for (key, entry) in entries where key.tenant == tenant && entry.awaitsAlerts {
             entries[key]?.state.takeOver(departed)
             entries[key]?.awaitsAlerts = false
@@ -302,7 +276,12 @@ public struct GroupQueue: Sendable {
             times: times,
             missedCount: missed,
             isWatched: !entry.isProven
-                || entry.state.evaluationSeconds >= Self.longEvaluationSeconds
+                || entry.state.evaluationSeconds >= Self.longEvaluationSeconds,
+            interruptedAt: entry.interruptedAt,
+            mayHaveBacklog: entry.backlog != nil,
+            skipsUnavailable: entry.unavailableSince.map {
+                abs(now - $0) >= ScheduledGroup.patience
+            } ?? false
         )
     }
 
@@ -312,35 +291,40 @@ public struct GroupQueue: Sendable {
         // The group may have changed meanwhile.
         entry.isProven = state.standing?.version == entry.version && !state.isStopped
         entry.state = state
-        entry.retryAt = 0
+        entry.isUnsaved = true
+        if !state.rules.contains(where: { $0.wasUnavailable == true }) {
+            entry.unavailableSince = nil
+        }
         entry.adapt(at: now)
         entries[due.key] = entry
     }
 
     /// Lets a group wait, since the cluster did not answer.
     ///
+    /// - Parameter hasIngesters: Whether the ingesters have answered, so that single rules may be the cause.
     /// - Returns: What is shown until then; nil if this worker does not evaluate the group any more.
     public mutating func postpone(
         _ due: DueGroup,
         because reason: String,
+        hasIngesters: Bool,
         at now: Int64
     ) -> GroupState? {
         guard entries[due.key]?.partition == due.partition else { return nil }
-        entries[due.key]?.retryAt = now + Self.retryInterval
-        entries[due.key]?.state.postpone(because: reason)
-        entries[due.key]?.state.endEvaluation(isComplete: false)
+        entries[due.key]?.postpone(because: reason, hasIngesters: hasIngesters, at: now)
         return entries[due.key]?.state
     }
 
     /// The evaluation of a group has ended, with or without a result.
-    public mutating func end(_ due: DueGroup) {
-        running.remove(due.key)
-        probation.end(due.key)
+    public mutating func end(_ key: RuleGroupKey) {
+        running.remove(key)
+        probation.end(key)
+        entries[key]?.applyReceipts()
     }
 
-    /// Whether no group of the partition is being evaluated.
+    /// Whether no group of the partition is being evaluated, and the store has the states of all.
     public func isIdle(_ partition: HeldPartition) -> Bool {
         !running.contains { $0.partition == partition.number }
+            && !entries.values.contains { $0.isUnsaved && $0.partition == partition }
     }
 
     // MARK: Groups that are gone
@@ -352,7 +336,7 @@ public struct GroupQueue: Sendable {
     ) -> [RemovedGroup] {
         let due = removed.values.filter { $0.dueAt <= now && mayBegin($0.partition) }
         for group in due { removed[group.key] = nil }
-        return due
+        return due.sorted { $0.key < $1.key }
     }
 
     /// Lets a group that was taken wait, since the cluster did not answer.

@@ -16,12 +16,16 @@ struct GroupVersion: Sendable, Equatable, Codable {
             parts += ["\(rule.pendingTime)", "\(rule.keepFiringTime)", "\(rule.labels.count)"]
             parts += (rule.labels + rule.annotations).flatMap { [$0.name, $0.text] }
         }
+        digest = Self.digest(of: parts)
+        self.storedAt = storedAt
+    }
+
+    static func digest(of parts: [String]) -> String {
         var bytes: [UInt8] = []
         for part in parts {
             bytes += part.utf8
             bytes.append(0xFF)
         }
-        digest = String(engram_xxh3_64(bytes, bytes.count), radix: 16)
-        self.storedAt = storedAt
+        return String(engram_xxh3_64(bytes, bytes.count), radix: 16)
     }
 }

@@ -5,3 +5,10 @@ extension RuleGroupKey {
     /// Namespace and name, which order the groups of a tenant.
     public var names: (ByteString, ByteString) { (ByteString(namespace), ByteString(name)) }
 }
+
+extension RuleGroupKey {
+    /// By tenant, namespace and name.
+    static func < (left: RuleGroupKey, right: RuleGroupKey) -> Bool {
+        left.tenant == right.tenant ? left.names < right.names : left.tenant < right.tenant
+    }
+}

@@ -9,85 +9,124 @@ internal import Telemetry
 
 /// A folder with rule files.
 ///
-/// Files in a subfolder belong to the tenant with its name. A file with a mistake is refused as a whole, and what it had
-/// before stays in force.
+/// Files in a subfolder belong to the tenant with its name. Hidden entries do not count: Kubernetes keeps the versions of
+/// a ConfigMap in such folders. A file with a mistake is refused as a whole, and what it had before stays in force.
 package final class RuleFolder: Sendable {
     private struct File {
-        var bytes: Data
+        /// nil if it cannot be read.
+        var bytes: Data?
         /// Those of the last version without a mistake.
-        var groups: [RuleGroup]
+        var parts: [RuleFile.Part]
         var isRefused = false
+    }
+
+    private struct State {
+        /// By path below the folder.
+        var files: [ByteString: File] = [:]
+        var documents: [RuleGroupKey: RuleGroupDocument] = [:]
+        /// Entries of the folder that are not used, with the reasons; each is logged once.
+        var unused: [ByteString: String] = [:]
+        /// Files with a group that another file has too.
+        var conflictCount = 0
+        var polledAt: Int64?
+        var isChanged = false
     }
 
     /// The largest file in bytes.
     static let maximumFileSize = 16 << 20
+    /// The shortest time between two looks at the files, in milliseconds.
+    static let pollInterval: Int64 = 2000
 
     private let path: String
     /// The tenant of files that are in no subfolder.
     private let tenant: TenantID
+    /// Milliseconds of a clock that is never set.
+    private let uptime: @Sendable () -> Int64
     private let logger: Logger
     private let refused = Gauge(
         label: "engram_rules_refused_files",
         help: "Rule files with a mistake; their previous rules stay in force."
     )
-    /// By path below the folder; nil before the first look.
-    private let files = Mutex<[ByteString: File]?>(nil)
+    private let state = Mutex(State())
 
-    package init(path: String, tenant: TenantID, logger: Logger) {
+    package init(
+        path: String,
+        tenant: TenantID,
+        uptime: @escaping @Sendable () -> Int64,
+        logger: Logger
+    ) {
         self.path = path
         self.tenant = tenant
+        self.uptime = uptime
         self.logger = logger
     }
 
-    /// Reads the files again.
-    ///
-    /// - Returns: All groups; nil if nothing has changed since the last call.
-    func changedGroups() -> [RuleGroupKey: RuleGroup]? {
-        files.withLock { files in
-            let known = files ?? [:]
-            var current: [ByteString: File] = [:]
-            var isChanged = files == nil
-            for name in names() {
-                let bytes = FileManager.default.contents(atPath: path + "/" + name) ?? Data()
-                if let file = known[bytesOf: name], file.bytes == bytes {
-                    current[bytesOf: name] = file
+    /// All groups, as they were last read.
+    var documents: [RuleGroupKey: RuleGroupDocument] { state.withLock { $0.documents } }
+
+    /// Whether groups have changed since the last call.
+    func takeChange() -> Bool { state.withLock { exchange(&$0.isChanged, with: false) } }
+
+    /// Reads the files again, unless that was done a moment ago.
+    func poll() {
+        state.withLock { state in
+            let now = uptime()
+            guard state.polledAt.map({ now - $0 >= Self.pollInterval }) ?? true else { return }
+            state.polledAt = now
+            let listing = RuleFolderListing(path)
+            note(listing.unused, &state)
+            // A folder that cannot be read keeps its rules.
+            var files = state.files.filter { listing.isUnreadable(folderOf: $0.key.string) }
+            var isChanged = false
+            for name in listing.files {
+                let (bytes, known) = (contents(of: name), state.files[bytesOf: name])
+                if let known, known.bytes == bytes {
+                    files[bytesOf: name] = known
                 } else {
+                    files[bytesOf: name] = read(name, bytes, before: known)
                     isChanged = true
-                    current[bytesOf: name] = read(name, bytes, before: known[bytesOf: name])
                 }
             }
-            guard isChanged || current.count != known.count else { return nil }
-            files = current
-            refused.record(current.values.count(where: \.isRefused))
-            return groups(in: current)
-        }
-    }
-
-    /// The rule files, as paths below the folder.
-    private func names() -> [String] {
-        let manager = FileManager.default
-        let entries = (try? manager.contentsOfDirectory(atPath: path)) ?? []
-        let inFolders = entries.filter { (try? TenantID($0)) != nil }.flatMap { folder in
-            ((try? manager.contentsOfDirectory(atPath: path + "/" + folder)) ?? [])
-                .map { folder + "/" + $0 }
-        }
-        return (entries + inFolders).filter { $0.hasSuffix(".yml") || $0.hasSuffix(".yaml") }
-            .sorted()
-    }
-
-    private func read(_ name: String, _ bytes: Data, before: File?) -> File {
-        var file = File(bytes: bytes, groups: before?.groups ?? [])
-        do {
-            guard bytes.count <= Self.maximumFileSize else {
-                throw RuleFileError(
-                    problems: [
-                        .init(reason: "the file has more than \(Self.maximumFileSize) bytes")
-                    ]
-                )
+            if isChanged || files.count != state.files.count {
+                state.files = files
+                collect(&state)
             }
-            let text = try FileText.decode([UInt8](bytes))
-            let content = try RuleFile(yaml: text, features: .all)
-            file.groups = content.groups
+            refused.record(
+                files.values.count(where: \.isRefused) + state.conflictCount
+                    + listing.unreadable.count
+            )
+        }
+    }
+
+    private func note(_ unused: [ByteString: String], _ state: inout State) {
+        for (name, reason) in unused where state.unused[name] != reason {
+            logger.warning(
+                "an entry of the folder of rules is not read",
+                metadata: ["path": "\(path)/\(name)", "reason": "\(reason)"]
+            )
+        }
+        state.unused = unused
+    }
+
+    /// One byte more than a file may have, at most; nil if it cannot be read.
+    private func contents(of name: String) -> Data? {
+        guard let file = FileHandle(forReadingAtPath: path + "/" + name) else { return nil }
+        defer { try? file.close() }
+        do { return try file.read(upToCount: Self.maximumFileSize + 1) ?? Data() } catch {
+            return nil
+        }
+    }
+
+    private func read(_ name: String, _ bytes: Data?, before: File?) -> File {
+        var file = File(bytes: bytes, parts: before?.parts ?? [])
+        do {
+            guard let bytes, bytes.count <= Self.maximumFileSize else {
+                let reason =
+                    bytes == nil ? "cannot be read" : "has more than \(Self.maximumFileSize) bytes"
+                throw RuleFileError(problems: [.init(reason: "the file \(reason)")])
+            }
+            let content = try RuleFile(yaml: try FileText.decode([UInt8](bytes)), features: .all)
+            file.parts = content.parts
             for warning in content.warnings {
                 logger.warning(
                     "a part of a rule file is ignored",
@@ -96,7 +135,7 @@ package final class RuleFolder: Sendable {
             }
             logger.info(
                 "rule file read",
-                metadata: ["file": "\(name)", "groups": "\(file.groups.count)"]
+                metadata: ["file": "\(name)", "groups": "\(content.groups.count)"]
             )
         } catch {
             file.isRefused = true
@@ -108,20 +147,36 @@ package final class RuleFolder: Sendable {
         return file
     }
 
-    private func groups(in files: [ByteString: File]) -> [RuleGroupKey: RuleGroup] {
-        var groups: [RuleGroupKey: RuleGroup] = [:]
-        for (name, file) in files {
-            let parts = name.string.unicodeScalars.split(separator: "/")
-            let owner = parts.count > 1 ? (try? TenantID(String(parts[0]))) ?? tenant : tenant
-            for group in file.groups {
-                let key = RuleGroupKey(
-                    tenant: owner,
-                    namespace: String(parts[parts.count - 1]),
-                    name: group.name
-                )
-                groups[key] = group
+    /// Gathers the groups of all files; of two with the same names, that of the first file counts.
+    private func collect(_ state: inout State) {
+        (state.documents, state.isChanged) = ([:], true)
+        var origins: [RuleGroupKey: ByteString] = [:]
+        var conflicts: Set<ByteString> = []
+        for (name, file) in state.files.sorted(by: { $0.key < $1.key }) {
+            let parts = name.string.unicodeScalars.split(separator: "/").map { String($0) }
+            let owner = parts.count > 1 ? (try? TenantID(parts[0])) ?? tenant : tenant
+            for part in file.parts {
+                for document in part.documents {
+                    let namespace = part.namespace ?? parts[parts.count - 1]
+                    let key = RuleGroupKey(
+                        tenant: owner,
+                        namespace: namespace,
+                        name: document.group.name
+                    )
+                    guard let first = origins[key] else {
+                        (origins[key], state.documents[key]) = (name, document)
+                        continue
+                    }
+                    conflicts.insert(name)
+                    logger.error(
+                        "a rule group is ignored, because another file has one with the same names",
+                        metadata: key.metadata().merging([
+                            "file": "\(name)", "other_file": "\(first)",
+                        ]) { $1 }
+                    )
+                }
             }
         }
-        return groups
+        state.conflictCount = conflicts.count
     }
 }

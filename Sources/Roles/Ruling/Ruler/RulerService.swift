@@ -1,99 +1,109 @@
-internal import ClusterInterface
+package import ClusterInterface
 package import Logging
-internal import Machine
 internal import ServiceLifecycle
 package import Telemetry
 
-/// Evaluates rules while the process is ready.
+/// Evaluates rules from the moment at which the process is ready.
 package struct RulerService: Service {
-    let ruler: Ruler
-    let folder: RuleFolder?
-    let stored: StoredRules
-    let readiness: Readiness
-    let logger: Logger
+    private let ruler: Ruler
+    private let sources: RuleSources
+    private let readiness: Readiness
+    private let clock: any ProcessClock
+    private let logger: Logger
 
     /// How often to look for evaluations that are due.
     private static let interval = Duration.milliseconds(250)
-    /// How often to read rules, and to agree with other processes about who evaluates them.
-    private static let storeInterval = Duration.milliseconds(WorkerShare.renewalInterval)
+    /// How often to look for alerts that no evaluation has sent, in milliseconds.
+    private static let alertInterval: Int64 = 2000
+    /// After a longer time between two looks, in milliseconds, the process has not run and taken no writes.
+    private static let longestPause: Int64 = 5000
+    /// The most states that are stored between two looks at the leases.
+    private static let maximumSaves = 100
 
     package init(
         ruler: Ruler,
-        folder: RuleFolder?,
-        stored: StoredRules,
+        sources: RuleSources,
         readiness: Readiness,
+        clock: any ProcessClock,
         logger: Logger
     ) {
         self.ruler = ruler
-        self.folder = folder
-        self.stored = stored
+        self.sources = sources
         self.readiness = readiness
+        self.clock = clock
         self.logger = logger
     }
 
-    func run() async throws {
+    package func run() async throws {
         // Ingesters that read their log and stores that are away have no data to evaluate yet.
-        while !readiness.isReady, !isStopping { try? await Task.sleep(for: Self.interval) }
+        while !readiness.isReady, await pause() {}
         await withDiscardingTaskGroup { tasks in
             // Evaluations do not wait for the store.
             tasks.addTask { await followStore() }
-            while !isStopping {
-                if readiness.isReady {
-                    let now = SystemClock.now()
-                    for due in ruler.takeDue(at: now) {
-                        tasks.addTask { await ruler.evaluate(due, at: now) }
-                    }
+            var nextLook = clock.uptime
+            var last = clock.wallClock
+            while await pause() {
+                let now = clock.wallClock
+                if now - exchange(&last, with: now) > Self.longestPause {
+                    ruler.noteInterruption(at: now)
                 }
-                try? await Task.sleep(for: Self.interval)
+                ruler.takeReceipts()
+                if clock.uptime >= nextLook {
+                    nextLook = clock.uptime + Self.alertInterval
+                    ruler.followAlerts(at: now)
+                }
+                for due in ruler.takeDue(at: now) {
+                    tasks.addTask { await ruler.evaluate(due, at: now) }
+                }
             }
         }
         await ruler.stop()
     }
 
-    private var isStopping: Bool { Task.isShuttingDownGracefully || Task.isCancelled }
+    /// - Returns: Whether the process goes on.
+    private func pause() async -> Bool {
+        (try? await clock.sleep(Self.interval)) != nil && !Task.isShuttingDownGracefully
+    }
 
+    /// Reads rules, agrees with other processes about who evaluates them, and stores states.
     private func followStore() async {
-        let clock = ContinuousClock()
-        var next = clock.now
-        var files: [RuleGroupKey: RuleGroup] = [:]
-        var isChanged = false
-        var isAway = false
-        while !isStopping {
-            let now = SystemClock.now()
-            var isTime = clock.now >= next
+        var next = clock.uptime
+        var maySave = true
+        repeat {
+            var isTime = clock.uptime >= next
             if isTime {
-                next = clock.now + Self.storeInterval
-                if let groups = folder?.changedGroups() {
-                    files = groups
-                    isChanged = true
-                }
-                await stored.poll()
+                next = clock.uptime + WorkerShare.renewalInterval
+                await sources.poll()
             }
-            if stored.takeChange() { isChanged = true }
-            if isChanged, stored.isRead {
-                isChanged = false
-                // A file counts more than a group of the same name in the store.
-                let (groups, storedAt) = stored.snapshot
+            guard sources.stored.isRead else { continue }
+            if sources.takeChange() {
+                let (groups, storedAt) = sources.snapshot
                 ruler.replaceGroups(
-                    groups.merging(files) { _, file in file },
-                    storedAt: storedAt.filter { files[$0.key] == nil },
-                    at: now
+                    groups,
+                    storedAt: storedAt,
+                    formerTenants: sources.stored.tenants,
+                    at: clock.wallClock
                 )
                 isTime = true
             }
-            if isTime, stored.isRead {
-                do {
-                    try await ruler.share(at: now)
-                    isAway = false
-                } catch {
-                    if !isAway {
-                        logger.warning("rules wait for the store", metadata: ["error": "\(error)"])
-                    }
-                    isAway = true
-                }
-                await ruler.endRemovedGroups(at: now)
+            if isTime { maySave = await share() }
+            if maySave { maySave = await ruler.saveChanged(atMost: Self.maximumSaves) }
+        } while await pause()
+    }
+
+    /// - Returns: Whether the store answers.
+    private func share() async -> Bool {
+        var isAway = sources.stored.isAway
+        do {
+            try await ruler.share(at: clock.wallClock)
+        } catch {
+            if !ruler.isStoreAway {
+                logger.warning("rules go on without the store", metadata: ["error": "\(error)"])
             }
-            try? await Task.sleep(for: Self.interval)
+            isAway = true
         }
+        ruler.note(isStoreAway: isAway, at: clock.wallClock)
+        if !isAway { await ruler.endRemovedGroups(at: clock.wallClock) }
+        return !isAway
     }
 }

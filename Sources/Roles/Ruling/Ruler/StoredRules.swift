@@ -1,15 +1,17 @@
-package import ClusterInterface
-package import Logging
+internal import ClusterInterface
+internal import Logging
 internal import MetricsModel
 internal import PromQL
 internal import Synchronization
 
 /// The rule groups in the store, as this process has last read them.
-package final class StoredRules: Sendable {
+final class StoredRules: Sendable {
     private struct State {
         var groups: [RuleGroupKey: RuleGroup] = [:]
         /// When each of them was written.
         var storedAt: [RuleGroupKey: Int64] = [:]
+        /// All tenants that have or had groups.
+        var tenants: Set<TenantID> = []
         /// The version of the newest row that was read.
         var version: Int64 = 0
         /// Whether all rows have been read once.
@@ -27,19 +29,23 @@ package final class StoredRules: Sendable {
     private let logger: Logger
     private let state = Mutex(State())
 
-    package init(store: any RuleStore, logger: Logger) {
+    init(store: any RuleStore, logger: Logger) {
         self.store = store
         self.logger = logger
     }
-
-    var groups: [RuleGroupKey: RuleGroup] { state.withLock { $0.groups } }
 
     /// The groups, and when each was written.
     var snapshot: (groups: [RuleGroupKey: RuleGroup], storedAt: [RuleGroupKey: Int64]) {
         state.withLock { ($0.groups, $0.storedAt) }
     }
 
-    /// Whether ``groups`` has all groups that there were at some time.
+    /// All tenants that have or had groups.
+    var tenants: Set<TenantID> { state.withLock { $0.tenants } }
+
+    /// Whether the store did not answer the last poll.
+    var isAway: Bool { state.withLock { $0.isAway } }
+
+    /// Whether ``snapshot`` has all groups that there were at some time.
     var isRead: Bool { state.withLock { $0.isRead } }
 
     /// Whether groups have changed since the last call.
@@ -51,7 +57,7 @@ package final class StoredRules: Sendable {
     }
 
     /// Reads changes; while the store does not answer, the groups stay as they are.
-    package func poll() async {
+    func poll() async {
         do {
             try await readAllInNewTerm()
             while true {
@@ -114,6 +120,7 @@ package final class StoredRules: Sendable {
             for (row, group) in groups where row.version > state.version {
                 state.groups[row.key] = group
                 state.storedAt[row.key] = group == nil ? nil : row.changedAt
+                state.tenants.insert(row.key.tenant)
                 state.version = row.version
                 state.isChanged = true
             }

@@ -4,7 +4,7 @@ package import MetricsModel
 
 /// The rule groups of tenants with their states, whichever process evaluates them.
 package struct TenantRules: Sendable {
-    let stored: StoredRules
+    let sources: RuleSources
     let store: any RuleStore
     /// nil if this process evaluates no rules.
     let ruler: Ruler?
@@ -12,13 +12,13 @@ package struct TenantRules: Sendable {
     let logger: Logger
 
     package init(
-        stored: StoredRules,
+        sources: RuleSources,
         store: any RuleStore,
         ruler: Ruler?,
         settings: RulingSettings,
         logger: Logger
     ) {
-        self.stored = stored
+        self.sources = sources
         self.store = store
         self.ruler = ruler
         self.settings = settings
@@ -27,12 +27,14 @@ package struct TenantRules: Sendable {
 
     /// The groups of a tenant, by namespace and name.
     package func groups(of tenant: TenantID) async throws -> [EvaluatedGroup] {
-        await stored.poll()
-        guard stored.isRead else {
+        await sources.poll()
+        guard sources.stored.isRead else {
             throw StoreError.unavailable("the rules could not be read since the process started")
         }
         var groups = ruler?.groups(of: tenant) ?? [:]
-        let others = stored.groups.filter { $0.key.tenant == tenant && groups[$0.key] == nil }
+        let others = sources.snapshot.groups.filter {
+            $0.key.tenant == tenant && groups[$0.key] == nil
+        }
         if !others.isEmpty {
             let states = try await store.groupStates(of: tenant, logger: logger) {
                 others[$0] != nil

@@ -17,7 +17,9 @@ package final class WorkerLeases: Sendable {
         store: any RuleStore,
         clock: @escaping @Sendable () -> Int64
     ) {
-        share = Mutex(WorkerShare(worker: worker))
+        var share = WorkerShare(worker: worker)
+        share.rest(at: clock())
+        self.share = Mutex(share)
         self.holder = holder
         self.store = store
         self.clock = clock
@@ -38,13 +40,22 @@ package final class WorkerLeases: Sendable {
     /// The store says that another process has the partition.
     func lost(_ partition: HeldPartition) { share.withLock { $0.lost(partition) } }
 
+    /// There are no groups, so nothing is renewed.
+    func rest() { share.withLock { $0.rest(at: clock()) } }
+
     /// Renews all leases, acquires more if there are free ones, and releases those beyond the share of this process.
     ///
     /// - Parameter isIdle: Whether no group of a partition is being evaluated.
     func renew(isIdle: (HeldPartition) -> Bool) async throws {
         let duration = Duration.milliseconds(WorkerShare.leaseDuration)
         let asked = clock()
-        let all = try await store.renewRuleLeases(share.withLock { $0.leases }, lasting: duration)
+        let all: [Lease]
+        do {
+            all = try await store.renewRuleLeases(share.withLock { $0.leases }, lasting: duration)
+        } catch {
+            share.withLock { $0.failed(at: clock()) }
+            throw error
+        }
         for effect in share.withLock({ $0.renewed(all, asked: asked) }) {
             switch effect {
             case .acquire(let name):
@@ -58,8 +69,8 @@ package final class WorkerLeases: Sendable {
                 if let lease { share.withLock { $0.acquired(lease, asked: asked) } }
             case .release(let partition):
                 guard isIdle(partition), let lease = partition.lease else { continue }
-                lost(partition)
                 try await store.releaseLease(lease)
+                lost(partition)
             }
         }
     }

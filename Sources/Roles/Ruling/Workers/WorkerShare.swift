@@ -6,6 +6,9 @@ public import ClusterInterface
 /// of its partitions. Nobody keeps more than an equal share of them, and whoever has less acquires those that are free: at
 /// first, after a worker has died, and when one has given some away to a new one.
 ///
+/// While the store is away, nobody can acquire a partition, so a worker goes on with its own. It cannot tell this from
+/// being cut off alone. Then two workers evaluate the same groups, which is better than none.
+///
 /// Times are milliseconds of a clock that is never set.
 public struct WorkerShare: Sendable {
     public enum Effect: Sendable, Equatable {
@@ -30,6 +33,9 @@ public struct WorkerShare: Sendable {
     /// A worker writes nothing in the last moments of a lease, so that what is under way arrives before its end.
     static let margin: Int64 = 5000
 
+    /// How long a worker goes on after a renewal has failed; longer than the next one takes to fail.
+    private static let outageStep: Int64 = 60_000
+
     private static let workers = RuleLeases.prefix + "workers/"
     private static let partitions = RuleLeases.prefix + "partitions/"
 
@@ -37,12 +43,18 @@ public struct WorkerShare: Sendable {
     private let presence: String
     /// By the names of the leases.
     private var holdings: [String: Holding] = [:]
+    /// The renewals in a row that have failed.
+    private var failureCount = 0
+    /// When the last renewal was asked for that succeeded, or was not needed.
+    private var renewedAt: Int64?
+    /// No partition is acquired before.
+    private var acquiresFrom = Int64.min
 
     /// - Parameter worker: Identifies this process among all workers.
     public init(worker: String) { presence = Self.workers + worker }
 
     /// All leases of the worker, which are to be renewed.
-    public var leases: [Lease] { holdings.values.map(\.lease) }
+    public var leases: [Lease] { holdings.values.map(\.lease).sorted { $0.name < $1.name } }
 
     /// The partitions of the worker, also if it could not renew their leases in time: as long as no other worker has
     /// acquired them, it can go on with them.
@@ -66,6 +78,11 @@ public struct WorkerShare: Sendable {
     ///   - all: The leases of all workers.
     ///   - asked: When the store was asked.
     public mutating func renewed(_ all: [Lease], asked: Int64) -> [Effect] {
+        // After an outage all leases have ended. Their workers have newer states than the store, and get time to renew.
+        if asked - (renewedAt ?? asked) > 2 * Self.renewalInterval {
+            acquiresFrom = Self.end(asked)
+        }
+        rest(at: asked)
         let current = Set(all)
         holdings = holdings.filter { current.contains($0.value.lease) }
         for name in holdings.keys { holdings[name]?.end = Self.end(asked) }
@@ -80,9 +97,23 @@ public struct WorkerShare: Sendable {
         }
         let free = (0..<HeldPartition.count).map(Self.name).filter { !names.contains($0) }
         return (holdings[presence] == nil ? [.acquire(presence)] : [])
-            + free.prefix(max(0, share - own.count)).map(Effect.acquire)
+            + free.prefix(asked < acquiresFrom ? 0 : max(0, share - own.count)).map(Effect.acquire)
             + own.dropFirst(share).map(Effect.release)
     }
+
+    /// The store has not answered a renewal.
+    public mutating func failed(at now: Int64) {
+        failureCount += 1
+        // One failure may come from a pause of this process, during which others have taken over.
+        guard failureCount > 1 else { return }
+        for name in holdings.keys {
+            holdings[name]?.end = now + Self.outageStep
+            holdings[name]?.isLeaving = false
+        }
+    }
+
+    /// The worker has no need to renew anything now.
+    public mutating func rest(at now: Int64) { (renewedAt, failureCount) = (now, 0) }
 
     /// Takes a lease that was free.
     public mutating func acquired(_ lease: Lease, asked: Int64) {

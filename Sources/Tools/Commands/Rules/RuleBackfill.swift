@@ -37,16 +37,18 @@ struct RuleBackfill {
     /// - Parameters:
     ///   - fileName: That of the rule file, from which a server derives the evaluation times.
     ///   - known: The groups that the server evaluates.
-    init(_ groups: [RuleGroup], fileName: String, known: [SeriesServer.RuleGroup]) throws {
+    init(_ parts: [RuleFile.Part], fileName: String, known: [SeriesServer.RuleGroup]) throws {
         let stem = URL(fileURLWithPath: fileName).deletingPathExtension().lastPathComponent
-        let recordings = groups.flatMap { group in
+        let groups = parts.flatMap { part in part.documents.map { (part.namespace, $0.group) } }
+        let recordings = groups.flatMap { namespace, group in
+            let names = namespace.map { [$0] } ?? [fileName, stem]
             let twin = known.first {
-                $0.name.hasSameBytes(as: group.name) && [fileName, stem].contains(bytesOf: $0.file)
+                $0.name.hasSameBytes(as: group.name) && names.contains(bytesOf: $0.file)
             }
             let interval = group.interval ?? twin.map { Int64($0.interval * 1000) }
             let schedule = EvaluationSchedule(
                 interval: max(1, interval ?? Self.standardInterval),
-                namespace: twin?.file ?? stem,
+                namespace: twin?.file ?? namespace ?? stem,
                 group: group.name
             )
             return group.rules.filter { $0.kind == .recording }.map { rule in

@@ -57,7 +57,7 @@ extension RulesCommand {
 
         func run() async throws {
             let server = try RuleServer(options)
-            let groups = try RulesCommand.groups(in: file)
+            let parts = try RulesCommand.file(at: file).parts
             var writing = server.server
             if let writeURL {
                 guard let given = ServerURL(writeURL) else {
@@ -75,7 +75,7 @@ extension RulesCommand {
                 environment: ProcessInfo.processInfo.environment
             ) { connection in
                 var backfill = try RuleBackfill(
-                    groups,
+                    parts,
                     fileName: URL(fileURLWithPath: file).lastPathComponent,
                     known: (try? await connection.ruleGroups()) ?? []
                 )

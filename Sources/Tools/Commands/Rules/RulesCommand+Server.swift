@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import CHashing
 internal import Foundation
 internal import MetricsModel
 internal import PromQL
@@ -11,8 +12,8 @@ extension RulesCommand {
         static let configuration = CommandConfiguration(
             abstract: "Show what a push would change.",
             discussion: """
-                Compares rule files with the server. The name of a file without its ending is the
-                namespace of its groups. The status is 1 if there is a difference.
+                Compares rule files with the server; the namespaces are those of push. The status
+                is 1 if there is a difference.
                 """
         )
 
@@ -33,9 +34,9 @@ extension RulesCommand {
         static let configuration = CommandConfiguration(
             abstract: "Make the rules on the server the same as in files.",
             discussion: """
-                The name of a file without its ending is the namespace of its groups. Groups of
-                these namespaces that are in no file are deleted; other namespaces stay as they
-                are.
+                The namespace of a group is the field namespace of its file, NAMESPACE/NAME of its
+                PrometheusRule, or else the name of its file without the ending. Groups of these
+                namespaces that are in no file are deleted; other namespaces stay as they are.
                 """
         )
 
@@ -47,19 +48,10 @@ extension RulesCommand {
         func run() async throws {
             let server = try RuleServer(options)
             for change in try await RuleChange.changes(by: files, on: server) {
-                let environment = ProcessInfo.processInfo.environment
-                if let document = change.document {
-                    try await server.write(
-                        document,
-                        to: change.namespace,
-                        environment: environment
-                    )
-                } else {
-                    try await server.delete(
-                        change.group,
-                        from: change.namespace,
-                        environment: environment
-                    )
+                do {
+                    try await change.apply(on: server)
+                } catch {
+                    throw CommandFailure("\(change): \(error)")
                 }
                 print(change)
             }
@@ -70,7 +62,10 @@ extension RulesCommand {
     struct Pull: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Write the rules on the server to files.",
-            discussion: "Writes a file for each namespace, such as NAMESPACE.yml."
+            discussion: """
+                Writes a file for each namespace, such as NAMESPACE.yml. A namespace that cannot be
+                the name of a file is escaped, and the file has it in the field namespace.
+                """
         )
 
         @OptionGroup var options: ServerOptions
@@ -85,18 +80,30 @@ extension RulesCommand {
                 atPath: folder,
                 withIntermediateDirectories: true
             )
-            for (key, groups) in try RuleGroupDocument.namespaces(yaml) {
-                let namespace = key.string
-                guard !namespace.contains("/"), !namespace.hasPrefix(".") else {
-                    throw CommandFailure(
-                        "the namespace \"\(namespace)\" cannot be the name of a file"
-                    )
-                }
-                let path = "\(folder)/\(namespace).yml"
-                try RuleGroupDocument.yaml([("groups", groups.map(\.yaml))])
+            for (key, groups) in try RuleGroupDocument.namespaces(yaml).sorted(by: {
+                $0.key < $1.key
+            }) {
+                let name = Self.fileName(of: key.string)
+                let path = "\(folder)/\(name).yml"
+                try RuleGroupDocument.file(groups, namespace: name == key.string ? nil : key.string)
                     .write(toFile: path, atomically: true, encoding: .utf8)
-                print("\(path): groups: \(groups.count)")
+                print(TerminalText.field("\(path): groups: \(groups.count)"))
             }
+        }
+
+        /// A name that is different for each namespace, and that is no path and not hidden.
+        static func fileName(of namespace: String) -> String {
+            var bytes: [UInt8] = []
+            for byte in namespace.utf8 {
+                let isSpecial =
+                    "/%".utf8.contains(byte) || byte < 0x20
+                    || bytes.isEmpty && byte == UInt8(ascii: ".")
+                bytes += isSpecial ? Array(String(format: "%%%02X", byte).utf8) : [byte]
+            }
+            // Names have at most 255 bytes, also those of temporary files.
+            guard bytes.count > 200 else { return String(decoding: bytes, as: UTF8.self) }
+            let digest = String(engram_xxh3_64(bytes, bytes.count), radix: 16)
+            return String(decoding: bytes.prefix(180), as: UTF8.self) + "%-" + digest
         }
     }
 }
@@ -122,30 +129,61 @@ private struct RuleChange: CustomStringConvertible {
         return TerminalText.field("\(sign) \(namespace)/\(group)")
     }
 
+    func apply(on server: RuleServer) async throws {
+        let environment = ProcessInfo.processInfo.environment
+        if let document {
+            try await server.write(
+                document,
+                to: namespace,
+                environment: environment
+            )
+        } else {
+            try await server.delete(
+                group,
+                from: namespace,
+                environment: environment
+            )
+        }
+    }
+
     /// What has to change on a server so that the namespaces of the files have the groups in them.
     static func changes(by files: [String], on server: RuleServer) async throws -> [RuleChange] {
-        var wanted: [ByteString: [RuleGroupDocument]] = [:]
-        for path in files {
-            let namespace = URL(fileURLWithPath: path).deletingPathExtension().lastPathComponent
-            // Checks the file as a whole, and prints its warnings.
-            _ = try RulesCommand.groups(in: path)
-            let text = try RulesCommand.read(path)
-            do throws(RuleFileError) {
-                wanted[ByteString(namespace), default: []] += try RuleGroupDocument.groups(
-                    inFile: text,
-                    features: .all
-                )
-            } catch {
-                throw CommandFailure(
-                    error.problems.map { "\(path):\($0)" }.joined(separator: "\n")
-                )
-            }
-        }
+        let wanted = try groups(in: files)
         let yaml = try await server.groups(environment: ProcessInfo.processInfo.environment)
         let present = try RuleGroupDocument.namespaces(yaml)
         return wanted.sorted { $0.key < $1.key }.flatMap { namespace, groups in
             changes(in: namespace.string, from: present[namespace] ?? [], to: groups)
         }
+    }
+
+    /// The groups of files by namespace, without those that have no rules, which a server does not store.
+    private static func groups(in files: [String]) throws -> [ByteString: [RuleGroupDocument]] {
+        var groups: [ByteString: [RuleGroupDocument]] = [:]
+        var origins: [[ByteString]: String] = [:]
+        for path in files {
+            let stem = URL(fileURLWithPath: path).deletingPathExtension().lastPathComponent
+            let parts = try RulesCommand.file(at: path).parts
+            if parts.isEmpty { groups[ByteString(stem), default: []] += [] }
+            for part in parts {
+                let namespace = ByteString(part.namespace ?? stem)
+                groups[namespace, default: []] += part.documents.filter { !$0.group.rules.isEmpty }
+                for group in part.documents.map(\.group) {
+                    let name = TerminalText.field("\(namespace)/\(group.name)")
+                    if let other = origins.updateValue(
+                        path,
+                        forKey: [namespace, ByteString(group.name)]
+                    ) {
+                        throw CommandFailure(
+                            "the group \(name) is in \(other) and in \(path); rename one"
+                        )
+                    }
+                    if group.rules.isEmpty {
+                        RulesCommand.warn("\(path): \(name) has no rules, and is left out")
+                    }
+                }
+            }
+        }
+        return groups
     }
 
     private static func changes(

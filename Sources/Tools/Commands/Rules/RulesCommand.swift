@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import Foundation
 internal import Glibc
 internal import Machine
+internal import MetricsModel
 internal import PromQL
 internal import RuleScripts
 internal import Ruling
@@ -24,7 +25,7 @@ struct RulesCommand: ParsableCommand {
                 """
         )
 
-        @Argument(help: "Rule files.", completion: .file())
+        @Argument(help: "Rule files; - is the standard input.", completion: .file())
         var files: [String]
 
         func run() throws {
@@ -34,6 +35,7 @@ struct RulesCommand: ParsableCommand {
                     let groups = try RulesCommand.groups(in: path)
                     let count = groups.reduce(0) { $0 + $1.rules.count }
                     print("\(path): groups: \(groups.count), rules: \(count)")
+                    fflush(nil)
                 } catch {
                     printError("\(error)\n")
                     isGood = false
@@ -74,16 +76,22 @@ struct RulesCommand: ParsableCommand {
         }
     }
 
-    /// The groups of a rule file; prints its warnings.
-    static func groups(in path: String) throws -> [RuleGroup] {
+    static func groups(in path: String) throws -> [RuleGroup] { try file(at: path).groups }
+
+    /// Reads a rule file, and prints its warnings.
+    static func file(at path: String) throws -> RuleFile {
         let text = try read(path)
         do throws(RuleFileError) {
             let file = try RuleFile(yaml: text, features: .all)
-            for warning in file.warnings { StandardError.write("warning: \(path):\(warning)\n") }
-            return file.groups
+            for warning in file.warnings { warn("\(path):\(warning)") }
+            return file
         } catch {
             throw failure(error, in: path)
         }
+    }
+
+    static func warn(_ text: String) {
+        StandardError.write("warning: \(TerminalText.field(text))\n")
     }
 
     private static func failure(_ error: RuleFileError, in path: String) -> CommandFailure {
@@ -100,20 +108,25 @@ struct RulesCommand: ParsableCommand {
             throw failure(error, in: path)
         }
         let folder = URL(fileURLWithPath: path).deletingLastPathComponent().path
+        var seen: Set<ByteString> = []
         let groups = try file.ruleFiles.flatMap { name in
             let pattern = name.hasPrefix("/") ? name : folder + "/" + name
-            return try paths(matching: pattern).flatMap(RulesCommand.groups)
+            let paths = paths(matching: pattern)
+            if paths.isEmpty { warn("\(path): no file matches \(pattern)") }
+            return try paths.filter { seen.insert(ByteString($0)).inserted }.flatMap(
+                RulesCommand.groups
+            )
         }
-        return await RuleTestRun(file, groups: groups).run()
+        let run = RuleTestRun(file, groups: groups)
+        for name in run.unknownAlerts { warn("\(path): there is no alert \(name)") }
+        return await run.run()
     }
 
     /// The files that a pattern such as `rules/*.yml` matches.
-    private static func paths(matching pattern: String) throws -> [String] {
+    private static func paths(matching pattern: String) -> [String] {
         var found = glob_t()
         defer { globfree(&found) }
-        guard glob(pattern, 0, nil, &found) == 0 else {
-            throw CommandFailure("cannot read \(pattern): no such file or directory")
-        }
+        guard glob(pattern, 0, nil, &found) == 0 else { return [] }
         return (0..<Int(found.gl_pathc)).compactMap { index in
             found.gl_pathv[index].map { String(cString: $0) }
         }

@@ -132,7 +132,7 @@ import Testing
             )
         }
         return parts.routes.map { route in
-            Route(
+            var copy = Route(
                 route.methods,
                 route.paths,
                 for: route.access,
@@ -142,6 +142,8 @@ import Testing
                 answers: route.answers,
                 failure: route.failure
             ) { _, _ in .text("") }
+            copy.otherScope = route.otherScope
+            return copy
         }
     }
 
@@ -164,6 +166,14 @@ import Testing
         }
         #expect(Set(found) == Set(Self.rows))
         #expect(found.count == Self.rows.count)
+        let alsoForReaders = try await routes().filter { $0.otherScope != nil }
+        #expect(alsoForReaders.allSatisfy { $0.otherScope == .read && $0.methods == [.get] })
+        let base = "/prometheus/config/v1/rules"
+        #expect(
+            alsoForReaders.map { $0.paths[0] } == [
+                base, base + "/{namespace}", base + "/{namespace}/{group}",
+            ]
+        )
     }
 
     @Test(arguments: Credentials.Kind.allCases)
@@ -184,7 +194,8 @@ import Testing
                     func check(_ field: HTTPField?, _ scope: Scope?) async throws {
                         let status = try await Self.send(client, method, path, field, tenant: "a")
                         let expected =
-                            route.scope == nil || scope == route.scope
+                            route.scope == nil
+                                || scope.map([route.scope, route.otherScope].contains) == true
                             ? 200 : scope == nil ? 401 : 403
                         let client = scope?.rawValue ?? "none"
                         #expect(status == expected, "\(method) \(path) with \(client)")

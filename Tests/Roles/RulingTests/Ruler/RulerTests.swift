@@ -17,10 +17,30 @@ import Testing
 
     /// A tenant whose data and store can be away.
     private final class Tenant: ExpressionEvaluator, SampleWriter {
-        struct Away: Error {}
+        struct Away: RetryableError { let isTemporary = true }
 
         let memory = MemoryTenant()
         let isAway = Mutex(false)
+        /// Expressions with this text are not answered, and neither are writes of this metric.
+        let unavailable = Mutex<String?>(nil)
+        let newest = Mutex<Int64?>(nil)
+
+        func newestSent(by tenant: TenantID) async throws -> Int64? {
+            if isAway.withLock({ $0 }) { throw Away() }
+            return newest.withLock { $0 }
+        }
+
+        /// A client sends `m`, whose value is its time in minutes.
+        func send(minutes: ClosedRange<Int64>) async throws {
+            for time in minutes {
+                let samples = SampleColumns(timestamps: [time * minute], values: [Double(time)])
+                _ = try await memory.write(
+                    [SampledSeries(labels: ["__name__": "m"], samples: samples)],
+                    of: .anonymous
+                )
+            }
+            newest.withLock { $0 = minutes.upperBound * minute }
+        }
 
         func evaluate(
             _ expression: String,
@@ -28,7 +48,7 @@ import Testing
             reading sources: [TenantID],
             at time: Int64
         ) async throws -> [SampledSeries] {
-            if isAway.withLock({ $0 }) { throw Away() }
+            if unavailable.withLock({ $0.map(expression.contains) }) == true { throw Away() }
             return try await memory.evaluate(expression, of: tenant, at: time)
         }
 
@@ -36,7 +56,8 @@ import Testing
             _ series: [SampledSeries],
             of tenant: TenantID
         ) async throws -> SampleWriteAnswer {
-            try await memory.write(series, of: tenant)
+            if unavailable.withLock({ $0 }) == series.first?.labels.name { throw Away() }
+            return try await memory.write(series, of: tenant)
         }
 
         func timestamps(of name: String) -> [Int64] {
@@ -55,20 +76,21 @@ import Testing
         _ store: any RuleStore,
         _ groups: [RuleGroupKey: RuleGroup],
         at now: Int64,
-        notify: @escaping @Sendable ([AlertNotification]) -> Void = { _ in }
+        sink: RecordingSink = RecordingSink()
     ) async throws -> Ruler {
+        var settings = RulingSettings()
+        settings.webhooks = ["hook"]
         let ruler = Ruler(
             evaluator: GroupEvaluator(
                 evaluator: tenant,
                 writer: tenant,
-                settings: RulingSettings(),
-                clock: { 0 },
-                isTemporary: { $0 is Tenant.Away }
+                settings: settings,
+                clock: { 0 }
             ),
             store: store,
             deletions: store as? any DeletionStore,
-            logger: Self.logger,
-            notify: { _, alerts in notify(alerts) }
+            sink: sink,
+            logger: Self.logger
         )
         ruler.replaceGroups(groups, at: now)
         try await ruler.share(at: now)
@@ -119,6 +141,196 @@ import Testing
         }
     }
 
+    @Test(arguments: [false, true])
+    func `firing alerts are sent every minute while they cannot be evaluated`(
+        isClusterAway: Bool
+    ) async throws {
+        try await withStore { store in
+            let (tenant, sink, start) = (Tenant(), RecordingSink(), 1000 * Self.minute)
+            let rules = try groups("  - {alert: A, expr: vector(1)}\n")
+            let ruler = try await ruler(tenant, store, rules, at: start, sink: sink)
+            await evaluateDue(ruler, at: start + Self.minute)
+            var end = try #require(sink.take().first).endsAt
+            tenant.isAway.withLock { $0 = isClusterAway }
+            tenant.unavailable.withLock { $0 = "vector" }
+            for now in stride(from: start + Self.minute, to: start + 30 * Self.minute, by: 10_000) {
+                await evaluateDue(ruler, at: now)
+                ruler.followAlerts(at: now)
+                end = sink.take().last { !$0.isResolved }?.endsAt ?? end
+                try #require(end > now + Self.minute)
+            }
+        }
+    }
+
+    @Test(arguments: ["30d", "slow", "ALERTS"])
+    func `a rule that cannot read or write holds up no alert, and catches up later`(
+        part: String
+    ) async throws {
+        try await withStore { store in
+            let (tenant, sink, start) = (Tenant(), RecordingSink(), 1000 * Self.minute)
+            let rules = try groups(
+                "  - {record: slow, expr: 'absent_over_time(x[30d])'}\n  - {alert: A, expr: vector(1)}\n"
+            )
+            let ruler = try await ruler(tenant, store, rules, at: start, sink: sink)
+            tenant.unavailable.withLock { $0 = part }
+            for now in stride(from: start, through: start + 90_000, by: 5000) {
+                await evaluateDue(ruler, at: now)
+            }
+            #expect(sink.take().map(\.labels) == [["alertname": "A"]])
+            #expect(ruler.counts.failingRules == 1 && ruler.counts.waiting == 0)
+            await evaluateDue(ruler, at: start + 5 * Self.minute)
+            tenant.unavailable.withLock { $0 = nil }
+            await evaluateDue(ruler, at: start + 6 * Self.minute)
+            #expect(tenant.timestamps(of: "slow").count == 6 && ruler.counts.failingRules == 0)
+        }
+    }
+
+    @Test(arguments: [false, true], [false, true])
+    func
+        `after a restart or a pause, evaluations wait for the backlog of the sender, up to a limit`(
+            isRestart: Bool,
+            comes: Bool
+        ) async throws
+    {
+        try await withStore { store in
+            let (tenant, start) = (Tenant(), 1000 * Self.minute)
+            let rules = try groups("  - {record: copy, expr: m}\n")
+            var ruler = try await ruler(tenant, store, rules, at: start)
+            try await tenant.send(minutes: 1000...1001)
+            await evaluateDue(ruler, at: start + Self.minute)
+            tenant.newest.withLock { $0 = nil }
+            let back = start + 4 * Self.minute
+            if isRestart {
+                ruler = try await self.ruler(tenant, store, rules, at: back)
+            } else {
+                ruler.noteInterruption(at: back)
+            }
+            await evaluateDue(ruler, at: back + 20_000)
+            let waited = tenant.timestamps(of: "copy").count
+            #expect(waited <= 2)
+            if comes { try await tenant.send(minutes: 1002...1005) }
+            await evaluateDue(ruler, at: back + Self.minute)
+            let copy = try #require(tenant.memory.contents.first { $0.labels.name == "copy" })
+                .samples
+            #expect(
+                copy.values
+                    == (comes ? [1000, 1001, 1002, 1003, 1004] : [1000, 1001, 1001, 1001, 1001])
+            )
+        }
+    }
+
+    @Test func `after a restart, an alert waits for the recordings of another group`() async throws
+    {
+        try await withStore { store in
+            let (tenant, sink, start) = (Tenant(), RecordingSink(), 1000 * Self.minute)
+            let rules = try groups("  - {record: one, expr: vector(1)}\n", name: "a")
+                .merging(try groups("  - {alert: A, expr: one}\n", name: "b")) { $1 }
+            var ruler = try await ruler(tenant, store, rules, at: start, sink: sink)
+            for time in 1...2 as ClosedRange<Int64> {
+                await evaluateDue(ruler, at: start + time * Self.minute)
+            }
+            let back = start + 30 * Self.minute
+            ruler = try await self.ruler(tenant, store, rules, at: back, sink: sink)
+            for now in [back, back + 1000] {
+                for due in ruler.takeDue(at: now).sorted(by: { $0.key.name > $1.key.name }) {
+                    await ruler.evaluate(due, at: now)
+                }
+            }
+            let alerts = sink.take()
+            #expect(
+                alerts.last.map { $0.endsAt > back } == true
+                    && Set(alerts.map(\.startsAt)).count == 1
+            )
+            #expect(alerts.allSatisfy { !$0.isResolved && $0.annotations.isEmpty })
+        }
+    }
+
+    @Test(arguments: [false, true])
+    func `the alerts of a rule or group that is removed are resolved once`(
+        hasGroup: Bool
+    ) async throws {
+        try await withStore { store in
+            let (tenant, sink, start) = (Tenant(), RecordingSink(), 1000 * Self.minute)
+            let ruler = try await ruler(
+                tenant,
+                store,
+                groups("  - {alert: A, expr: vector(1)}\n"),
+                at: start,
+                sink: sink
+            )
+            await evaluateDue(ruler, at: start + Self.minute)
+            let firedAt = try #require(sink.take().first).startsAt
+            ruler.replaceGroups(
+                hasGroup ? try groups("  - {record: a, expr: up}\n") : [:],
+                at: start + Self.minute
+            )
+            for now in stride(from: start + Self.minute, to: start + 9 * Self.minute, by: 30_000) {
+                await evaluateDue(ruler, at: now)
+                ruler.followAlerts(at: now)
+                await ruler.endRemovedGroups(at: now)
+            }
+            let ends = sink.take()
+            #expect(ends.map(\.isResolved) == [true] && ends.map(\.startsAt) == [firedAt])
+        }
+    }
+
+    @Test func `an end that no webhook has taken survives a new alert and a restart`() async throws
+    {
+        try await withStore { store in
+            let (tenant, sink, start) = (Tenant(), RecordingSink(), 1000 * Self.minute)
+            let rules = try groups("  - {alert: A, expr: m % 2 == 0}\n")
+            try await tenant.send(minutes: 1000...1002)
+            var ruler = try await ruler(tenant, store, rules, at: start, sink: sink)
+            for time in 1...3 as ClosedRange<Int64> {
+                await evaluateDue(ruler, at: start + time * Self.minute)
+            }
+            let sent = sink.take()
+            #expect(sent.map(\.isResolved) == [false, true, false])
+            ruler = try await self.ruler(
+                tenant,
+                store,
+                rules,
+                at: start + 3 * Self.minute,
+                sink: sink
+            )
+            ruler.followAlerts(at: start + 3 * Self.minute)
+            #expect(sink.take().map(\.startsAt) == sent.dropFirst().map(\.startsAt))
+        }
+    }
+
+    @Test func `what a webhook has taken is stored, and why alerts are not delivered`() async throws
+    {
+        try await withStore { store in
+            let (tenant, sink, start) = (Tenant(), RecordingSink(), 1000 * Self.minute)
+            let rules = try groups("  - {alert: A, expr: vector(1)}\n")
+            let key = try #require(rules.keys.first)
+            var ruler = try await ruler(tenant, store, rules, at: start, sink: sink)
+            await evaluateDue(ruler, at: start + Self.minute)
+            let alert = try #require(sink.take().first)
+            var receipt = try #require(alert.receipts.first)
+            #expect(receipt.status == .nothing)
+            receipt.status = .firing
+            sink.receipts.withLock { $0 = [AlertReceipt(receipt, for: alert, of: key)] }
+            sink.error.withLock { $0 = "status 412" }
+            ruler.followAlerts(at: start + Self.minute)
+            await ruler.stop()
+            ruler = try await self.ruler(tenant, store, rules, at: start + Self.minute, sink: sink)
+            #expect(ruler.groups(of: .anonymous)[key]?.state.deliveryError == "status 412")
+            ruler.followAlerts(at: start + Self.minute)
+            #expect(sink.take().map(\.receipts) == [[receipt]])
+            // After a long stop, the alert may have ended.
+            ruler = try await self.ruler(
+                tenant,
+                store,
+                rules,
+                at: start + 90 * Self.minute,
+                sink: sink
+            )
+            ruler.followAlerts(at: start + 90 * Self.minute)
+            #expect(sink.take() == [])
+        }
+    }
+
     @Test func `a clock that is set back does not stop rules`() async throws {
         try await withStore { store in
             let tenant = Tenant()
@@ -139,20 +351,18 @@ import Testing
         try await withStore { store in
             let tenant = Tenant()
             let rules = try groups("  - {alert: A, expr: vector(1) > 0, for: 2m}\n")
-            let sent = Mutex<[AlertNotification]>([])
+            let sink = RecordingSink()
             let start = 1000 * Self.minute
             for run in 0..<2 as Range<Int64> {
                 let begin = start + run * 6 * Self.minute
-                let ruler = try await ruler(tenant, store, rules, at: begin) { alerts in
-                    sent.withLock { $0 += alerts }
-                }
+                let ruler = try await ruler(tenant, store, rules, at: begin, sink: sink)
                 for time in 0..<6 as Range<Int64> {
                     await evaluateDue(ruler, at: begin + time * Self.minute)
                 }
                 let state = try #require(ruler.groups(of: .anonymous).values.first?.state)
                 #expect(state.rules[0].alerts.active.count == 1)
             }
-            let alerts = sent.withLock { $0 }
+            let alerts = sink.take()
             #expect(alerts.count > 3 && Set(alerts.map(\.startsAt)).count == 1)
         }
     }
@@ -163,14 +373,12 @@ import Testing
             let tenant = Tenant()
             let alert = "  - {alert: A, expr: vector(1) > 0, for: 2m}\n"
             let record = "  - {record: one, expr: vector(1)}\n"
-            let sent = Mutex<[AlertNotification]>([])
+            let sink = RecordingSink()
             let start = 1000 * Self.minute
             let first = try groups(record + alert, name: "a").merging(
                 try groups(record, name: "b")
             ) { $1 }
-            let ruler = try await ruler(tenant, store, first, at: start) { alerts in
-                sent.withLock { $0 += alerts }
-            }
+            let ruler = try await ruler(tenant, store, first, at: start, sink: sink)
             let moved = try groups(record, name: "a").merging(
                 try groups(record + alert, name: "b")
             ) { $1 }
@@ -187,8 +395,9 @@ import Testing
                 }
                 await evaluateDue(ruler, at: now)
                 await ruler.endRemovedGroups(at: now)
+                ruler.followAlerts(at: now)
             }
-            let alerts = sent.withLock { $0 }
+            let alerts = sink.take()
             #expect(alerts.count > 6, "\(alerts)")
             #expect(Set(alerts.map(\.startsAt)).count == 1, "\(alerts)")
             #expect(alerts.allSatisfy { !$0.isResolved })

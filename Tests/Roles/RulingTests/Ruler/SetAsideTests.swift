@@ -14,7 +14,7 @@ import Testing
     ///
     /// A death is played by putting the store back to the moment of a query.
     private final class World: ExpressionEvaluator, SampleWriter {
-        struct Away: Error {}
+        struct Away: RetryableError { let isTemporary = true }
 
         let store = SimulatedRuleStore()
         let isShared: Bool
@@ -41,13 +41,12 @@ import Testing
                     evaluator: self,
                     writer: self,
                     settings: RulingSettings(),
-                    clock: { 0 },
-                    isTemporary: { $0 is Away }
+                    clock: { 0 }
                 ),
                 store: store,
                 leases: isShared ? leases : nil,
-                logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() },
-                notify: { _, _ in }
+                sink: RecordingSink(),
+                logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
             )
             ruler.replaceGroups(groups(expressions), at: now)
             try await ruler.share(at: now)

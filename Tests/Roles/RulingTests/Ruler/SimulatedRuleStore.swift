@@ -4,34 +4,20 @@ import Synchronization
 
 @testable import Ruling
 
-/// The leases and states of rule groups in memory, with a clock of its own; can be away.
+/// The leases and states of rule groups in memory, with a clock of its own.
 final class SimulatedRuleStore: RuleStore {
     struct State {
         /// Milliseconds.
         var now: Int64 = 0
-        var isAway = false
         var leases: [String: (lease: Lease, holder: String, end: Int64)] = [:]
         var epoch: Int64 = 0
         var rows: [RuleGroupKey: RuleStateRow] = [:]
-        /// Evaluations that were stored although they, or later ones, had been stored before.
-        var repeated: [String] = []
     }
 
     let state = Mutex(State())
 
     private func perform<Value: Sendable>(_ body: (inout State) throws -> Value) throws -> Value {
-        try state.withLock { state in
-            if state.isAway { throw StoreError.unavailable("simulated") }
-            return try body(&state)
-        }
-    }
-
-    /// Who may evaluate a group; nil if nobody may.
-    func worker(of group: RuleGroupKey) -> String? {
-        state.withLock { state in
-            let lease = state.leases["rules/partitions/\(group.partition)"]
-            return lease.flatMap { $0.end > state.now ? $0.holder : nil }
-        }
+        try state.withLock { try body(&$0) }
     }
 
     // MARK: LeaseStore
@@ -84,16 +70,6 @@ final class SimulatedRuleStore: RuleStore {
     func write(_ row: RuleStateRow, under lease: Lease?) async throws {
         try perform { state in
             try Self.require(lease, state)
-            let isDone = try GroupState(document: row.document).rules.allSatisfy {
-                $0.health == .good
-            }
-            // The mark before an evaluation has the time of the one before.
-            let isMark = row.document.contains(#""evaluator":"#)
-            if let last = state.rows[row.key]?.evaluatedAt,
-                row.evaluatedAt < last || row.evaluatedAt == last && isDone && !isMark
-            {
-                state.repeated.append("\(row.key.name) at \(row.evaluatedAt)")
-            }
             state.rows[row.key] = row
         }
     }

@@ -28,4 +28,26 @@ public enum PlantedBug: String, Sendable, CaseIterable {
     case flushedBlocksNotKept
     /// Ingesters report only the newest change of a tenant's samples, so the results cache misses late samples.
     case lateSamplesUnreported
+    /// All tenants have one queue for the Alertmanager.
+    case alertQueueShared
+    /// Alerts have no label with their tenant.
+    case tenantLabelMissing
+    /// What webhooks have taken is not stored.
+    case receiptsLost
+    /// Rules do not know how far the samples of their tenant have come.
+    case sendersIgnored
+    /// No alerts are sent while the database is away.
+    case alertsNeedDatabase
+    /// Every querier evaluates all rule groups.
+    case ruleLeasesIgnored
+
+    /// Whether ``SimulatedRules`` has to find it, instead of ``SimulatedCluster``.
+    public var isOfRules: Bool {
+        switch self {
+        case .alertQueueShared, .tenantLabelMissing, .receiptsLost, .sendersIgnored,
+            .alertsNeedDatabase, .ruleLeasesIgnored:
+            true
+        default: false
+        }
+    }
 }

@@ -38,6 +38,9 @@ public final class SimulatedCluster: @unchecked Sendable {
     /// Whether the database has gone further back than ingesters keep their blocks.
     var mayRecordLoss = false
 
+    /// Called for each querier that starts, with a way to write as a distributor does; nil in runs without rules.
+    var startRuler: ((SimulatedProcess, DatabaseClient, Querier, Distributor) -> Void)?
+
     /// Midnight is in the middle of a run, so that a day is merged.
     private static let day: Int64 = 20_000 * 86_400_000
 
@@ -99,7 +102,12 @@ public final class SimulatedCluster: @unchecked Sendable {
         isStorm = false
         director.heal()
         if failures.isEmpty { settle() }
-        end()
+        return end(scene: scene)
+    }
+
+    /// Stops everything.
+    func end(scene: String) -> SimulationReport {
+        stopAll()
         figures.steps = simulator.stepCount
         var report = SimulationReport(seed: seed)
         report.failures = failures
@@ -148,15 +156,19 @@ public final class SimulatedCluster: @unchecked Sendable {
         if faults.contains(.loss) { network.faults.lostPerMille = 20 }
         if faults.contains(.delay) { network.faults.latePerMille = 50 }
         if faults.contains(.repetition) { network.faults.repeatedPerMille = 50 }
-        for machine in machines { machine.start() }
-        for number in distributors.indices { startDistributor(number) }
-        for number in queriers.indices { startQuerier(number) }
-        for number in compactors.indices { startCompactor(number) }
+        startServers()
         for client in clients { client.start() }
         dashboard.start()
     }
 
-    private func end() {
+    func startServers() {
+        for machine in machines { machine.start() }
+        for number in distributors.indices { startDistributor(number) }
+        for number in queriers.indices { startQuerier(number) }
+        for number in compactors.indices where !settings.hasRules { startCompactor(number) }
+    }
+
+    private func stopAll() {
         for client in clients { client.stop() }
         dashboard.stop()
         figures.cachedAnswersCompared = dashboard.cachedAnswerCount
@@ -218,6 +230,7 @@ public final class SimulatedCluster: @unchecked Sendable {
             of: process,
             store,
             settings.membership,
+            defaults: settings.hasRules ? RuleWorkload.limits : TenantLimits(),
             areFixed: !faults.contains(.shards)
         )
         let ring = RingWatch(
@@ -247,6 +260,14 @@ public final class SimulatedCluster: @unchecked Sendable {
     func startDistributor(_ number: Int) {
         let (process, store) = newProcess(distributors[number].name)
         let (ring, limits) = ring(of: process, store)
+        distributors[number].serve(distributor(of: process, ring, limits), in: process)
+    }
+
+    private func distributor(
+        of process: SimulatedProcess,
+        _ ring: RingWatch,
+        _ limits: SimulatedLimits
+    ) -> Distributor {
         var settings = DistributorSettings()
         settings.replicationFactor =
             self.settings.plantedBug == .quorumOfOne ? 1 : self.settings.replicationFactor
@@ -260,8 +281,7 @@ public final class SimulatedCluster: @unchecked Sendable {
             guard case .read(let observed, true) = event else { return }
             targets.replace(WriteTargets(ring: observed.ring, client: client))
         }
-        let distributor = Distributor(settings: settings, ring: targets, executor: simulator)
-        distributors[number].serve(distributor, in: process)
+        return Distributor(settings: settings, ring: targets, executor: simulator)
     }
 
     func startQuerier(_ number: Int) {
@@ -276,6 +296,7 @@ public final class SimulatedCluster: @unchecked Sendable {
         var settings = QueryingSettings()
         // The querier measures its time limit in real time, so it must never be reached.
         settings.timeout = 3_600_000
+        if self.settings.hasRules { settings.lookbackDelta = RuleWorkload.lookback }
         let follower = follower(of: store)
         if self.settings.plantedBug != .lossNotSaid {
             let age = self.settings.membership.pollInterval.microseconds * 3 / 2000
@@ -297,6 +318,9 @@ public final class SimulatedCluster: @unchecked Sendable {
             clock: VirtualClock(simulator: simulator)
         )
         queriers[number].serve(querier, in: process)
+        if let startRuler {
+            startRuler(process, store, querier, distributor(of: process, ring, limits))
+        }
     }
 
     /// The deletions that queries use while the database is away; nil in runs without outages.
@@ -304,7 +328,7 @@ public final class SimulatedCluster: @unchecked Sendable {
         of process: SimulatedProcess,
         _ store: DatabaseClient
     ) -> DeletionCopy? {
-        guard faults.contains(.outages) else { return nil }
+        guard faults.contains(.outages) || settings.hasRules else { return nil }
         let copy = DeletionCopy()
         process.spawn { [self] in
             repeat {

@@ -8,7 +8,7 @@ internal import MetricsModel
 ///
 /// Sendable because only the thread of the simulation uses it; see ``Simulator``.
 final class SimulatedLimits: @unchecked Sendable {
-    let table = LimitsTable()
+    let table: LimitsTable
     let shards: TenantShards
     private final class Progress: @unchecked Sendable {
         var isRead = false
@@ -19,8 +19,10 @@ final class SimulatedLimits: @unchecked Sendable {
         of process: SimulatedProcess,
         _ store: DatabaseClient,
         _ settings: MembershipSettings,
+        defaults: TenantLimits,
         areFixed: Bool
     ) {
+        table = LimitsTable(defaults: defaults)
         let progress = Progress()
         progress.isRead = areFixed
         shards = TenantShards(

@@ -54,6 +54,11 @@ final class SimulatedDatabase: @unchecked Sendable {
     var shardSizes: [TenantID: Int] = [:]
     var leases: [String: LeaseRow] = [:]
     var leaseEpoch: Int64 = 0
+    /// All versions of rule groups, oldest first.
+    var ruleGroups: [RuleGroupRow] = []
+    var ruleStates: [RuleGroupKey: RuleStateRow] = [:]
+    /// Called with the former and the new state of a rule group.
+    var onRuleState: (RuleStateRow?, RuleStateRow) -> Void = { _, _ in }
     /// None is ever acknowledged.
     var losses: [DataLoss] = []
     var terms: [String: Term] = [:]
@@ -317,7 +322,7 @@ final class SimulatedDatabase: @unchecked Sendable {
         if leases[key]?.epoch == lease.epoch { leases[key] = nil }
     }
 
-    private func require(_ lease: Lease) throws {
+    func require(_ lease: Lease) throws {
         guard leases["\(lease.tenant.name)/\(lease.name)"]?.epoch == lease.epoch else {
             throw StoreError.leaseLost(lease.name)
         }

@@ -33,6 +33,7 @@ final class SimulatedNetwork: @unchecked Sendable {
         mayRepeat: Bool = true,
         _ body: @escaping @Sendable (Role) async throws -> Answer
     ) async throws -> Answer {
+        try await caller.resume()
         let pending = PendingCall<Answer>()
         let answer = try await withTaskCancellationHandler {
             try await withCheckedThrowingContinuation { continuation in
@@ -51,7 +52,7 @@ final class SimulatedNetwork: @unchecked Sendable {
         } onCancel: {
             pending.end(.failure(CancellationError()))
         }
-        guard caller.isAlive else { throw CancellationError() }
+        try await caller.resume()
         return answer
     }
 

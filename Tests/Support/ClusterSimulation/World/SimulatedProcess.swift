@@ -15,6 +15,8 @@ final class SimulatedProcess: ProcessClock, @unchecked Sendable {
     var clockError: Int64
     /// The longest extra delay of each message to or from it.
     var slowness = Duration.zero
+    /// Until when it gets no time to run, in microseconds since the start of the simulation.
+    var pausedUntil: Int64 = 0
     /// The term of the database's server that has answered last.
     private(set) var databaseTerm: String?
     private var databaseTermSeenAt = 0
@@ -54,6 +56,16 @@ final class SimulatedProcess: ProcessClock, @unchecked Sendable {
     /// - Throws: `CancellationError` if the task is cancelled or the process is dead.
     func sleep(_ duration: Duration) async throws {
         try await simulator.sleep(duration)
+        try await resume()
+    }
+
+    /// Returns when the process runs.
+    ///
+    /// - Throws: `CancellationError` if the task is cancelled or the process is dead.
+    func resume() async throws {
+        while pausedUntil > simulator.now {
+            try await simulator.sleep(.microseconds(pausedUntil - simulator.now))
+        }
         guard isAlive else { throw CancellationError() }
     }
 

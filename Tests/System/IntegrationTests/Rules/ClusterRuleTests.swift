@@ -1,4 +1,6 @@
 import Foundation
+import MetricsModel
+import RemoteWrite
 import TestSupport
 import Testing
 
@@ -50,6 +52,72 @@ extension IntegrationTests.ClusterRuleTests {
                 #expect(Double(point.text) == Double(point.timestamp) / 1000)
             }
         }
+    }
+
+    @Test(.timeLimit(.minutes(10)))
+    func
+        `rules of a folder raise and end alerts after the database has been away for longer than a lease`()
+        throws
+    {
+        let folder = try ScratchFolder("rules")
+        try FileManager.default.createDirectory(
+            atPath: folder.file(Self.tenant),
+            withIntermediateDirectories: true
+        )
+        let rules =
+            "[{record: copy, expr: 'last_over_time(m[20s])'}, {alert: High, expr: 'last_over_time(copy[8s]) > 0'}]"
+        try folder.write(
+            // On a busy machine an evaluation may take seconds, and the group must not fall behind.
+            "groups: [{name: g, interval: 5s, rules: \(rules)}]",
+            to: Self.tenant + "/a.yml"
+        )
+        let webhook = try DocumentServer("")
+        let grace = ["--limits-creation-grace-period", "1s"]
+        let cluster = try LocalCluster(
+            grace,
+            queriers: [
+                "--rules-directory", folder.path, "--rules-webhooks",
+                "http://127.0.0.1:\(webhook.port)",
+            ],
+            ingesters: grace
+        )
+        func send(_ value: Double, until what: String, _ isDone: () throws -> Bool) throws {
+            try eventually(
+                within: 120,
+                "\(what): \(Self.report(of: cluster.queriers[0]))",
+                every: 1
+            ) {
+                var request = WriteRequestEncoder()
+                request.add(["__name__": "m"], timestamp: Moment.now, value: value)
+                return try cluster.send(HTTPRequest.push(request.compressed()).tenant(Self.tenant))
+                    .isSuccess && isDone()
+            }
+        }
+        // Each querier shows the group, whichever evaluates it.
+        try send(0, until: "evaluations") {
+            try cluster.queriers.allSatisfy { querier in
+                try querier.queries(tenant: Self.tenant).get("/api/v1/rules").text.matches(
+                    of: /"health":"ok"/
+                ).count == 2
+            }
+        }
+        // A group that is just being handed over would wait for the database.
+        #expect(try cluster.queriers[1].stop() == 0)
+        let stopped = Moment.now
+        try send(0, until: "the takeover") {
+            try Moment.now > stopped + 6000
+                && cluster.queriers[0].metric("engram_rules_groups") == 1
+        }
+        cluster.postgres.stopImmediately()
+        let end = Moment.now + 25_000
+        try send(0, until: "the end of the leases") { Moment.now > end }
+        try send(1, until: "the alert") { webhook.lastBody.contains(#""status":"firing""#) }
+        try send(0, until: "its end") { webhook.lastBody.contains(#""status":"resolved""#) }
+        #expect(webhook.requests == 2)
+    }
+
+    private static func report(of querier: EngramProcess) -> String {
+        (try? querier.queries(tenant: tenant).get("/api/v1/rules").text) ?? querier.log
     }
 
     /// Waits until the queriers evaluate all groups, and each of them some.

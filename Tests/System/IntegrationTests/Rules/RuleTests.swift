@@ -1,4 +1,6 @@
 import Foundation
+import MetricsModel
+import RemoteWrite
 import TestSupport
 import Testing
 
@@ -79,6 +81,67 @@ extension IntegrationTests.RuleTests {
         #expect(try engram.stop() == 0)
     }
 
+    @Test(.timeLimit(.minutes(2)))
+    func `resources are pushed into their namespaces, and pulled into files that can be pushed`()
+        throws
+    {
+        let engram = try EngramProcess.single()
+        let folder = try ScratchFolder("rules")
+        let url = ["--url", "http://127.0.0.1:\(engram.port)"]
+        let groups = "groups: [{name: g, rules: [{record: a, expr: up}]}, {name: empty, rules: []}]"
+        try folder.write(
+            "{kind: PrometheusRule, metadata: {name: x, namespace: shop}, spec: {\(groups)}}",
+            to: "a.yml"
+        )
+        try folder.write("namespace: shop/x\n\(groups)", to: "b.yml")
+        let twice = try CommandRun(
+            ["rules", "push", folder.file("a.yml"), folder.file("b.yml")] + url
+        )
+        #expect(twice.status == 1 && twice.text.contains("a.yml and in "), "\(twice.text)")
+        let push = try CommandRun(["rules", "push", folder.file("a.yml")] + url)
+        #expect(
+            push.status == 0 && push.text.contains("+ shop/x/g")
+                && push.text.contains("shop/x/empty has no rules"),
+            "\(push.text)"
+        )
+        #expect(try CommandRun(["rules", "pull", folder.file("pulled")] + url).status == 0)
+        #expect(
+            try CommandRun(["rules", "diff", folder.file("pulled/shop%2Fx.yml")] + url)
+                == CommandRun(status: 0, text: "")
+        )
+        #expect(try engram.stop() == 0)
+    }
+
+    @Test(.timeLimit(.minutes(2)))
+    func `a tenant above its ingestion rate keeps its recordings and alerts`() throws {
+        let folder = try ScratchFolder("rules")
+        try folder.write(
+            "groups: [{name: g, interval: 1s, rules: [{record: x, expr: m * 2}, {alert: Fires, expr: m == 0}]}]",
+            to: "a.yml"
+        )
+        let engram = try EngramProcess.single([
+            "--rules-directory", folder.path, "--limits-ingestion-rate", "1",
+        ])
+        var request = WriteRequestEncoder()
+        for number in 0..<300 {
+            request.add(
+                ["__name__": "m", "n": "\(number)"],
+                timestamp: Moment.now,
+                value: Double(number)
+            )
+        }
+        #expect(try engram.send(.push(request.compressed())).isSuccess)
+        #expect(try engram.send(.push(request.compressed())).status == 429)
+        try eventually(within: 60, "alert and recordings") {
+            let counts = try engram.queries().instant(
+                "count_over_time(x{n='7'}[5m]) > 2",
+                at: Moment.now
+            )
+            return try Self.start(of: "Fires", in: engram) != nil && counts.count == 1
+        }
+        #expect(try engram.stop() == 0)
+    }
+
     private static let deployment = Checkout.file("deploy").path
 
     @Test func `the tests of the rules for Istio pass`() throws {
@@ -93,10 +156,13 @@ extension IntegrationTests.RuleTests {
         #expect(
             check.status == 1 && check.text.contains("bad.yml:4:22: group \"g\", rule 1, \"A\"")
         )
+        #expect(
+            try CommandRun(["rules", "check", folder.path]).text.hasSuffix(": is a directory\n")
+        )
         try folder.write(Self.rules, to: "good.yml")
         try folder.write(
             """
-            rule_files: ["go*.yml"]
+            rule_files: ["go*.yml", good.yml]
             tests:
             - promql_expr_test:
               - {expr: one, eval_time: 1m, exp_samples: [{labels: one, value: 2}]}

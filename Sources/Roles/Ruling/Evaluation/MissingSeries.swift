@@ -11,12 +11,6 @@ struct MissingSeries: Sendable, Equatable, Codable {
     var isLong: Bool { until - since >= Self.patience }
 }
 
-/// When the source of a rule falls silent, its sender may be away, and the data may still come.
-extension RuleState {
-    /// The evaluation time since which data is awaited; nil if the rule had no results before.
-    var awaitsDataSince: Int64? { written.isEmpty ? nil : missingSeries?.since }
-}
-
 extension RuleState {
     /// Since when the query has found no series; nil if that is less than a day.
     public var noSeriesSince: Int64? {

@@ -4,32 +4,25 @@ internal import PromQL
 
 /// Evaluates rule groups: queries, writes the results, and says which alerts are to be sent.
 public struct GroupEvaluator: Sendable {
-    /// The longest expression in the link of an alert, in bytes; a request repeats the link for each alert.
-    static let maximumLinkedSize = 16 << 10
-
     let evaluator: any ExpressionEvaluator
     public var writer: any SampleWriter
     public let settings: RulingSettings
     let limits: LimitsTable
     /// Seconds since the Unix epoch.
     let clock: @Sendable () -> Double
-    /// Whether the same evaluation can succeed later.
-    let isTemporary: @Sendable (any Error) -> Bool
 
     public init(
         evaluator: any ExpressionEvaluator,
         writer: any SampleWriter,
         settings: RulingSettings,
         limits: LimitsTable = LimitsTable(),
-        clock: @escaping @Sendable () -> Double,
-        isTemporary: @escaping @Sendable (any Error) -> Bool = { _ in false }
+        clock: @escaping @Sendable () -> Double
     ) {
         self.evaluator = evaluator
         self.writer = writer
         self.settings = settings
         self.limits = limits
         self.clock = clock
-        self.isTemporary = isTemporary
     }
 
     /// Evaluates all rules of a group, one after the other, so that each sees the results of those before.
@@ -37,7 +30,6 @@ public struct GroupEvaluator: Sendable {
     /// - Parameters:
     ///   - state: That of the last evaluation, adapted to the group.
     ///   - slot: The evaluation time, in milliseconds since the Unix epoch.
-    ///   - isMadeUp: Whether a later evaluation follows at once. Alerts are then not sent yet.
     /// - Returns: The alerts to be sent.
     /// - Throws: ``EvaluationPostponed`` if the cluster does not answer. The state is then that of the last evaluation, and
     ///   this one has to be repeated; what it has written already does no harm.
@@ -46,10 +38,10 @@ public struct GroupEvaluator: Sendable {
         of tenant: TenantID,
         _ state: inout GroupState,
         at slot: Int64,
-        isMadeUp: Bool = false
+        options: EvaluationOptions = EvaluationOptions()
     ) async throws(EvaluationPostponed) -> [AlertNotification] {
         var new = state
-        let notifications = try await evaluateRules(of: group, tenant, &new, slot, isMadeUp)
+        let notifications = try await evaluateRules(of: group, tenant, &new, slot, options)
         state = new
         return notifications
     }
@@ -59,7 +51,7 @@ public struct GroupEvaluator: Sendable {
         _ tenant: TenantID,
         _ state: inout GroupState,
         _ slot: Int64,
-        _ isMadeUp: Bool
+        _ options: EvaluationOptions
     ) async throws(EvaluationPostponed) -> [AlertNotification] {
         precondition(state.rules.count == group.rules.count, "\(group.name)")
         let start = clock()
@@ -75,6 +67,7 @@ public struct GroupEvaluator: Sendable {
             excess -= LargeTexts.excess(of: rule, state.rules[index])
             let evaluation = RuleEvaluation(
                 context: self,
+                options: options,
                 rule: rule,
                 limit: Self.smaller(group.limit, limits.maxRuleEvaluationResults),
                 room: LargeTexts.Room(besides: excess),
@@ -87,19 +80,17 @@ public struct GroupEvaluator: Sendable {
             )
             try await evaluation.run(&state.rules[index])
             excess += LargeTexts.excess(of: rule, state.rules[index])
-            guard !isMadeUp, rule.kind == .alerting else { continue }
-            notifications += self.notifications(
-                of: rule,
-                in: group,
-                tenant,
-                &state.rules[index],
-                at: slot
-            )
+            // Without a result, the ruler repeats the alerts; see ``AlertReminder``.
+            guard rule.kind == .alerting, !state.rules[index].isQueryFailed else { continue }
+            let due = takeDueAlerts(of: &state.rules[index].alerts, at: slot, options)
+            // After a late evaluation, the alerts must not have expired when they arrive.
+            let time = max(slot, Int64(clock() * 1000) - interval)
+            notifications += settings.notifications(due, of: rule, in: group, tenant, at: time)
         }
+        if notifications.contains(where: \.isResolved) { keepFiring(&state, &notifications) }
         await endAbandoned(&state, of: tenant, at: slot - offset)
-        state.departed.removeAll { slot - $0.lastSlot > AlertList.resolvedRetention }
         state.lastSlot = slot
-        if isMadeUp { state.madeUpCount += 1 }
+        if options.isMadeUp { state.madeUpCount += 1 }
         state.evaluatedAt = Int64(start * 1000)
         state.evaluationSeconds = clock() - start
         return notifications
@@ -110,31 +101,26 @@ public struct GroupEvaluator: Sendable {
         first == 0 || second == 0 ? max(first, second) : min(first, second)
     }
 
-    private func notifications(
-        of rule: Rule,
-        in group: RuleGroup,
-        _ tenant: TenantID,
-        _ state: inout RuleState,
-        at slot: Int64
-    ) -> [AlertNotification] {
-        // After a failure nobody knows whether the alerts still hold.
-        guard state.evaluatedAt != nil, !state.isQueryFailed else { return [] }
-        let interval = group.interval ?? settings.evaluationInterval
-        let externalLabels = settings.externalLabels(tenant)
-        let due = state.alerts.takeDue(at: slot, resendDelay: settings.resendDelay)
-        guard !due.isEmpty else { return [] }
-        let isLinked = rule.expression.utf8.count <= Self.maximumLinkedSize
-        let url =
-            settings.externalURL + URLText.graph(isLinked ? rule.expression : "", asTable: true)
-        return due.map { alert in
-            AlertNotification(
-                alert,
-                adding: externalLabels,
-                at: slot,
-                validity: 4 * max(interval, settings.resendDelay),
-                generatorURL: url
-            )
-        }
+    private func takeDueAlerts(
+        of alerts: inout AlertList,
+        at slot: Int64,
+        _ options: EvaluationOptions
+    ) -> [Alert] {
+        alerts.prepareSending(to: settings.webhooks, hasSeveralTenants: options.hasSeveralTenants)
+        return alerts.takeDue(
+            at: slot,
+            resendDelay: settings.resendDelay,
+            isMadeUp: options.isMadeUp
+        )
+    }
+
+    /// An alert that one rule resolves goes on firing if another rule of the group has it, too.
+    private func keepFiring(_ state: inout GroupState, _ notifications: inout [AlertNotification]) {
+        let firing = Set(
+            state.rules.flatMap(\.alerts.alerts).filter { $0.state == .firing }.map(\.labels)
+        )
+        notifications.removeAll { $0.isResolved && firing.contains($0.ownLabels) }
+        for index in state.rules.indices { state.rules[index].alerts.removeResolved(firing) }
     }
 
     /// Ends the series of rules that are gone, unless another rule has continued them.

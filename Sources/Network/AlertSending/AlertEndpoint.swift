@@ -1,0 +1,20 @@
+/// Where requests with alerts go.
+struct AlertEndpoint: Sendable {
+    var url: AlertReceiverURL
+    /// The server of ``url`` that gets them; nil to connect by its name.
+    var server: FoundServer?
+    /// Otherwise it is an Alertmanager.
+    var isWebhook = false
+
+    /// What follows the path of the URL.
+    private var path: String { isWebhook ? "" : "/api/v2/alerts" }
+
+    /// The whole URL, without a user.
+    var text: String {
+        let host = server?.host ?? url.host
+        let port = (server?.port ?? url.port).map { ":\($0)" } ?? ""
+        return "\(url.scheme)://\(host.contains(":") ? "[\(host)]" : host)\(port)"
+            + (path.isEmpty || !url.path.hasSuffix("/") ? url.path : String(url.path.dropLast()))
+            + path
+    }
+}

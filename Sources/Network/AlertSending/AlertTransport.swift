@@ -1,0 +1,79 @@
+internal import AsyncHTTPClient
+internal import JSONCoding
+internal import MetricsModel
+internal import NIOCore
+internal import NIOHTTP1
+internal import QueryClient
+internal import Ruling
+
+/// Sends alerts as JSON, to the API of Alertmanager or in the form of its webhooks.
+struct AlertTransport: Sendable {
+    let requests: OutgoingRequests
+    let credentials: AlertCredentials
+    /// Where users reach Engram or Grafana.
+    let externalURL: String
+
+    /// Bytes of an error's text that are read.
+    private static let maximumTextSize = 4096
+
+    /// Sends the alerts of a receiver until it is gone or the process stops.
+    func serve(_ receiver: AlertReceiver, at endpoint: AlertEndpoint) async {
+        // Only closing the connections can fail.
+        try? await requests.withClient(for: endpoint.text, address: endpoint.server?.address) {
+            client in
+            await receiver.run { batch, tenant in
+                try await client.send(request(batch, of: tenant, to: endpoint), read: Self.check)
+            }
+        }
+    }
+
+    private func request(
+        _ batch: AlertBatch,
+        of tenant: TenantID,
+        to endpoint: AlertEndpoint
+    ) -> HTTPClientRequest {
+        credentials.refresh()
+        let url = endpoint.url
+        var request = HTTPClientRequest(url: endpoint.text)
+        request.method = .POST
+        request.headers.add(name: "content-type", value: "application/json")
+        request.headers.add(name: "x-scope-orgid", value: tenant.name)
+        if let user = url.user {
+            request.setBasicAuth(username: user, password: url.password ?? "")
+        }
+        if !endpoint.isWebhook, let token = credentials.token {
+            request.headers.replaceOrAdd(name: "authorization", value: "Bearer \(token)")
+        }
+        request.tlsConfiguration = url.scheme == "https" ? credentials.tls : nil
+        let content =
+            endpoint.isWebhook
+            ? WebhookContent(batch: batch, tenant: tenant, externalURL: externalURL).json
+            : .array(batch.alerts.map(Self.json))
+        request.body = .bytes(ByteBuffer(string: content.text()))
+        return request
+    }
+
+    /// An alert in the form of Alertmanager's API.
+    private static func json(_ alert: AlertNotification) -> JSON {
+        [
+            "annotations": alert.annotations,
+            "endsAt": AlertText.time(alert.endsAt),
+            "generatorURL": alert.generatorURL,
+            "labels": alert.labels,
+            "startsAt": AlertText.time(alert.startsAt),
+        ]
+    }
+
+    @Sendable private static func check(_ response: HTTPClientResponse) async throws {
+        let status = response.status.code
+        // The alerts are taken, whatever becomes of the body.
+        guard !(200..<300).contains(status) else { return }
+        if let location = response.headers.first(name: "location"), (300..<400).contains(status) {
+            // Parameters may repeat the URL of a webhook, which is secret.
+            let target = location.prefix { $0 != "?" }
+            throw AlertsRefused(status: status, detail: "a redirect to \(target) is not followed")
+        }
+        let text = try? await response.body.collect(upTo: maximumTextSize)
+        throw AlertsRefused(status: status, detail: text.map { String(buffer: $0) } ?? "")
+    }
+}

@@ -1,0 +1,33 @@
+package import ClusterInterface
+package import MetricsModel
+
+/// Takes alerts from the ruler, and delivers them later.
+///
+/// The ruler calls it under its lock, so that the states of an alert come in order. No call may wait.
+package protocol AlertSink: Sendable {
+    func send(_ alerts: [AlertNotification], of group: RuleGroupKey)
+
+    /// Drops the waiting alerts of groups that another process evaluates now; it sends them from their stored state.
+    func forget(_ groups: Set<RuleGroupKey>)
+
+    /// What webhooks have taken since the last call.
+    func takeReceipts() -> [AlertReceipt]
+
+    /// Why alerts of a tenant are not delivered, without anything that only operators may see; nil if they are.
+    func deliveryError(of tenant: TenantID) -> String?
+}
+
+/// Passes alerts on to several sinks.
+extension [any AlertSink]: AlertSink {
+    package func send(_ alerts: [AlertNotification], of group: RuleGroupKey) {
+        for sink in self { sink.send(alerts, of: group) }
+    }
+
+    package func forget(_ groups: Set<RuleGroupKey>) { for sink in self { sink.forget(groups) } }
+
+    package func takeReceipts() -> [AlertReceipt] { flatMap { $0.takeReceipts() } }
+
+    package func deliveryError(of tenant: TenantID) -> String? {
+        lazy.compactMap { $0.deliveryError(of: tenant) }.first
+    }
+}

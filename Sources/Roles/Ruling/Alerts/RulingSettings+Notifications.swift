@@ -1,0 +1,59 @@
+internal import MetricsModel
+
+extension RulingSettings {
+    /// The longest expression in the link of an alert, in bytes; a request repeats the link for each alert.
+    static let maximumLinkedSize = 16 << 10
+    /// The name of the label with the tenant if ``tenantLabel`` is empty.
+    package static let standardTenantLabel = "engram_tenant"
+
+    /// Alerts of a rule as they are sent.
+    ///
+    /// - Parameter time: Firing alerts last for four intervals from here, unless they are sent again.
+    func notifications(
+        _ alerts: [Alert],
+        of rule: Rule,
+        in group: RuleGroup,
+        _ tenant: TenantID,
+        at time: Int64
+    ) -> [AlertNotification] {
+        guard !alerts.isEmpty else { return [] }
+        let validity = 4 * max(group.interval ?? evaluationInterval, resendDelay)
+        let external = externalLabels(tenant).pairs
+        let isLinked = rule.expression.utf8.count <= Self.maximumLinkedSize
+        let url = externalURL + URLText.graph(isLinked ? rule.expression : "", asTable: true)
+        return alerts.map { alert in
+            let labels = TextMap(external + TextMap(alert.labels).pairs)
+            return AlertNotification(
+                labels: tenantLabel(of: alert).map { labels.naming(tenant, by: $0) } ?? labels,
+                annotations: alert.annotations,
+                isResolved: alert.state == .inactive,
+                startsAt: alert.startsAt,
+                endsAt: alert.resolvedAt ?? time + validity,
+                generatorURL: url,
+                isNew: alert.sentAt == nil,
+                receipts: alert.receipts ?? [],
+                ownLabels: alert.labels
+            )
+        }
+    }
+
+    private func tenantLabel(of alert: Alert) -> String? {
+        guard tenantLabel.isEmpty else { return tenantLabel }
+        return alert.hasTenantLabel == true ? Self.standardTenantLabel : nil
+    }
+}
+
+extension TextMap {
+    /// Sets the label with the tenant.
+    ///
+    /// Another value of that label moves to `exported_NAME`, as in a scrape, so that different alerts stay different.
+    fileprivate func naming(_ tenant: TenantID, by name: String) -> TextMap {
+        var added = [(name, tenant.name)]
+        if let own = self[name], !own.hasSameBytes(as: tenant.name) {
+            var free = name
+            while self[free] != nil { free = "exported_" + free }
+            added.append((free, own))
+        }
+        return TextMap(pairs + added)
+    }
+}

@@ -1,0 +1,39 @@
+internal import ClusterInterface
+internal import MetricsModel
+
+/// What a webhook has taken of an alert; stored with the alert, so that no process sends it again.
+struct WebhookReceipt: Sendable, Equatable, Codable {
+    /// In the order in which a webhook gets them.
+    enum Status: Int, Sendable, Codable {
+        case nothing
+        case firing
+        case resolved
+    }
+
+    /// One of ``RulingSettings/webhooks``.
+    var webhook: String
+    var status = Status.nothing
+    /// When it was last taken, in milliseconds since the Unix epoch.
+    var takenAt: Int64 = 0
+
+    init(webhook: String) { self.webhook = webhook }
+
+    func isNewer(than other: WebhookReceipt) -> Bool {
+        (status.rawValue, takenAt) > (other.status.rawValue, other.takenAt)
+    }
+}
+
+/// A receipt on its way back to the state of its alert.
+package struct AlertReceipt: Sendable {
+    let group: RuleGroupKey
+    let labels: Labels
+    let startsAt: Int64
+    let receipt: WebhookReceipt
+
+    init(_ receipt: WebhookReceipt, for alert: AlertNotification, of group: RuleGroupKey) {
+        self.group = group
+        labels = alert.ownLabels
+        startsAt = alert.startsAt
+        self.receipt = receipt
+    }
+}

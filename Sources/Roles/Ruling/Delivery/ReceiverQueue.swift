@@ -1,0 +1,80 @@
+internal import ClusterInterface
+
+/// The alerts of one tenant that one receiver has not taken yet.
+///
+/// Alerts stay in the queue while they are sent, and at most one batch is under way. Times are milliseconds since the
+/// Unix epoch.
+protocol ReceiverQueue: Sendable {
+    /// What takes the alerts, for messages: "a webhook".
+    var receiver: String { get }
+    /// The alerts that wait.
+    var count: Int { get }
+    /// Whether nothing is remembered.
+    var isEmpty: Bool { get }
+    /// What has happened since the caller last cleared it.
+    var report: QueueReport { get set }
+
+    mutating func add(_ alerts: [AlertNotification], of group: RuleGroupKey)
+
+    /// The alerts that have waited longest; nil if none wait.
+    func batch(atMost count: Int, at now: Int64) -> AlertBatch?
+
+    /// Takes what has become of the last batch.
+    mutating func finish(_ batch: AlertBatch, _ outcome: BatchOutcome, at now: Int64)
+
+    /// See ``AlertSink/forget(_:)``.
+    mutating func forget(_ groups: Set<RuleGroupKey>)
+
+    /// Drops what is too old; call it every few seconds.
+    mutating func expire(at now: Int64)
+}
+
+enum QueueLimits {
+    /// The most bytes of one queue; about 100,000 ordinary alerts.
+    static let capacity = 64 << 20
+    /// How long after its end an alert still waits, in milliseconds.
+    static let maximumAge: Int64 = 86_400_000
+    /// The most alerts of one request.
+    static let maximumBatchSize = 256
+}
+
+/// Alerts of one tenant that are sent together.
+package struct AlertBatch: Sendable, Equatable {
+    package var alerts: [AlertNotification]
+    /// How many more alerts of the rule there are, for a webhook.
+    package var truncatedCount = 0
+}
+
+enum BatchOutcome {
+    case taken
+    /// The receiver will never take it.
+    case refused
+    /// It is to be sent again.
+    case failed
+}
+
+/// Why an alert does not reach anybody; raw values are the `reason` label of the metric.
+enum DropReason: String, Sendable, CaseIterable {
+    case queueFull = "queue_full"
+    case refused
+    case expired
+    /// Alertmanager has heard of it only as resolved.
+    case ended
+
+    /// Follows "because".
+    var text: String {
+        switch self {
+        case .queueFull: "too many waited"
+        case .refused: "they were refused"
+        case .expired: "they could not be sent in time"
+        case .ended: "they ended before they could be sent"
+        }
+    }
+}
+
+struct QueueReport: Sendable {
+    var drops: [DropReason: Int] = [:]
+    var receipts: [AlertReceipt] = []
+
+    mutating func drop(_ reason: DropReason) { drops[reason, default: 0] += 1 }
+}

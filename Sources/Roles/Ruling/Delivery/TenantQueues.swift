@@ -1,0 +1,201 @@
+internal import ClusterInterface
+internal import MetricsModel
+
+/// Decides what is sent to one receiver: each tenant has a queue, and the queues take turns.
+///
+/// A tenant has at most one request under way, and waits by itself after a failure. Tenants whose requests fail get only
+/// half of all requests, so that they cannot hold up the others by answers that never come.
+///
+/// Times are milliseconds since the Unix epoch.
+struct TenantQueues: Sendable {
+    private struct Lane {
+        var queue: any ReceiverQueue
+        var batchSize = QueueLimits.maximumBatchSize
+        /// The lowest is next.
+        var turn: Int
+        var failure: Failure?
+        var lastDrop: (reason: DropReason, time: Int64)?
+    }
+
+    /// Requests of a tenant that have failed in a row.
+    private struct Failure {
+        let since: Int64
+        var cause: String
+        var wait: Int64
+        var retryAt: Int64
+    }
+
+    /// The most requests at the same time; the HTTP client keeps as many connections to a server.
+    static let maximumRequests = 8
+    /// The shortest and the longest wait between two tries, in milliseconds.
+    private static let waits: ClosedRange<Int64> = 500...15_000
+    /// How long a tenant is shown that alerts were dropped, in milliseconds.
+    private static let dropMemory: Int64 = 900_000
+
+    /// Without alerts; the queue of each tenant begins as a copy.
+    private let empty: any ReceiverQueue
+    private var lanes: [TenantID: Lane] = [:]
+    /// The tenants with alerts that wait.
+    private var waiting: Set<TenantID> = []
+    /// The tenants with a request under way, and whether their last one had failed.
+    private var sending: [TenantID: Bool] = [:]
+    private var turn = 0
+    private var reports: [(tenant: TenantID, report: QueueReport)] = []
+
+    init(_ empty: any ReceiverQueue) { self.empty = empty }
+
+    /// The alerts that wait.
+    var count: Int { waiting.reduce(0) { $0 + (lanes[$1]?.queue.count ?? 0) } }
+
+    /// Since when the receiver takes no alerts of some tenant; nil if it takes all.
+    var failingSince: Int64? { waiting.compactMap { lanes[$0]?.failure?.since }.min() }
+
+    /// The same alerts, for a receiver that takes the place of this one.
+    var inherited: TenantQueues {
+        var copy = self
+        (copy.sending, copy.reports) = ([:], [])
+        for tenant in waiting { copy.lanes[tenant]?.failure = nil }
+        return copy
+    }
+
+    mutating func add(_ alerts: [AlertNotification], of group: RuleGroupKey, at now: Int64) {
+        let new = Lane(queue: empty, turn: turn)
+        lanes[group.tenant, default: new].queue.add(alerts, of: group)
+        update(group.tenant, at: now)
+    }
+
+    /// The next request; nil if none may begin now.
+    mutating func take(at now: Int64) -> (tenant: TenantID, batch: AlertBatch)? {
+        guard sending.count < Self.maximumRequests else { return nil }
+        let mayRetry = sending.values.count(where: \.self) < Self.maximumRequests / 2
+        let ready = waiting.filter { tenant in
+            guard sending[tenant] == nil else { return false }
+            guard let retryAt = lanes[tenant]?.failure?.retryAt else { return true }
+            // The second condition is for a clock that was set back.
+            return mayRetry && (retryAt <= now || retryAt > now + Self.waits.upperBound)
+        }
+        let next = ready.min { (lanes[$0]?.turn ?? 0, $0) < (lanes[$1]?.turn ?? 0, $1) }
+        guard let tenant = next, let size = lanes[tenant]?.batchSize,
+            let batch = lanes[tenant]?.queue.batch(atMost: size, at: now)
+        else { return nil }
+        turn += 1
+        lanes[tenant]?.turn = turn
+        sending[tenant] = lanes[tenant]?.failure != nil
+        return (tenant, batch)
+    }
+
+    /// Lets the tenants that wait after a failure try once more, because the process stops.
+    mutating func retryAll() {
+        for tenant in waiting { lanes[tenant]?.failure?.retryAt = 0 }
+    }
+
+    /// The receiver has taken a batch.
+    ///
+    /// - Returns: Whether requests of the tenant had failed before.
+    mutating func taken(_ batch: AlertBatch, of tenant: TenantID, at now: Int64) -> Bool {
+        let (hadFailed, size) = (lanes[tenant]?.failure != nil, lanes[tenant]?.batchSize ?? 1)
+        lanes[tenant]?.failure = nil
+        lanes[tenant]?.batchSize = min(QueueLimits.maximumBatchSize, 2 * size)
+        finish(batch, .taken, of: tenant, at: now)
+        return hadFailed
+    }
+
+    /// The receiver will never take a batch as it is.
+    ///
+    /// It may be too large, or have one bad alert. So it is halved, and only a single alert is given up.
+    ///
+    /// - Returns: Whether it was given up.
+    mutating func refused(_ batch: AlertBatch, of tenant: TenantID, at now: Int64) -> Bool {
+        lanes[tenant]?.batchSize = max(1, batch.alerts.count / 2)
+        lanes[tenant]?.failure = nil
+        guard batch.alerts.count == 1 else {
+            sending[tenant] = nil
+            return false
+        }
+        finish(batch, .refused, of: tenant, at: now)
+        return true
+    }
+
+    /// A request has failed, and is tried again after a wait.
+    ///
+    /// - Parameter cause: For the tenant.
+    /// - Returns: Whether it is the first failure in a row.
+    mutating func failed(
+        _ batch: AlertBatch,
+        of tenant: TenantID,
+        because cause: String,
+        at now: Int64
+    ) -> Bool {
+        let last = lanes[tenant]?.failure
+        let wait = last.map { min(2 * $0.wait, Self.waits.upperBound) } ?? Self.waits.lowerBound
+        lanes[tenant]?.failure = Failure(
+            since: last?.since ?? now,
+            cause: cause,
+            wait: wait,
+            retryAt: now + wait
+        )
+        finish(batch, .failed, of: tenant, at: now)
+        return last == nil
+    }
+
+    mutating func forget(_ groups: Set<RuleGroupKey>, at now: Int64) {
+        for tenant in Set(groups.map(\.tenant)).sorted() {
+            lanes[tenant]?.queue.forget(groups)
+            update(tenant, at: now)
+        }
+    }
+
+    /// Drops what is too old; call it every few seconds.
+    mutating func expire(at now: Int64) {
+        for tenant in lanes.keys.sorted() {
+            lanes[tenant]?.queue.expire(at: now)
+            update(tenant, at: now)
+        }
+    }
+
+    /// The drops and receipts since the last call.
+    mutating func takeReports() -> [(tenant: TenantID, report: QueueReport)] {
+        exchange(&reports, with: [])
+    }
+
+    /// Why alerts of a tenant are not delivered; nil if they are.
+    func deliveryError(of tenant: TenantID) -> String? {
+        if let failure = lanes[tenant]?.failure {
+            return
+                "\(empty.receiver) has taken no alerts since \(AlertText.time(failure.since)): \(failure.cause)"
+        }
+        return lanes[tenant]?.lastDrop.map {
+            "alerts were not delivered to \(empty.receiver), because \($0.reason.text)"
+        }
+    }
+
+    private mutating func finish(
+        _ batch: AlertBatch,
+        _ outcome: BatchOutcome,
+        of tenant: TenantID,
+        at now: Int64
+    ) {
+        sending[tenant] = nil
+        lanes[tenant]?.queue.finish(batch, outcome, at: now)
+        update(tenant, at: now)
+    }
+
+    /// Takes the report of a queue that has changed, and removes it if nothing is left.
+    private mutating func update(_ tenant: TenantID, at now: Int64) {
+        guard var lane = lanes.removeValue(forKey: tenant) else { return }
+        let report = exchange(&lane.queue.report, with: QueueReport())
+        if !report.drops.isEmpty || !report.receipts.isEmpty { reports.append((tenant, report)) }
+        if let reason = DropReason.allCases.first(where: { report.drops[$0] != nil }) {
+            lane.lastDrop = (reason, now)
+        } else if let drop = lane.lastDrop, abs(now - drop.time) > Self.dropMemory {
+            lane.lastDrop = nil
+        }
+        if lane.queue.count > 0 {
+            waiting.insert(tenant)
+        } else {
+            waiting.remove(tenant)
+            lane.failure = nil
+        }
+        if !lane.queue.isEmpty || lane.lastDrop != nil { lanes[tenant] = lane }
+    }
+}

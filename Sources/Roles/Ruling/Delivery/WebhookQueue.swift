@@ -1,0 +1,211 @@
+internal import ClusterInterface
+internal import MetricsModel
+
+/// What a webhook does not know yet of the alerts of a tenant: one message for each rule name.
+///
+/// A webhook is told that an alert fires, then that it is resolved, each once, and again after ``repeatInterval`` while it
+/// fires. Rules hand over the same alerts much more often, with the receipts that they have stored.
+struct WebhookQueue: ReceiverQueue {
+    /// One time that an alert fires.
+    private struct Key: Hashable {
+        let labels: TextMap
+        let startsAt: Int64
+
+        init(_ alert: AlertNotification) { (labels, startsAt) = (alert.labels, alert.startsAt) }
+
+        var rule: ByteString { ByteString(labels["alertname"] ?? "") }
+    }
+
+    private struct Entry {
+        var alert: AlertNotification
+        var group: RuleGroupKey
+        var receipt: WebhookReceipt
+        /// Whether it is in ``Rule/news``.
+        var isWaiting = false
+
+        var hasNews: Bool {
+            receipt.status != .resolved && (receipt.status == .nothing || alert.isResolved)
+        }
+
+        func fires(at now: Int64) -> Bool { !alert.isResolved && alert.endsAt > now }
+
+        /// What the webhook is told next.
+        var next: AlertNotification {
+            var next = alert
+            if receipt.status == .nothing { next.isResolved = false }
+            return next
+        }
+    }
+
+    /// The alerts of one rule name.
+    private struct Rule {
+        var entries: [Key: Entry] = [:]
+        /// The entries that wait, oldest first.
+        var news: ArraySlice<Key> = []
+        /// Rules take turns; the lowest is next.
+        var turn = 0
+    }
+
+    /// How often firing alerts are sent again; that of Alertmanager's default.
+    static let repeatInterval: Int64 = 4 * 3_600_000
+    /// How long after their end rules hand alerts over.
+    private static let retention = AlertList.resolvedRetention
+
+    let receiver = "a webhook"
+    /// Identifies the webhook in receipts.
+    private let webhook: String
+    /// Bytes; beyond them new alerts are dropped, until a rule hands them over again.
+    private let capacity: Int
+    private var rules: [ByteString: Rule] = [:]
+    private var size = 0
+    private var turn = 0
+    private(set) var count = 0
+    var report = QueueReport()
+
+    init(webhook: String, capacity: Int = QueueLimits.capacity) {
+        self.webhook = webhook
+        self.capacity = capacity
+    }
+
+    var isEmpty: Bool { rules.isEmpty }
+
+    mutating func add(_ alerts: [AlertNotification], of group: RuleGroupKey) {
+        for alert in alerts {
+            // Without a receipt, the alert has ended before there was this webhook.
+            let stored = alert.receipts.first { $0.webhook == webhook }
+            guard stored != nil || !alert.isResolved else { continue }
+            add(
+                Entry(
+                    alert: alert,
+                    group: group,
+                    receipt: stored ?? WebhookReceipt(webhook: webhook)
+                )
+            )
+        }
+    }
+
+    private mutating func add(_ new: Entry) {
+        let key = Key(new.alert)
+        var entry = new
+        if let old = rules[key.rule]?.entries[key] {
+            entry.isWaiting = old.isWaiting
+            if old.receipt.isNewer(than: new.receipt) {
+                entry.receipt = old.receipt
+                report.receipts.append(AlertReceipt(old.receipt, for: new.alert, of: new.group))
+            }
+            size -= old.alert.size
+        } else if new.receipt.status == .resolved {
+            return
+        } else if size + new.alert.size > capacity {
+            if new.hasNews { report.drop(.queueFull) }
+            return
+        }
+        size += entry.alert.size
+        let first = Rule(turn: turn)
+        rules[key.rule, default: first].entries[key] = entry
+        if entry.hasNews { wait(key) }
+    }
+
+    private mutating func wait(_ key: Key) {
+        guard rules[key.rule]?.entries[key]?.isWaiting == false else { return }
+        rules[key.rule]?.entries[key]?.isWaiting = true
+        rules[key.rule]?.news.append(key)
+        count += 1
+    }
+
+    /// The news of a rule, and then its other alerts that fire.
+    func batch(atMost count: Int, at now: Int64) -> AlertBatch? {
+        let waiting = rules.lazy.filter { !$0.value.news.isEmpty }
+        guard
+            let rule = waiting.min(by: { ($0.value.turn, $0.key) < ($1.value.turn, $1.key) })?.value
+        else { return nil }
+        // An alert that has fired again waits until the webhook knows that it had ended.
+        var seen: Set<TextMap> = []
+        var alerts = rule.news.prefix(count).filter { seen.insert($0.labels).inserted }
+            .compactMap { rule.entries[$0]?.next }
+        guard rule.news.count < count else {
+            return AlertBatch(alerts: alerts, truncatedCount: rule.news.count - count)
+        }
+        let newest = Dictionary(
+            rule.entries.keys.map { ($0.labels, $0.startsAt) },
+            uniquingKeysWith: max
+        )
+        let known = rule.entries.values.filter {
+            !$0.isWaiting && $0.fires(at: now) && newest[$0.alert.labels] == $0.alert.startsAt
+        }
+        .map { (order: ($0.alert.startsAt, $0.alert.fingerprint), alert: $0.alert) }
+        .sorted { $0.order < $1.order }.map(\.alert).filter { seen.insert($0.labels).inserted }
+        let room = count - alerts.count
+        alerts += known.prefix(room)
+        return AlertBatch(alerts: alerts, truncatedCount: max(0, known.count - room))
+    }
+
+    mutating func finish(_ batch: AlertBatch, _ outcome: BatchOutcome, at now: Int64) {
+        guard let name = batch.alerts.first.map({ Key($0).rule }),
+            var rule = rules.removeValue(forKey: name)
+        else { return }
+        defer { rules[name] = rule.entries.isEmpty ? nil : rule }
+        turn += 1
+        rule.turn = turn
+        guard outcome != .failed else { return }
+        for alert in batch.alerts {
+            let key = Key(alert)
+            guard var entry = rule.entries[key], entry.isWaiting else { continue }
+            guard outcome == .taken else {
+                // It comes again when its rule hands it over.
+                remove(key, from: &rule)
+                report.drop(.refused)
+                continue
+            }
+            entry.receipt.status = alert.isResolved ? .resolved : .firing
+            entry.receipt.takenAt = now
+            report.receipts.append(AlertReceipt(entry.receipt, for: alert, of: entry.group))
+            entry.isWaiting = entry.hasNews
+            if !entry.isWaiting { count -= 1 }
+            rule.entries[key] = entry
+        }
+        // What still waits keeps its place, without a copy of the whole list.
+        let front = Array(rule.news.prefix(QueueLimits.maximumBatchSize))
+        let kept = front.filter { rule.entries[$0]?.isWaiting == true }
+        rule.news.removeFirst(front.count - kept.count)
+        for (index, key) in zip(rule.news.indices, kept) { rule.news[index] = key }
+    }
+
+    mutating func forget(_ groups: Set<RuleGroupKey>) {
+        _ = removeAll { groups.contains($0.group) }
+    }
+
+    mutating func expire(at now: Int64) {
+        let gone = removeAll { entry in
+            let age = now - entry.alert.endsAt
+            guard entry.isWaiting else { return age > Self.retention }
+            // Nothing is known any more of a firing alert that is not handed over again.
+            return age > (entry.alert.isResolved ? QueueLimits.maximumAge : 0)
+        }
+        for entry in gone where entry.hasNews { report.drop(.expired) }
+        for rule in rules.values {
+            let takenAt = rule.entries.values.lazy.map(\.receipt.takenAt).max() ?? now
+            guard rule.news.isEmpty, now - takenAt >= Self.repeatInterval else { continue }
+            for (key, entry) in rule.entries where entry.fires(at: now) { wait(key) }
+        }
+    }
+
+    private mutating func remove(_ key: Key, from rule: inout Rule) {
+        guard let entry = rule.entries.removeValue(forKey: key) else { return }
+        size -= entry.alert.size
+        if entry.isWaiting { count -= 1 }
+    }
+
+    private mutating func removeAll(where isGone: (Entry) -> Bool) -> [Entry] {
+        var removed: [Entry] = []
+        for (name, var rule) in rules {
+            let gone = rule.entries.filter { isGone($0.value) }
+            guard !gone.isEmpty else { continue }
+            for key in gone.keys { remove(key, from: &rule) }
+            rule.news = rule.news.filter { gone[$0] == nil }[...]
+            rules[name] = rule.entries.isEmpty ? nil : rule
+            removed += gone.values
+        }
+        return removed
+    }
+}

@@ -1,0 +1,18 @@
+public import MetricsModel
+
+/// What the ruler knows about one evaluation of a group; the defaults give an evaluation as in Prometheus.
+public struct EvaluationOptions: Sendable {
+    /// Whether a later evaluation follows at once; firing alerts are then not sent yet.
+    public var isMadeUp = false
+    /// Whether the results may be stored already, by an evaluation that was interrupted.
+    public var mayBeRepeated = false
+    /// Whether a rule that cannot read or write now fails alone, instead of postponing its group.
+    public var skipsUnavailable = false
+    /// The timestamp of the newest sample that clients have sent for the tenant; nil if that is not known.
+    public var newestSent: Int64?
+    /// Whether the recording of a metric may have stopped, during an outage or just after it; nil at other times.
+    public var mayLackRecording: (@Sendable (ByteString) -> Bool)?
+    public var hasSeveralTenants = false
+
+    public init() {}
+}

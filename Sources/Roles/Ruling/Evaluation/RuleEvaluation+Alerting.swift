@@ -1,0 +1,97 @@
+internal import ClusterInterface
+internal import MetricsModel
+internal import PromQL
+
+/// Alerting rules.
+extension RuleEvaluation {
+    /// Updates the alerts, and writes their series; they are sent even if that fails.
+    ///
+    /// - Returns: What went wrong with the series, or an empty text.
+    func raise(
+        _ elements: [SampledSeries],
+        isFirst: Bool,
+        _ state: inout RuleState
+    ) async throws -> String {
+        var drafts = try await drafts(elements)
+        let active = Set(state.alerts.active.map(\.labels))
+        let mayBegin =
+            options.mayLackRecording != nil && drafts.contains { !active.contains($0.labels) }
+        let isChanging = mayBegin || state.alerts.hasFiringAlert(besides: drafts)
+        let hold = isChanging ? try await hold(&state) : nil
+        // That our own recording is absent is no news about the tenant.
+        if let hold, hold.alerts == nil { drafts.removeAll { !active.contains($0.labels) } }
+        try state.alerts.update(
+            with: drafts,
+            of: rule,
+            hold: hold,
+            limit: limit,
+            room: room,
+            at: slot,
+            earlier: isFirst && !drafts.isEmpty ? await earlierAlerts() : [:]
+        )
+        return try await write(state.alerts.series(at: sampleTime), &state)
+    }
+
+    /// The alerts that only seem to have ended; nil if no samples are missing.
+    private func hold(_ state: inout RuleState) async throws -> AlertHold? {
+        guard let missing = try await missingSamples(&state) else { return nil }
+        var hold = AlertHold(reason: missing.reason)
+        if let last = missing.lastResult { hold.alerts = Set(try await drafts(last).map(\.labels)) }
+        return hold
+    }
+
+    /// Expands the templates when it is the tenant's turn, and runs the queries that they need in between.
+    private func drafts(_ elements: [SampledSeries]) async throws -> [AlertDraft] {
+        let common = TemplateContext(
+            labels: [:],
+            value: .float(0),
+            externalLabels: context.settings.externalLabels(tenant),
+            externalURL: context.settings.externalURL,
+            time: slot
+        )
+        var drafting = AlertDrafting(rule, elements: elements, context: common, room: room)
+        while !drafting.isDone {
+            var answer: Result<[SampledSeries], any Error>?
+            if let query = drafting.neededQuery { answer = await self.answer(to: query) }
+            drafting = try await context.evaluator.compute(for: tenant) {
+                [drafting, answer] check in
+                var drafting = drafting
+                if let answer { try drafting.answer(answer) }
+                try drafting.run(check: check)
+                return drafting
+            }
+        }
+        return drafting.drafts
+    }
+
+    private func answer(to query: String) async -> Result<[SampledSeries], any Error> {
+        do {
+            return .success(
+                try await context.evaluator.orderedElements(
+                    of: query,
+                    of: tenant,
+                    reading: sources,
+                    at: slot
+                )
+            )
+        } catch {
+            return .failure(error)
+        }
+    }
+
+    /// Since when alerts have been active that another group, or a Prometheus server, has evaluated until now.
+    private func earlierAlerts() async -> [Labels: Int64] {
+        guard rule.pendingTime > 0 else { return [:] }
+        let query = "ALERTS_FOR_STATE{alertname=\(QuotedText.quote(rule.name))}"
+        let elements = try? await context.evaluator.evaluate(query, of: tenant, at: sampleTime)
+        var times: [Labels: Int64] = [:]
+        for element in elements ?? [] {
+            // The tenant can write any number into this series.
+            guard let seconds = element.value.float.flatMap({ Int64(exactly: $0) }),
+                seconds >= 0, seconds <= slot / 1000
+            else { continue }
+            times[element.labels.setting(Labels.metricName, to: "")] = seconds * 1000
+        }
+        return times
+    }
+}

@@ -1,0 +1,73 @@
+internal import ClusterInterface
+internal import MetricsModel
+internal import PromQL
+
+/// Tells results that have ended from those whose samples have not come yet.
+///
+/// Prometheus has no need for this, because it scrapes. Here a sender may be away, or its writes may be refused.
+extension RuleEvaluation {
+    /// Why the result of a rule cannot be trusted to be complete.
+    struct MissingSamples {
+        /// For people who get an alert.
+        var reason: String
+        /// The result when the last samples came; nil if that is not known.
+        var lastResult: [SampledSeries]?
+    }
+
+    /// How long a tenant has to send nothing until its sender counts as away, in milliseconds.
+    static let silence: Int64 = 30_000
+    /// How long results wait for a sender that is away, in milliseconds.
+    static let maximumSilence: Int64 = 3_600_000
+
+    /// Call it only if the result has changed, since it may run queries.
+    ///
+    /// - Parameter state: Remembers that a recording has stopped.
+    /// - Returns: nil if no samples are missing.
+    func missingSamples(_ state: inout RuleState) async throws -> MissingSamples? {
+        if let missing = try await missingOfSender() { return missing }
+        guard let mayLackRecording = options.mayLackRecording else { return nil }
+        for selector in rule.selectors {
+            guard let name = selector.metric, mayLackRecording(name),
+                await hasStopped(selector.selectorText, state)
+            else { continue }
+            state.lackedRecordingAt = slot
+            return MissingSamples(reason: "an outage has stopped the recording of \(name)")
+        }
+        return nil
+    }
+
+    /// Whether series have just disappeared without a staleness marker, which would count as a sample, and are still gone.
+    private func hasStopped(_ selector: String, _ state: RuleState) async -> Bool {
+        // Without the store, the ingesters may have the rule's range, but not all that these queries read.
+        guard let found = try? await result(of: selector, at: sampleTime) else {
+            return state.samplesRead == 0
+        }
+        guard found.samplesRead == 0 else { return false }
+        let step = 2 * max(interval, Self.silence)
+        if let last = state.lackedRecordingAt, slot - last <= step { return true }
+        return (try? await result(of: selector, at: sampleTime - step))?.elements.isEmpty != true
+    }
+
+    private func missingOfSender() async throws -> MissingSamples? {
+        guard let newest = options.newestSent,
+            (Self.silence..<Self.maximumSilence).contains(sampleTime - newest),
+            try await hadSeries(at: newest)
+        else { return nil }
+        let elements = try await result(of: rule.expression, at: newest).elements
+        guard !elements.isEmpty else { return nil }
+        return MissingSamples(
+            reason:
+                "no samples of the tenant have arrived for the time after \(AlertText.time(newest))",
+            lastResult: elements
+        )
+    }
+
+    /// Whether the rule reads any series that had not ended.
+    private func hadSeries(at time: Int64) async throws -> Bool {
+        for selector in rule.selectors {
+            let found = try await result(of: "count(\(selector.selectorText))", at: time)
+            if !found.elements.isEmpty { return true }
+        }
+        return false
+    }
+}

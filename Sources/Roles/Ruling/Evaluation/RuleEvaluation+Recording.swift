@@ -1,0 +1,84 @@
+internal import ClusterInterface
+internal import MetricsModel
+
+/// Recording rules.
+extension RuleEvaluation {
+    /// The most labels that a recording rule adds; the time for adding them grows with their square.
+    static let maximumRecordedLabelCount = 1000
+
+    /// Writes the results; while samples are missing it writes nothing, and catches up when they have come.
+    ///
+    /// - Returns: What went wrong, or an empty text.
+    func record(_ elements: [SampledSeries], _ state: inout RuleState) async throws -> String {
+        let since = state.waitingSince ?? slot
+        let mayWait = state.waitingSince != nil || elements.isEmpty && !state.written.isEmpty
+        if mayWait, slot - since < Self.maximumSilence,
+            try await missingSamples(&state) != nil
+        {
+            state.waitingSince = since
+            return ""
+        }
+        guard state.waitingSince != nil else {
+            return try await write(try recorded(elements), &state)
+        }
+        // Alerts may need the newest result, so it does not wait for times that cannot be read yet.
+        let error = try await catchUp(since: since, &state)
+        // The rule may read what it has just written.
+        let elements = try await result(of: rule.expression, at: sampleTime).elements
+        let refusal = try await write(try recorded(elements), &state)
+        return error ?? refusal
+    }
+
+    /// Records the times that were left out.
+    ///
+    /// - Returns: Why the rest of them has to wait; nil if all are done.
+    private func catchUp(
+        since start: Int64,
+        _ state: inout RuleState
+    ) async throws(EvaluationPostponed) -> String? {
+        let count = min(slot - start, context.settings.catchUpTime) / interval
+        for time in stride(from: slot - count * interval, to: slot, by: Int64.Stride(interval)) {
+            var earlier = self
+            earlier.options.mayBeRepeated = true
+            earlier.slot = time
+            earlier.sampleTime += time - slot
+            state.waitingSince = time
+            var text: String
+            do {
+                let result = try await result(of: rule.expression, at: earlier.sampleTime)
+                text = try await earlier.write(try earlier.recorded(result.elements), &state)
+            } catch {
+                text = try fail(with: error, &state)
+            }
+            if state.wasUnavailable == true { return text }
+            if !text.isEmpty { state.failureCount += 1 }
+        }
+        state.waitingSince = nil
+        return nil
+    }
+
+    private func recorded(_ elements: [SampledSeries]) throws(RuleFault) -> [SampledSeries] {
+        guard rule.labels.count <= Self.maximumRecordedLabelCount else {
+            throw RuleFault(
+                message: "the rule has more than \(Self.maximumRecordedLabelCount) labels"
+            )
+        }
+        try room.check(elements.count * LargeTexts.excess(ofRecording: rule))
+        var seen: Set<Labels> = []
+        var series: [SampledSeries] = []
+        for element in elements {
+            let labels = rule.recordedLabels(of: element.labels)
+            series.append(SampledSeries(labels: labels, element.value, at: sampleTime))
+            guard seen.insert(series[series.count - 1].labels).inserted else {
+                throw RuleFault(
+                    message:
+                        "vector contains metrics with the same labelset after applying rule labels"
+                )
+            }
+        }
+        guard limit == 0 || series.count <= limit else {
+            throw RuleFault(message: "exceeded limit of \(limit) with \(series.count) series")
+        }
+        return series
+    }
+}

@@ -1,0 +1,103 @@
+internal import ClusterInterface
+internal import MetricsModel
+
+/// One evaluation of one rule.
+struct RuleEvaluation {
+    let context: GroupEvaluator
+    var options: EvaluationOptions
+    let rule: Rule
+    /// The most series or alerts; 0 for no limit.
+    let limit: Int
+    let room: LargeTexts.Room
+    /// The tenants whose data is read; empty for that of ``tenant``.
+    let sources: [TenantID]
+    /// Whether the tenant has the right to name sources.
+    let mayReadSources: Bool
+    let tenant: TenantID
+    /// That of the group, in milliseconds.
+    let interval: Int64
+    /// The evaluation time.
+    var slot: Int64
+    /// The time of the data, and of the samples that are written.
+    var sampleTime: Int64
+
+    func run(_ state: inout RuleState) async throws(EvaluationPostponed) {
+        let start = context.clock()
+        let isFirst = state.evaluatedAt == nil
+        state.evaluatedAt = Int64(start * 1000)
+        state.isQueryFailed = false
+        state.wasUnavailable = nil
+        do {
+            guard sources.isEmpty || mayReadSources else {
+                throw RuleFault(
+                    message: "the tenant may not read source_tenants (limits.ruleFederation)"
+                )
+            }
+            let result = try await result(of: rule.expression, at: sampleTime)
+            state.samplesRead = result.samplesRead ?? 0
+            state.note(
+                missingSeries: result.elements.isEmpty && result.samplesRead == 0
+                    && !rule.selectors.isEmpty,
+                at: slot
+            )
+            switch rule.kind {
+            case .recording: state.lastError = try await record(result.elements, &state)
+            case .alerting:
+                state.lastError = try await raise(result.elements, isFirst: isFirst, &state)
+            }
+        } catch {
+            state.lastError = try fail(with: error, &state)
+            state.isQueryFailed = true
+        }
+        state.health = state.lastError.isEmpty ? .good : .failed
+        if state.health == .failed { state.failureCount += 1 }
+        state.evaluationSeconds = context.clock() - start
+    }
+
+    func result(of expression: String, at time: Int64) async throws -> ExpressionResult {
+        try await context.evaluator.result(of: expression, of: tenant, reading: sources, at: time)
+    }
+
+    /// Writes the results, and ends the series that have no result any more.
+    ///
+    /// - Returns: What went wrong, or an empty text.
+    func write(
+        _ series: [SampledSeries],
+        _ state: inout RuleState
+    ) async throws(EvaluationPostponed) -> String {
+        let current = Set(series.map(\.labels))
+        let ended = state.written.filter { !current.contains($0) }
+        do {
+            var answer = SampleWriteAnswer(writtenCount: 0)
+            if !series.isEmpty { answer = try await context.writer.write(series, of: tenant) }
+            // A marker is refused if another rule continues the series, which is no failure.
+            let markers = ended.map { SampledSeries(endOf: $0, at: sampleTime) }
+            if !markers.isEmpty { _ = try await context.writer.write(markers, of: tenant) }
+            state.written = series.map(\.labels)
+            let expected = options.mayBeRepeated ? answer.conflictCount : 0
+            return answer.refusedCount > expected ? answer.message ?? "samples were refused" : ""
+        } catch {
+            // Some of them may be stored. The next evaluation ends those that it does not write.
+            state.written = series.map(\.labels) + ended
+            return try fail(with: error, &state)
+        }
+    }
+
+    /// Postpones the group, or lets only this rule fail.
+    ///
+    /// - Returns: The text of the error.
+    func fail(
+        with error: any Error,
+        _ state: inout RuleState
+    ) throws(EvaluationPostponed) -> String {
+        if let postponed = error as? EvaluationPostponed { throw postponed }
+        if error is CancellationError || (error as? any RetryableError)?.isTemporary == true {
+            guard options.skipsUnavailable, !Task.isCancelled else {
+                throw EvaluationPostponed(error)
+            }
+            state.wasUnavailable = true
+            if rule.kind == .recording { state.waitingSince = state.waitingSince ?? slot }
+        }
+        return (error as? RuleFault)?.message ?? "\(error)"
+    }
+}

@@ -1,0 +1,73 @@
+internal import MetricsModel
+internal import YAMLCoding
+
+/// Finds the groups in the documents of a file.
+extension RuleFileReader {
+    /// A list of groups that has not been read yet.
+    private struct Source {
+        var namespace: String?
+        var groups: YAMLNode?
+    }
+
+    mutating func parts(in roots: [YAMLNode]) -> [RuleFile.Part] {
+        let sources = roots.flatMap { self.sources(in: $0) }
+        if sources.isEmpty, problemCount == 0, let first = warnings.first, let root = roots.first {
+            report("the file has no rules: \(first.reason)", at: root)
+        }
+        var names: [ByteString?: Set<ByteString>] = [:]
+        return sources.map { source in
+            let nodes = source.groups.map { elements(of: $0, "groups") } ?? []
+            let documents = nodes.map { node in
+                let group = self.group(node)
+                let namespace = source.namespace.map { ByteString($0) }
+                let isNew = names[namespace, default: []].insert(ByteString(group.name)).inserted
+                if !isNew, !group.name.isEmpty {
+                    let quoted = Self.quote(group.name)
+                    report("groupname: \(quoted) is repeated in the same file", at: node)
+                }
+                return RuleGroupDocument(group, from: node)
+            }
+            return RuleFile.Part(namespace: source.namespace, documents: documents)
+        }
+    }
+
+    private mutating func sources(in node: YAMLNode) -> [Source] {
+        if let list = node.sequence, !list.isEmpty, list.allSatisfy({ $0["kind"] != nil }) {
+            return list.flatMap { sources(in: $0) }
+        }
+        if let kind = node["kind"]?.text { return sources(inResource: node, of: kind) }
+        _ = entries(of: node, "the file", ["namespace", "groups"])
+        let namespace = node["namespace"].map { text($0, "namespace") } ?? ""
+        return [Source(namespace: namespace.isEmpty ? nil : namespace, groups: node["groups"])]
+    }
+
+    /// The namespace of a `PrometheusRule` is `NAMESPACE/NAME`, or its name alone.
+    private mutating func sources(inResource node: YAMLNode, of kind: String) -> [Source] {
+        switch kind {
+        case "List", "PrometheusRuleList":
+            _ = entries(of: node, "a list", ["apiVersion", "kind", "metadata", "items"])
+            let items = node["items"].map { elements(of: $0, "items") } ?? []
+            // Items of a list of one kind need not name it.
+            return items.flatMap {
+                sources(inResource: $0, of: $0["kind"]?.text ?? "PrometheusRule")
+            }
+        case "PrometheusRule":
+            _ = entries(
+                of: node,
+                "a PrometheusRule",
+                ["apiVersion", "kind", "metadata", "spec", "status"]
+            )
+            if let spec = node["spec"] { _ = entries(of: spec, "spec", ["groups"]) }
+            let names = [node["metadata"]?["namespace"], node["metadata"]?["name"]]
+                .compactMap { $0?.text }.filter { !$0.isEmpty }
+            let namespace = names.isEmpty ? nil : names.joined(separator: "/")
+            return [Source(namespace: namespace, groups: node["spec"]?["groups"])]
+        default:
+            warn(
+                "a resource of the kind \(Self.quote(kind)) is no PrometheusRule, and is ignored",
+                at: node
+            )
+            return []
+        }
+    }
+}

@@ -1,0 +1,78 @@
+/// Holds back the evaluations of a group after an outage, until what they read has caught up.
+///
+/// The tenant's senders have to deliver their backlog, and other groups have to record what they have missed. Otherwise
+/// the evaluations would see the samples from before the outage, or none.
+///
+/// Times are milliseconds since the Unix epoch.
+struct BacklogWait: Sendable {
+    /// Something that has to move on.
+    private struct Source {
+        private var last: (position: Int64, time: Int64)?
+
+        /// - Parameter patience: The longest wait while it does not move.
+        /// - Returns: Its position; nil if it is not waited for any longer.
+        mutating func limit(
+            _ position: Int64,
+            patience: Int64,
+            since start: Int64,
+            at now: Int64
+        ) -> Int64? {
+            var last = last ?? (position, start)
+            guard now - last.time < patience else { return nil }
+            if position > last.position { last = (position, now) }
+            self.last = last
+            return position
+        }
+    }
+
+    /// The longest wait while no samples come; senders try again within this time.
+    static let patience: Int64 = 60_000
+    /// The longest wait in all.
+    static let maximumWait: Int64 = 600_000
+    /// How much more than usual a source may lag when it counts as having caught up.
+    private static let slack: Int64 = 5000
+
+    /// When the cluster answered again; nil until it does.
+    private var start: Int64?
+    private var senders = Source()
+    private var recordings = Source()
+
+    init(start: Int64? = nil) { self.start = start }
+
+    /// Takes how far the sources have come.
+    ///
+    /// - Parameters:
+    ///   - recordedUntil: The earliest next evaluation time of the groups whose recordings are read; nil if there are none.
+    ///   - offset: The query offset of the group.
+    /// - Returns: The last evaluation time that need not wait; nil if the wait is over.
+    mutating func limit(
+        _ arrival: SampleArrival?,
+        recordedUntil: Int64?,
+        offset: Int64,
+        at now: Int64
+    ) -> Int64? {
+        let start = min(start ?? now, now)
+        self.start = start
+        guard now - start < Self.maximumWait else { return nil }
+        var limits: [Int64?] = []
+        if let arrival, arrival.lag < Self.patience,
+            arrival.newest < now - arrival.lag - Self.slack
+        {
+            limits.append(
+                senders.limit(
+                    arrival.newest + offset,
+                    patience: Self.patience,
+                    since: start,
+                    at: now
+                )
+            )
+        }
+        if let recordedUntil, recordedUntil < now - Self.slack {
+            // Those groups may wait for the senders first.
+            limits.append(
+                recordings.limit(recordedUntil, patience: 2 * Self.patience, since: start, at: now)
+            )
+        }
+        return limits.compactMap(\.self).min()
+    }
+}

@@ -1,0 +1,113 @@
+internal import ClusterInterface
+internal import MetricsModel
+
+/// What happens to the alerts and states of groups between their evaluations.
+extension GroupQueue {
+    /// The alerts that are to be sent without an evaluation.
+    ///
+    /// - Parameter isHeld: Whether this worker may speak for a partition now.
+    mutating func takeReminders(
+        at now: Int64,
+        if isHeld: (HeldPartition) -> Bool
+    ) -> [(group: RuleGroupKey, alerts: [AlertNotification])] {
+        var reminders: [(group: RuleGroupKey, alerts: [AlertNotification])] = []
+        for (key, var entry) in entries where entry.state.hasAlerts && isHeld(entry.partition) {
+            let alerts = entry.reminder.takeDue(
+                of: entry.group,
+                entry.state,
+                key.tenant,
+                at: now,
+                settings
+            )
+            entries[key]?.reminder = entry.reminder
+            if !alerts.isEmpty { reminders.append((key, alerts)) }
+        }
+        return reminders.sorted { $0.group < $1.group }
+    }
+
+    /// Resolves the alerts of rules that have left their groups so long ago that Alertmanager ends them.
+    mutating func takeEndsOfDeparted(
+        at now: Int64,
+        if isHeld: (HeldPartition) -> Bool
+    ) -> [(group: RuleGroupKey, alerts: [AlertNotification])] {
+        var ends: [(group: RuleGroupKey, alerts: [AlertNotification])] = []
+        for (key, entry) in entries
+        where !entry.state.departed.isEmpty && !running.contains(key) && isHeld(entry.partition) {
+            let isOld = { [settings] (rule: DepartedRule) in
+                now - rule.lastSlot > 4 * settings.resendDelay
+            }
+            let old = entry.state.departed.filter(isOld)
+            guard !old.isEmpty else { continue }
+            entries[key]?.state.departed.removeAll(where: isOld)
+            entries[key]?.isUnsaved = true
+            ends.append((key, self.ends(of: old, key.tenant, at: now)))
+        }
+        return ends.sorted { $0.group < $1.group }
+    }
+
+    /// The firing alerts of rules as resolved ones, unless the tenant still has these rules.
+    func ends(of departed: [DepartedRule], _ tenant: TenantID, at now: Int64) -> [AlertNotification]
+    {
+        guard !departed.isEmpty else { return [] }
+        let present = groups.filter { $0.key.tenant == tenant }.flatMap(\.value.rules)
+        return departed.map(\.state).flatMap { state -> [AlertNotification] in
+            let hasMoved = present.contains {
+                $0.name.hasSameBytes(as: state.name) && RuleState($0).isSameRule(as: state)
+            }
+            guard !hasMoved else { return [] }
+            var alerts = state.alerts.alerts.filter { $0.state == .firing }
+            for index in alerts.indices {
+                (alerts[index].state, alerts[index].resolvedAt) = (.inactive, now)
+            }
+            let rule = Rule(kind: .alerting, name: state.name, expression: "")
+            return settings.notifications(
+                alerts,
+                of: rule,
+                in: RuleGroup(name: ""),
+                tenant,
+                at: now
+            )
+        }
+    }
+
+    /// Notes what webhooks have taken.
+    mutating func take(_ receipts: [AlertReceipt]) {
+        for (key, receipts) in Dictionary(grouping: receipts, by: \.group) {
+            entries[key]?.receipts += receipts
+            if !running.contains(key) { entries[key]?.applyReceipts() }
+        }
+    }
+
+    /// Shows in the states of groups with alerts why these are not delivered.
+    mutating func note(deliveryErrors error: (TenantID) -> String?) {
+        for (key, entry) in entries where !running.contains(key) {
+            let text = entry.state.hasAlerts ? error(key.tenant) : nil
+            guard text != entry.state.deliveryError else { continue }
+            entries[key]?.state.deliveryError = text
+            entries[key]?.isUnsaved = true
+        }
+    }
+
+    /// The groups whose states are newer than those in the store.
+    var unsaved: [RuleGroupKey] { entries.filter(\.value.isUnsaved).keys.sorted(by: <) }
+
+    /// Takes a state that is to be stored; the group is not evaluated until ``end(_:)`` is called.
+    ///
+    /// - Returns: nil if an evaluation is under way, which stores the state itself.
+    mutating func beginSaving(_ key: RuleGroupKey) -> (state: GroupState, partition: HeldPartition)?
+    {
+        guard let entry = entries[key], entry.isUnsaved, running.insert(key).inserted else {
+            return nil
+        }
+        return (entry.state, entry.partition)
+    }
+
+    mutating func saved(_ key: RuleGroupKey) { entries[key]?.isUnsaved = false }
+}
+
+extension GroupState {
+    /// Whether any alert is pending, fires or has lately ended.
+    fileprivate var hasAlerts: Bool {
+        rules.contains { !$0.alerts.alerts.isEmpty || $0.alerts.undelivered != nil }
+    }
+}

@@ -1,0 +1,51 @@
+internal import ClusterInterface
+internal import MetricsModel
+
+/// Lets groups wait after an outage; see ``BacklogWait``.
+extension GroupQueue {
+    mutating func noteInterruption(at now: Int64) {
+        for key in entries.keys {
+            entries[key]?.interruptedAt = now
+            entries[key]?.backlog = BacklogWait(start: now)
+        }
+    }
+
+    /// The other groups of a tenant that record any of these metrics.
+    func recorders(of metrics: Set<ByteString>, readBy key: RuleGroupKey) -> Set<RuleGroupKey> {
+        Set(metrics.flatMap { recorders[key.tenant]?[$0] ?? [] }).subtracting([key])
+    }
+
+    /// The earliest next evaluation time of some groups; nil if none of them is known to be evaluated.
+    ///
+    /// - Parameter stored: The last evaluation times of groups that other workers evaluate.
+    func nextEvaluation(of keys: Set<RuleGroupKey>, stored: [RuleGroupKey: Int64]) -> Int64? {
+        keys.compactMap { key in
+            guard let group = groups[key], entries[key]?.state.isStopped != true else { return nil }
+            let last = entries[key]?.state.lastSlot ?? stored[key]
+            return last.map { $0 + (group.interval ?? settings.evaluationInterval) }
+        }.min()
+    }
+
+    /// The evaluation times that need not wait; if others have to, the group is due again in a moment.
+    mutating func admit(
+        _ due: DueGroup,
+        _ arrival: SampleArrival?,
+        recordedUntil: Int64?,
+        at now: Int64
+    ) -> [Int64] {
+        let offset = due.group.queryOffset ?? settings.queryOffset
+        let limit = entries[due.key]?.backlog?.limit(
+            arrival,
+            recordedUntil: recordedUntil,
+            offset: offset,
+            at: now
+        )
+        entries[due.key]?.isPostponed = false
+        guard let limit else {
+            entries[due.key]?.backlog = nil
+            return due.times
+        }
+        entries[due.key]?.retryAt = now + 1000
+        return due.times.filter { $0 <= limit }
+    }
+}

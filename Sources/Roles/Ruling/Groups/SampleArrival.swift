@@ -1,0 +1,28 @@
+/// How far the samples of a group's tenant have come; times are milliseconds since the Unix epoch.
+struct SampleArrival: Sendable, Equatable, Codable {
+    /// The timestamp of the newest sample of a client; stored, because ingesters forget it when they start.
+    var newest: Int64
+    /// How much older than the evaluation time that sample was at the last evaluation, in milliseconds.
+    var lag = Int64.max
+    /// The last evaluation time at which the senders were away.
+    var silentAt: Int64?
+}
+
+extension GroupState {
+    /// - Parameter time: What the ingesters know; nil if nothing has come since they started.
+    mutating func note(newestSent time: Int64?) {
+        guard let time else { return }
+        let newest = max(time, arrival?.newest ?? time)
+        if arrival == nil { arrival = SampleArrival(newest: newest) }
+        arrival?.newest = newest
+    }
+
+    /// Remembers how far behind the tenant's samples are, at an evaluation that is on time.
+    mutating func noteLag(at slot: Int64) {
+        guard let newest = arrival?.newest else { return }
+        arrival?.lag = max(0, slot - newest)
+        if (RuleEvaluation.silence..<RuleEvaluation.maximumSilence).contains(slot - newest) {
+            arrival?.silentAt = slot
+        }
+    }
+}

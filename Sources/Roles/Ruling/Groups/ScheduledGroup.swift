@@ -1,0 +1,93 @@
+/// A group that this worker evaluates.
+///
+/// Times are milliseconds since the Unix epoch.
+struct ScheduledGroup: Sendable {
+    /// How long rules that cannot read or write hold up their group; then the others go on without them.
+    static let patience: Int64 = 20_000
+
+    var group: RuleGroup
+    var version: GroupVersion
+    var state: GroupState
+    var schedule: EvaluationSchedule
+    let partition: HeldPartition
+    /// No evaluation begins before.
+    var retryAt: Int64 = 0
+    /// Whether the cluster did not answer in the last evaluation.
+    var isPostponed = false
+    /// Whether a rule may have had alerts in another group, which are looked for before the next evaluation.
+    var awaitsAlerts = false
+    /// Whether this process has completed an evaluation of this version.
+    var isProven = false
+    /// Whether the store has an older state.
+    var isUnsaved = false
+    /// Evaluations up to this time may have written their results before they were interrupted.
+    var interruptedAt: Int64 = .min
+    /// Since when rules cannot read or write although the ingesters answer.
+    var unavailableSince: Int64?
+    /// nil unless the evaluations were interrupted.
+    var backlog: BacklogWait?
+    var reminder = AlertReminder()
+    /// What has come during an evaluation, which works on a copy of the state.
+    var receipts: [AlertReceipt] = []
+
+    var isSuspect: Bool { state.deathCount > 0 }
+
+    /// Prepares the state for the rules of the group.
+    mutating func adapt(at now: Int64) {
+        state.take(version, at: now, latestSlot: schedule.latest(at: now))
+        state.adapt(to: group)
+        awaitsAlerts = state.rules.contains(where: \.mayHaveEarlierAlerts)
+    }
+
+    /// Takes a new interval; the time in which the old one had no evaluation is not caught up on.
+    mutating func reschedule(_ new: EvaluationSchedule, at now: Int64) {
+        defer { schedule = new }
+        guard new != schedule, let last = state.lastSlot else { return }
+        state.lastSlot = max(last, new.latest(at: min(now, last + schedule.interval - 1)))
+    }
+
+    /// Goes on where another process has stopped.
+    mutating func takeOver(at now: Int64, _ settings: RulingSettings) {
+        // The clock of that process may be ahead.
+        interruptedAt = now + GroupQueue.retryInterval
+        backlog = BacklogWait(start: now)
+        reminder = AlertReminder(takingOver: state, at: now, settings)
+    }
+
+    /// The evaluation time before those that are due; earlier than that in the state if the clock was set back.
+    func last(at now: Int64) -> Int64 {
+        let latest = schedule.latest(at: now)
+        let lastSlot = state.lastSlot ?? latest
+        let isSetBack = lastSlot > latest + max(schedule.interval, GroupQueue.clockTolerance)
+        return isSetBack ? latest - schedule.interval : lastSlot
+    }
+
+    func isDue(at now: Int64) -> Bool {
+        let waits = retryAt > now && retryAt <= now + GroupQueue.retryInterval
+        return !waits && !awaitsAlerts && !state.isStopped
+            && schedule.latest(at: now) > last(at: now)
+    }
+
+    /// Lets the group wait.
+    ///
+    /// - Parameter hasIngesters: Whether the ingesters have answered, so that single rules may be the cause.
+    mutating func postpone(because reason: String, hasIngesters: Bool, at now: Int64) {
+        retryAt = now + GroupQueue.retryInterval
+        isPostponed = true
+        interruptedAt = now
+        unavailableSince = hasIngesters ? unavailableSince ?? now : nil
+        backlog = BacklogWait()
+        state.postpone(because: reason)
+        state.endEvaluation(isComplete: false)
+    }
+
+    /// Moves the receipts into the state; no evaluation may be under way.
+    mutating func applyReceipts() {
+        guard !receipts.isEmpty else { return }
+        let byLabels = Dictionary(grouping: receipts, by: \.labels)
+        receipts = []
+        for index in state.rules.indices where state.rules[index].alerts.take(byLabels) {
+            isUnsaved = true
+        }
+    }
+}

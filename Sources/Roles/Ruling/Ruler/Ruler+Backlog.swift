@@ -1,0 +1,60 @@
+internal import ClusterInterface
+internal import MetricsModel
+internal import Synchronization
+
+/// Finds out how far what a group reads has come.
+extension Ruler {
+    /// The process has not run for a while, so the senders may have a backlog.
+    func noteInterruption(at now: Int64) { queue.withLock { $0.noteInterruption(at: now) } }
+
+    /// The newest sample of a client; if the group reads several tenants, of the one that is furthest behind.
+    func newestSent(for due: DueGroup, at now: Int64) async throws -> Int64? {
+        var times: [Int64?] = []
+        for tenant in due.group.sourceTenants.isEmpty ? [due.key.tenant] : due.group.sourceTenants {
+            times.append(
+                try await newestSent.answer(for: tenant, at: now) {
+                    try await evaluator.evaluator.newestSent(by: tenant)
+                }
+            )
+        }
+        return times.compactMap(\.self).min()
+    }
+
+    /// The earliest next evaluation time of the groups whose recordings a group reads; nil if there are none.
+    func recordedUntil(for due: DueGroup, at now: Int64) async -> Int64? {
+        let metrics = Set(due.group.rules.flatMap(\.selectors).compactMap(\.metric))
+        let (groups, areOwn) = queue.withLock { queue in
+            let groups = queue.recorders(of: metrics, readBy: due.key)
+            return (groups, groups.allSatisfy { queue.entries[$0] != nil })
+        }
+        var stored: [RuleGroupKey: Int64]?
+        if !areOwn, !isStoreAway {
+            stored = try? await storedSlots.answer(for: due.key.tenant, at: now) {
+                try await store.ruleStates(of: due.key.tenant).reduce(into: [:]) {
+                    $0[$1.key] = $1.evaluatedAt
+                }
+            }
+        }
+        return queue.withLock { $0.nextEvaluation(of: groups, stored: stored ?? [:]) }
+    }
+}
+
+/// Answers that the groups of a tenant share during one second.
+final class TenantAnswers<Answer: Sendable>: Sendable {
+    private let state = Mutex<(second: Int64, answers: [TenantID: Answer])>((0, [:]))
+
+    func answer(
+        for tenant: TenantID,
+        at now: Int64,
+        _ ask: () async throws -> Answer
+    ) async rethrows -> Answer {
+        let known = state.withLock { state in
+            if state.second != now / 1000 { state = (now / 1000, [:]) }
+            return state.answers[tenant]
+        }
+        if let known { return known }
+        let answer = try await ask()
+        state.withLock { _ = $0.answers.updateValue(answer, forKey: tenant) }
+        return answer
+    }
+}

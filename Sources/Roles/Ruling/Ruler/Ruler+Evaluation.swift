@@ -1,0 +1,171 @@
+internal import ClusterInterface
+internal import CoreMetrics
+internal import Logging
+internal import MetricsModel
+internal import ServiceLifecycle
+internal import Synchronization
+
+extension Ruler {
+    /// How long evaluations may go on when the process stops; the next process repeats those that take longer.
+    private static let stopDelay = Duration.seconds(2)
+    /// How long after an outage recordings may still be catching up, in milliseconds.
+    private static let recoveryTime: Int64 = 300_000
+
+    /// The groups whose evaluation time has come, the most overdue first; each must then be given to ``evaluate(_:at:)``.
+    func takeDue(at now: Int64) -> [DueGroup] {
+        queue.withLock { $0.takeDue(at: now, atMost: Self.maximumConcurrent, if: mayBegin) }
+    }
+
+    /// Evaluates a group at all times that have passed since its last evaluation, as far as their samples have come.
+    ///
+    /// While a watched group is under way, its stored state has a mark, which the next process finds if this one dies.
+    func evaluate(_ due: DueGroup, at now: Int64) async {
+        defer { queue.withLock { $0.end(due.key) } }
+        if due.missedCount > 0 { metrics.missed.increment(by: due.missedCount) }
+        var state = due.state
+        do {
+            state.note(
+                newestSent: try await GracefulStop.cancelling(after: Self.stopDelay) {
+                    try await self.newestSent(for: due, at: now)
+                }
+            )
+        } catch {
+            return await postpone(due, from: state, error, hasIngesters: false, at: now)
+        }
+        let recorded = due.mayHaveBacklog ? await recordedUntil(for: due, at: now) : nil
+        let times = queue.withLock {
+            $0.admit(due, state.arrival, recordedUntil: recorded, at: now)
+        }
+        for slot in times {
+            guard !Task.isShuttingDownGracefully else { return await leave(due, state) }
+            if await isDeleted(due.key.tenant, since: state) {
+                return await stop(due, state, at: now)
+            }
+            if due.isWatched, slot == times.first {
+                state.beginEvaluation(by: process)
+                guard await save(state, of: due.key, due.partition) != .lost else { return }
+            }
+            do {
+                state = try await evaluate(due, at: slot, from: state, now: now)
+            } catch {
+                return await postpone(due, from: state, error, hasIngesters: true, at: now)
+            }
+            if due.isWatched, slot != times.last { state.beginEvaluation(by: process) }
+            switch await save(state, of: due.key, due.partition) {
+            case .saved: queue.withLock { $0.saved(due.key) }
+            case .failed: break
+            case .lost: return
+            }
+        }
+    }
+
+    /// Evaluates a group at one time, and hands its alerts over.
+    ///
+    /// - Returns: The state after the evaluation.
+    private func evaluate(
+        _ due: DueGroup,
+        at slot: Int64,
+        from before: GroupState,
+        now: Int64
+    ) async throws -> GroupState {
+        let options = options(for: due, at: slot, before, now: now)
+        var evaluator = evaluator
+        evaluator.writer = LeasedWriter(writer: evaluator.writer) { self.mayWrite(due.partition) }
+        var (state, alerts) = try await GracefulStop.cancelling(after: Self.stopDelay) {
+            [evaluator] in
+            var state = before
+            let alerts = try await evaluator.evaluate(
+                due.group,
+                of: due.key.tenant,
+                &state,
+                at: slot,
+                options: options
+            )
+            return (state, alerts)
+        }
+        guard mayWrite(due.partition) else { throw EvaluationPostponed(LeasedWriter.Expired()) }
+        metrics.evaluations.increment()
+        if options.isMadeUp { metrics.madeUp.increment() } else { state.noteLag(at: slot) }
+        noteFailures(due, state, before: before)
+        logger.note(rulesWithoutSeries: state.takeRulesWithoutSeries(), in: due.key)
+        state.endEvaluation(isComplete: true)
+        queue.withLock { queue in
+            queue.evaluated(due, state, at: now)
+            if !alerts.isEmpty { sink.send(alerts, of: due.key) }
+        }
+        return state
+    }
+
+    private func options(
+        for due: DueGroup,
+        at slot: Int64,
+        _ state: GroupState,
+        now: Int64
+    ) -> EvaluationOptions {
+        let conditions = conditions.withLock { $0 }
+        var options = EvaluationOptions()
+        options.isMadeUp = slot != due.times.last
+        // Without the store, another process may evaluate the group too.
+        options.mayBeRepeated = slot <= due.interruptedAt || conditions.isStoreAway
+        options.skipsUnavailable = due.skipsUnavailable
+        options.newestSent = state.arrival?.newest
+        options.hasSeveralTenants = conditions.hasSeveralTenants
+        let outages = [conditions.storeAwayAt, state.arrival?.silentAt, due.interruptedAt]
+        if outages.contains(where: { $0.map { $0 > now - Self.recoveryTime } ?? false }) {
+            let recorders = queue.withLock { $0.recorders[due.key.tenant] }
+            options.mayLackRecording = { recorders?[$0] != nil }
+        }
+        return options
+    }
+
+    private func postpone(
+        _ due: DueGroup,
+        from state: GroupState,
+        _ error: any Error,
+        hasIngesters: Bool,
+        at now: Int64
+    ) async {
+        guard !Task.isShuttingDownGracefully else { return await leave(due, state) }
+        logger.warning("rules have to wait", metadata: due.key.metadata(error))
+        let shown = queue.withLock {
+            $0.postpone(due, because: "\(error)", hasIngesters: hasIngesters, at: now)
+        }
+        // Other processes show the reason, too.
+        if let shown, shown != state { _ = await save(shown, of: due.key, due.partition) }
+    }
+
+    /// Removes the mark of a group: stopping in order is no death.
+    private func leave(_ due: DueGroup, _ marked: GroupState) async {
+        var state = marked
+        state.endEvaluation(isComplete: false)
+        if state != marked { _ = await save(state, of: due.key, due.partition) }
+    }
+
+    /// Logs rules that fail and did not fail with the same error before.
+    private func noteFailures(_ due: DueGroup, _ state: GroupState, before: GroupState) {
+        for (index, rule) in due.group.rules.enumerated()
+        where !state.rules[index].lastError.isEmpty {
+            metrics.failures.increment()
+            let error = state.rules[index].lastError
+            // The text of an outage has times in it.
+            let isSameOutage =
+                before.rules[index].wasUnavailable == true
+                && state.rules[index].wasUnavailable == true
+            guard before.rules[index].lastError != error, !isSameOutage else { continue }
+            var metadata = due.key.metadata(error)
+            metadata["rule"] = "\(rule.name)"
+            logger.warning("a rule fails", metadata: metadata)
+        }
+    }
+
+    private func stop(_ due: DueGroup, _ state: GroupState, at now: Int64) async {
+        logger.info(
+            "a rule group is stopped, because its tenant was deleted",
+            metadata: due.key.metadata()
+        )
+        var state = state
+        state.stopForDeletedTenant(due.group)
+        guard await save(state, of: due.key, due.partition) != .lost else { return }
+        queue.withLock { $0.evaluated(due, state, at: now) }
+    }
+}

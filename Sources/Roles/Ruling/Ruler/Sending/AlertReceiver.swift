@@ -1,0 +1,200 @@
+package import ClusterInterface
+internal import CoreMetrics
+package import Logging
+package import MetricsModel
+internal import ServiceLifecycle
+internal import Synchronization
+
+/// One Alertmanager at one address, or one webhook: sends what its ``TenantQueues`` decide, and reports what happens.
+package final class AlertReceiver: AlertSink {
+    /// Sends one batch.
+    ///
+    /// - Throws: ``AlertsRefused``, or an error of the connection.
+    package typealias Send = @Sendable (AlertBatch, TenantID) async throws -> Void
+
+    /// What has been dropped of a tenant since the last line in the log.
+    private struct Drops {
+        var counts: [DropReason: Int] = [:]
+        /// The last response that refused an alert for good.
+        var refusal: String?
+    }
+
+    private struct State {
+        var queues: TenantQueues
+        var receipts: [AlertReceipt] = []
+        var drops: [TenantID: Drops] = [:]
+        var isGone = false
+    }
+
+    private static let interval = Duration.milliseconds(100)
+    /// How often queues drop what is too old, and drops are logged, in milliseconds.
+    private static let cleaningInterval: Int64 = 10_000
+
+    private let metrics: DeliveryMetrics
+    private let clock: any ProcessClock
+    private let logger: Logger
+    private let state: Mutex<State>
+
+    /// - Parameters:
+    ///   - webhook: One of ``RulingSettings/webhooks``; nil for an Alertmanager.
+    ///   - former: One that has left, whose alerts wait for this one now.
+    ///   - logger: Names the receiver.
+    package init(
+        webhook: String? = nil,
+        replacing former: AlertReceiver? = nil,
+        metrics: DeliveryMetrics,
+        clock: any ProcessClock,
+        logger: Logger
+    ) {
+        self.metrics = metrics
+        self.clock = clock
+        self.logger = logger
+        let empty: any ReceiverQueue =
+            webhook.map { WebhookQueue(webhook: $0) } ?? AlertmanagerQueue()
+        state = Mutex(
+            State(queues: former?.state.withLock { $0.queues.inherited } ?? TenantQueues(empty))
+        )
+    }
+
+    /// The alerts that wait.
+    package var count: Int { state.withLock { $0.queues.count } }
+
+    package func send(_ alerts: [AlertNotification], of group: RuleGroupKey) {
+        state.withLock { $0.queues.add(alerts, of: group, at: clock.wallClock) }
+    }
+
+    package func forget(_ groups: Set<RuleGroupKey>) {
+        state.withLock { $0.queues.forget(groups, at: clock.wallClock) }
+    }
+
+    package func takeReceipts() -> [AlertReceipt] {
+        state.withLock { state in
+            takeReports(&state)
+            return exchange(&state.receipts, with: [])
+        }
+    }
+
+    package func deliveryError(of tenant: TenantID) -> String? {
+        state.withLock { $0.queues.deliveryError(of: tenant) }
+    }
+
+    /// Ends its delivery.
+    package func leave() { state.withLock { $0.isGone = true } }
+
+    /// Sends until the receiver is gone or the process stops; then it tries once more to send what waits.
+    package func run(_ send: @escaping Send) async {
+        await withDiscardingTaskGroup { requests in
+            var nextCleaning = clock.uptime
+            var isStopping = false
+            while !isStopping, !state.withLock({ $0.isGone }) {
+                isStopping =
+                    (try? await clock.sleep(Self.interval)) == nil || Task.isShuttingDownGracefully
+                if isStopping { state.withLock { $0.queues.retryAll() } }
+                while let first = take() {
+                    requests.addTask { await self.deliver(from: first, send) }
+                }
+                if clock.uptime >= nextCleaning {
+                    nextCleaning = clock.uptime + Self.cleaningInterval
+                    state.withLock { $0.queues.expire(at: clock.wallClock) }
+                    report()
+                    logDrops()
+                }
+                report()
+            }
+        }
+        report()
+        logDrops()
+        metrics.note(self, nil)
+        let left = state.withLock { $0.isGone ? 0 : $0.queues.count }
+        guard left > 0 else { return }
+        logger.warning(
+            "alerts are not sent before the process stops",
+            metadata: ["alerts": "\(left)"]
+        )
+    }
+
+    private func take() -> (tenant: TenantID, batch: AlertBatch)? {
+        state.withLock { $0.isGone ? nil : $0.queues.take(at: clock.wallClock) }
+    }
+
+    /// Sends one request after the other, until one fails or nothing may be sent.
+    private func deliver(
+        from first: (tenant: TenantID, batch: AlertBatch),
+        _ send: Send
+    ) async {
+        var next = Optional(first)
+        while let (tenant, batch) = next {
+            do {
+                try await send(batch, tenant)
+                taken(batch, of: tenant)
+            } catch let error as AlertsRefused where error.isFinal {
+                refused(batch, of: tenant, error)
+            } catch {
+                return failed(batch, of: tenant, error)
+            }
+            next = take()
+        }
+    }
+
+    private func taken(_ batch: AlertBatch, of tenant: TenantID) {
+        metrics.sent.increment(by: batch.alerts.count)
+        guard state.withLock({ $0.queues.taken(batch, of: tenant, at: clock.wallClock) }) else {
+            return
+        }
+        logger.info("alerts are taken again", metadata: ["tenant": "\(tenant.name)"])
+    }
+
+    private func refused(_ batch: AlertBatch, of tenant: TenantID, _ error: AlertsRefused) {
+        state.withLock { state in
+            guard state.queues.refused(batch, of: tenant, at: clock.wallClock) else { return }
+            metrics.failures.increment()
+            let name = batch.alerts.first?.labels["alertname"] ?? ""
+            state.drops[tenant, default: Drops()].refusal = "\(name): \(error)"
+        }
+    }
+
+    private func failed(_ batch: AlertBatch, of tenant: TenantID, _ error: any Error) {
+        metrics.failures.increment()
+        // Tenants see neither addresses nor what the receiver says.
+        let cause = (error as? AlertsRefused).map { "status \($0.status)" } ?? "it does not answer"
+        let isFirst = state.withLock {
+            $0.queues.failed(batch, of: tenant, because: cause, at: clock.wallClock)
+        }
+        guard isFirst else { return }
+        logger.warning(
+            "alerts have to wait",
+            metadata: ["tenant": "\(tenant.name)", "error": "\(error)"]
+        )
+    }
+
+    /// Brings the metrics up to date.
+    private func report() {
+        let summary = state.withLock { state in
+            takeReports(&state)
+            return (state.queues.count, state.queues.failingSince)
+        }
+        metrics.note(self, summary)
+    }
+
+    private func takeReports(_ state: inout State) {
+        for (tenant, report) in state.queues.takeReports() {
+            state.receipts += report.receipts
+            for (reason, count) in report.drops {
+                metrics.count(dropped: count, reason, at: clock.wallClock)
+                state.drops[tenant, default: Drops()].counts[reason, default: 0] += count
+            }
+        }
+    }
+
+    private func logDrops() {
+        for (tenant, drops) in state.withLock({ exchange(&$0.drops, with: [:]) }) {
+            for (reason, count) in drops.counts {
+                var metadata: Logger.Metadata = [
+                    "tenant": "\(tenant.name)", "alerts": "\(count)", "reason": "\(reason.text)",
+                ]
+                if reason == .refused { metadata["error"] = drops.refusal.map { "\($0)" } }
+                logger.error("alerts are not delivered", metadata: metadata)
+            }
+        }
+    }
+}

@@ -1,0 +1,74 @@
+import ClusterInterface
+import Testing
+
+@testable import Ruling
+
+@Suite struct WebhookQueueTests {
+    @Test func `alerts of a rule are told together, and only if one of them is news`() {
+        var queue = WebhookQueue(webhook: "hook")
+        queue.add(alert(1), alert(2), alert(3, of: "Slow"))
+        #expect(queue.count == 3)
+        #expect(queue.drain() == [["1", "2"], ["3"]])
+        queue.add(alert(1, at: 2), alert(2, at: 2))
+        #expect(queue.drain(at: 2) == [])
+        queue.add(alert(1, at: 3, isResolved: true))
+        #expect(queue.drain(at: 3) == [["1 ends", "2"]])
+        // Rules repeat the end for a while.
+        queue.add(alert(1, at: 3, isResolved: true), alert(2, at: 5))
+        #expect(queue.drain(at: 5) == [])
+        queue.add(alert(1, since: 6, at: 6))
+        #expect(queue.drain(at: 6) == [["1", "2"]])
+    }
+
+    @Test func `each start comes before its end, however late`() throws {
+        var queue = WebhookQueue(webhook: "hook")
+        queue.add(alert(1))
+        queue.finish(try #require(queue.batch(atMost: 9, at: 0)), .failed, at: 0)
+        queue.add(alert(1, at: 1, isResolved: true), alert(1, since: 2, at: 3, isResolved: true))
+        queue.expire(at: 300 * minute)
+        #expect(queue.drain(at: 300) == [["1"], ["1 ends"], ["1"], ["1 ends"]])
+        #expect(
+            queue.report.receipts.map(\.receipt.status) == [.firing, .resolved, .firing, .resolved]
+        )
+    }
+
+    @Test func `what the stored state says was taken is not sent again`() {
+        var queue = WebhookQueue(webhook: "hook")
+        queue.add(alert(1, taken: .firing), alert(2, isResolved: true, taken: .resolved))
+        // It had ended before there was this webhook.
+        queue.add(alert(3, isResolved: true, taken: nil))
+        #expect(queue.drain() == [])
+        queue.add(alert(4, isResolved: true, taken: .firing), alert(5, taken: nil))
+        #expect(queue.drain() == [["4 ends", "5", "1"]])
+    }
+
+    @Test func `firing alerts are repeated after four hours, forgotten ones are not`() {
+        var queue = WebhookQueue(webhook: "hook")
+        queue.add(alert(1), alert(2))
+        #expect(queue.drain() == [["1", "2"]])
+        // The rule of the second alert is gone.
+        for time in 1...241 as ClosedRange<Int64> {
+            queue.add(alert(1, at: time))
+            queue.expire(at: time * minute)
+            #expect(queue.drain(at: time) == (time == 240 ? [["1"]] : []))
+        }
+    }
+
+    @Test func `messages and memory are bounded, and drops are counted`() {
+        var queue = WebhookQueue(webhook: "hook", capacity: 300 * alert(100).size)
+        queue.add((100..<500).map { alert($0) }, of: .example)
+        #expect(queue.count == 300 && queue.report.drops == [.queueFull: 100])
+        #expect(queue.batch(atMost: 256, at: 0)?.truncatedCount == 44)
+        // The second message has the rest, and known ones that still fire.
+        #expect(queue.drain().map(\.count) == [256, 256])
+        queue.expire(at: 120 * minute)
+        #expect(queue.isEmpty)
+    }
+
+    @Test func `the alerts of a group that moves are left to its next process`() {
+        var queue = WebhookQueue(webhook: "hook")
+        queue.add(alert(1, at: 1, isResolved: true), alert(1, since: 2, at: 2), alert(2))
+        queue.forget([.example])
+        #expect(queue.isEmpty && queue.count == 0)
+    }
+}

@@ -1,0 +1,68 @@
+internal import MetricsModel
+
+/// When which part of a simulation of rules did not work, so that the checks know what they may expect.
+///
+/// Times are milliseconds since the Unix epoch.
+///
+/// Sendable because only the thread of the simulation uses it; see ``Simulator``.
+final class FaultHistory: @unchecked Sendable {
+    enum Part: Hashable {
+        case database
+        /// Too many are down for a query, or their senders have a backlog since.
+        case ingesters
+        /// The database is away, and processes have started too lately to answer without it.
+        case memory
+        /// Some groups may have no querier, or two.
+        case queriers
+        case sender(TenantID)
+        case receiver(SimulatedReceivers.Route)
+    }
+
+    private let simulator: Simulator
+    private let start: Int64
+    private var outages: [Part: [ClosedRange<Int64>]] = [:]
+    /// When processes were killed, paused or cut from the database, and until when.
+    private var disturbances: [(process: SimulatedProcess, time: ClosedRange<Int64>)] = []
+
+    init(_ simulator: Simulator) {
+        self.simulator = simulator
+        start = simulator.wallClock
+    }
+
+    /// Call it every second while a part does not work.
+    func note(_ part: Part) {
+        let now = simulator.wallClock
+        var begin = now - 1000
+        if let last = outages[part]?.last, last.upperBound >= begin {
+            begin = last.lowerBound
+            outages[part]?.removeLast()
+        }
+        outages[part, default: []].append(begin...now + 1000)
+    }
+
+    func had(_ part: Part, in time: ClosedRange<Int64>) -> Bool {
+        outages[part]?.contains { $0.overlaps(time) } ?? false
+    }
+
+    func note(disturbed process: SimulatedProcess, for duration: Duration) {
+        let now = simulator.wallClock
+        disturbances.append((process, now...now + duration.microseconds / 1000))
+    }
+
+    /// Whether a process may not have stored what it did at a time.
+    func mayHaveLost(_ process: SimulatedProcess, workOf time: Int64) -> Bool {
+        // It stores its states within some seconds, once the database answers.
+        var end = time + 10_000
+        for outage in outages[.database] ?? [] where outage.overlaps(time - 10_000...end) {
+            end = max(end, outage.upperBound + 15_000)
+        }
+        return wasDisturbed(process, in: time - 10_000...end)
+    }
+
+    func wasDisturbed(_ process: SimulatedProcess, in time: ClosedRange<Int64>) -> Bool {
+        disturbances.contains { $0.process === process && $0.time.overlaps(time) }
+    }
+
+    /// A time as the trace has it.
+    func text(_ time: Int64) -> String { "\((time - start) / 1000) s" }
+}

@@ -1,0 +1,175 @@
+internal import MetricsModel
+
+/// Causes the faults of a simulation of rules, and repairs them.
+///
+/// Sendable because only the thread of the simulation uses it; see ``Simulator``.
+final class RuleFaultDirector: CustomStringConvertible, @unchecked Sendable {
+    private enum Kind: CaseIterable {
+        case crashes, pauses, cuts, outages, ingesters, senders, receivers, edits
+    }
+
+    /// How long after a fault of a querier each group has one querier again, in seconds.
+    private static let handoverSeconds = 50
+
+    private let rules: SimulatedRules
+    /// Keeps the repairs.
+    private let base: FaultDirector
+    private let kinds: [Kind]
+    private var isActive = false
+    private var version = 0
+    /// The queriers that are down, paused or cut off.
+    private var disturbed: Set<Int> = []
+    private var handoverLeft = 0
+    private var areIngestersDown = false
+    /// Those that lag since the ingesters were down, and those that lag since they were away.
+    private var hasBacklog = false
+    private var lagging: Set<TenantID> = []
+
+    private var cluster: SimulatedCluster { rules.cluster }
+    private var simulator: Simulator { rules.simulator }
+
+    /// Draws some kinds of faults for each run, so that rare ones are not hidden by the others.
+    init(_ rules: SimulatedRules) {
+        self.rules = rules
+        base = FaultDirector(rules.cluster)
+        kinds = Kind.allCases.filter { _ in rules.simulator.chance.happens(500) }
+    }
+
+    var description: String {
+        kinds.isEmpty ? "none" : kinds.map { "\($0)" }.joined(separator: ", ")
+    }
+
+    func begin() {
+        isActive = true
+        next()
+    }
+
+    func heal() {
+        isActive = false
+        base.heal()
+    }
+
+    /// Tells the history what does not work; call it every second.
+    func noteFaults() {
+        let (history, isAway) = (rules.history, cluster.database.endpoint.process == nil)
+        if isAway { history.note(.database) }
+        let processes = cluster.machines.map(\.process) + cluster.queriers.map(\.process)
+        if isAway, processes.contains(where: { $0?.uptime ?? 0 < RuleWorkload.lookback + 30_000 }) {
+            history.note(.memory)
+        }
+        if !disturbed.isEmpty || isAway && handoverLeft > 0 { handoverLeft = Self.handoverSeconds }
+        if handoverLeft > 0 { history.note(.queriers) }
+        handoverLeft = max(0, handoverLeft - 1)
+        hasBacklog = areIngestersDown || hasBacklog && rules.senders.contains(where: \.hasBacklog)
+        if hasBacklog { history.note(.ingesters) }
+        for sender in rules.senders {
+            if sender.isAway { lagging.insert(sender.tenant) }
+            if lagging.contains(sender.tenant) { history.note(.sender(sender.tenant)) }
+            if !sender.isAway, !sender.hasBacklog { lagging.remove(sender.tenant) }
+        }
+        for route in rules.receivers.faults.keys { history.note(.receiver(route)) }
+    }
+
+    private func next() {
+        simulator.after(simulator.chance.seconds(30...150)) { [self] in
+            guard isActive, cluster.failures.isEmpty, let kind = simulator.chance.pick(kinds) else {
+                return
+            }
+            cluster.figures.faults += 1
+            switch kind {
+            case .crashes, .pauses, .cuts: disturbQuerier(kind)
+            case .outages: stopDatabase()
+            case .ingesters: stopIngesters()
+            case .senders: stopSender()
+            case .receivers: disturbReceiver()
+            case .edits: edit()
+            }
+            next()
+        }
+    }
+
+    private func note(_ text: String) { simulator.trace.note(text, at: simulator.now) }
+
+    private func disturbQuerier(_ kind: Kind) {
+        let number = simulator.chance.index(below: cluster.queriers.count)
+        let endpoint = cluster.queriers[number]
+        guard let process = endpoint.process, disturbed.insert(number).inserted else { return }
+        let time = simulator.chance.seconds(2...90)
+        rules.history.note(disturbed: process, for: time)
+        process.note("\(kind) for \(time.components.seconds) s")
+        switch kind {
+        case .crashes:
+            cluster.figures.crashes += 1
+            process.kill()
+            endpoint.close()
+        case .pauses: process.pausedUntil = simulator.now + time.microseconds
+        default: cluster.network.cut(from: process.name, to: "database", true)
+        }
+        base.later(time) { [self] in
+            disturbed.remove(number)
+            switch kind {
+            case .crashes: cluster.startQuerier(number)
+            case .pauses: break
+            default: cluster.network.cut(from: process.name, to: "database", false)
+            }
+        }
+    }
+
+    private func stopDatabase() {
+        // Ingesters that start need the database.
+        guard cluster.database.endpoint.process != nil, !hasBacklog else { return }
+        note("database is away")
+        cluster.database.stopServer()
+        base.later(simulator.chance.seconds(simulator.chance.happens(500) ? 5...60 : 250...450)) {
+            [self] in
+            note("database is back")
+            cluster.database.startServer(clockError: 0)
+        }
+    }
+
+    private func stopIngesters() {
+        guard cluster.database.endpoint.process != nil, !areIngestersDown else { return }
+        (areIngestersDown, hasBacklog) = (true, true)
+        for machine in cluster.machines { machine.crash() }
+        base.later(simulator.chance.seconds(30...300)) { [self] in
+            for machine in cluster.machines { machine.start() }
+            areIngestersDown = false
+        }
+    }
+
+    private func stopSender() {
+        guard let sender = simulator.chance.pick(rules.senders), !sender.isAway else { return }
+        note("the sender of \(sender.tenant) is away")
+        sender.isAway = true
+        base.later(simulator.chance.seconds(20...400)) { [self] in
+            note("the sender of \(sender.tenant) is back")
+            sender.isAway = false
+        }
+    }
+
+    private func disturbReceiver() {
+        guard let fault = simulator.chance.pick(SimulatedReceivers.Fault.allCases) else { return }
+        let isWebhook = simulator.chance.happens(500)
+        let all = RuleWorkload.tenants + [RuleWorkload.flooder]
+        let tenants =
+            simulator.chance.happens(300) ? all : [all[simulator.chance.index(below: all.count)]]
+        let routes = tenants.map { SimulatedReceivers.Route(isWebhook: isWebhook, tenant: $0) }
+            .filter { rules.receivers.faults[$0] == nil }
+        let name = isWebhook ? "webhook" : "Alertmanager"
+        note("\(name) \(fault) for \(routes.map(\.tenant))")
+        for route in routes { rules.receivers.faults[route] = fault }
+        base.later(simulator.chance.seconds(10...300)) { [self] in
+            note("\(name) works again for \(routes.map(\.tenant))")
+            for route in routes { rules.receivers.faults[route] = nil }
+        }
+    }
+
+    private func edit() {
+        guard cluster.database.endpoint.process != nil else { return }
+        version += 1
+        note("rules get version \(version)")
+        for (key, document) in RuleWorkload.groups(version: version) {
+            cluster.database.write(document, as: key)
+        }
+    }
+}
