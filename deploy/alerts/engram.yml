@@ -220,5 +220,14 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} cannot send alerts to {{ $labels.alertmanager }}"
+          summary: "{{ $labels.instance }} cannot send alerts to {{ $labels.alertmanager }}{{ $labels.webhook }}"
           runbook_url: docs/alerts.md#engramalertsnotsent
+
+      - alert: EngramAlertsDropped
+        expr: increase(engram_rules_alerts_dropped_total[15m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            {{ $labels.instance }} has dropped alerts for {{ $labels.alertmanager }}{{ $labels.webhook }}:
+            {{ $labels.reason }}
+          runbook_url: docs/alerts.md#engramalertsdropped

@@ -18,7 +18,7 @@ struct RuleChecks {
     }
 
     var problems: [Problem] {
-        undelivered + [failing, waiting, setAside, refusedFiles].compactMap(\.self)
+        undelivered + dropped + [failing, waiting, setAside, refusedFiles].compactMap(\.self)
     }
 
     /// A problem for each Alertmanager or webhook that does not take alerts.
@@ -38,18 +38,38 @@ struct RuleChecks {
             // failures, and no request fails to a name without an address.
             let isFailing = since.map { $0 > 0 } ?? (count > 0 && value(failures) ?? 0 > 0)
             guard isFailing || (count > 0 && value(sent) ?? 0 == 0) else { return nil }
-            let receiver =
-                labels["webhook"].map { "the webhook \($0)" }
-                ?? "the Alertmanager \(labels["alertmanager"] ?? "")"
+            let receiver = Self.receiver(labels["webhook"], labels["alertmanager"])
             let span = since.flatMap { $0 > 0 ? " for \(Words.span(seconds: now - $0))" : nil }
             return Problem(
                 isFailing ? .critical : .warning,
                 "\(name) has not delivered alerts to \(receiver)\(span ?? ""): "
                     + "\(Words.count(count, "alert")) \(count == 1 ? "waits" : "wait").",
-                remedy: "Make sure that it runs and that its name is found; the log has the error.",
+                remedy:
+                    "The log has the tenant and the error. Make sure that it runs, is found, and takes alerts of each tenant.",
                 page: "docs/alerts.md#engramalertsnotsent"
             )
         }
+    }
+
+    /// A problem for each receiver for which alerts were dropped in the last hour.
+    private var dropped: [Problem] {
+        metrics.series("engram_rules_alerts_dropped_timestamp_seconds")
+            .filter { $0.value > 0 && now - $0.value < 3600 }.map { series in
+                let receiver = Self.receiver(
+                    series.labels["webhook"],
+                    series.labels["alertmanager"]
+                )
+                return Problem(
+                    .critical,
+                    "\(name) has dropped alerts for \(receiver), last \(Words.span(seconds: now - series.value)) ago.",
+                    remedy: "Its log has the tenant and the reason.",
+                    page: "docs/alerts.md#engramalertsdropped"
+                )
+            }
+    }
+
+    private static func receiver(_ webhook: String?, _ alertmanager: String?) -> String {
+        webhook.map { "the webhook \($0)" } ?? "the Alertmanager \(alertmanager ?? "")"
     }
 
     private var failing: Problem? {

@@ -227,6 +227,8 @@ test("failing flushes, alerts that are not delivered and failing rules are troub
     ["rules_alerts_failing_since_timestamp_seconds", 70, { alertmanager: "http://a" }],
     ["rules_alerts_waiting", 1, { webhook: "http://w" }],
     ["rules_alerts_sent_total", 9, { webhook: "http://w" }],
+    ["rules_alerts_dropped_timestamp_seconds", 0, { alertmanager: "http://a" }],
+    ["rules_alerts_dropped_timestamp_seconds", 9e9, { webhook: "http://w" }],
     ["ingester_flushes_failing_since_timestamp_seconds", 50],
     ["ingester_flush_error_info", 1, { error: "no space" }],
   ];
@@ -234,6 +236,7 @@ test("failing flushes, alerts that are not delivered and failing rules are troub
   assert.deepEqual(troubles(samples, String), [
     "Flushes fail since 50: no space",
     "Alerts are not delivered to the Alertmanager http://a since 70: 26 wait.",
+    "Alerts for the webhook http://w were dropped at 9000000000; the log says why.",
     "2 rules cannot be evaluated.",
   ]);
 });

@@ -144,6 +144,7 @@ def test_alerts_that_are_not_delivered_are_named_and_can_be_read_on_a_phone(fold
         open_page(engram.base + "/ui/cluster").locator("h1", has_text=sentence).wait_for()
         page = open_page(engram.base + "/ui/alerts")
         page.get_by_text(sentence).wait_for()
+        page.get_by_text("This tenant: an Alertmanager has taken no alerts since").wait_for()
         page.locator("tbody tr", has_text=re.compile(r"fires in \d min")).get_by_role("button").click()
         page.get_by_text("It fires after 10 min").wait_for()
         phone = open_page(engram.base + "/ui/alerts", width=390)

@@ -112,6 +112,11 @@ import Testing
                 #"engram_rules_alerts_waiting{alertmanager="http://typo"} 2"#, .warning,
                 "i1 has not delivered alerts to the Alertmanager http://typo: 2 alerts wait."
             ),
+            (
+                #"engram_rules_alerts_dropped_timestamp_seconds{webhook="http://w"} 1799999920"#,
+                .critical,
+                "i1 has dropped alerts for the webhook http://w, last 80 s ago."
+            ),
             ("engram_rules_failing 1", .warning, "i1 cannot evaluate 1 rule."),
             (
                 "engram_rules_failures_total 3", .warning,

@@ -49,6 +49,7 @@ tests:
       - {series: 'engram_rules_failures_total{instance="a"}', values: 3x600}
       - {series: 'engram_rules_evaluations_missed_total{instance="a"}', values: 0x600}
       - {series: 'engram_rules_alert_failures_total{instance="a", alertmanager="http://am"}', values: 1x600}
+      - {series: 'engram_rules_alerts_dropped_total{instance="a", webhook="http://w", reason="refused"}', values: 2x600}
     promql_expr_test:
       - {expr: 'ALERTS{alertstate="firing"}', eval_time: 10h}
 
@@ -100,6 +101,7 @@ tests:
       - {series: 'engram_rules_failures_total{instance="a"}', values: 3x600}
       - {series: 'engram_rules_evaluations_missed_total{instance="a"}', values: 0+1x600}
       - {series: 'engram_rules_alert_failures_total{instance="a", alertmanager="http://am"}', values: 0+1x600}
+      - {series: 'engram_rules_alerts_dropped_total{instance="a", webhook="http://w", reason="refused"}', values: 0+1x600}
     promql_expr_test:
       - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
         eval_time: 10h
@@ -130,6 +132,7 @@ tests:
           - {labels: '{alertname="EngramRuleGroupSetAside"}', value: 1}
           - {labels: '{alertname="EngramRulesFail"}', value: 1}
           - {labels: '{alertname="EngramAlertsNotSent"}', value: 1}
+          - {labels: '{alertname="EngramAlertsDropped"}', value: 1}
     alert_rule_test:
       - alertname: EngramFlushesFail
         eval_time: 3m

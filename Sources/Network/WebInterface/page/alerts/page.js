@@ -1,4 +1,4 @@
-import { undelivered } from "../cluster/troubles.js";
+import { dropped, undelivered } from "../cluster/troubles.js";
 import { data, ServerError } from "../data/client.js";
 import { ownMetrics } from "../data/exposition.js";
 import { fill, h } from "../frame/elements.js";
@@ -10,7 +10,7 @@ import { number } from "../text/numbers.js";
 import { clockText } from "../text/times.js";
 import { ruleDetails } from "./details.js";
 import { firstRule } from "./first-rule.js";
-import { flattened, matches, timing } from "./rows.js";
+import { deliveryErrors, flattened, matches, timing } from "./rows.js";
 
 /** @typedef {import("./rows.js").Row} Row */
 
@@ -94,8 +94,12 @@ export function alertsPage() {
   /** @param {AbortSignal} signal */
   async function load(signal) {
     let problem = "";
+    /** @type {string[]} */
+    let errors = [];
     try {
-      rows = flattened((await data("rules", {}, { signal })).groups);
+      const { groups } = await data("rules", {}, { signal });
+      rows = flattened(groups);
+      errors = deliveryErrors(groups);
     } catch (error) {
       if (!(error instanceof ServerError)) throw error;
       rows = [];
@@ -106,10 +110,11 @@ export function alertsPage() {
     find.parentElement?.toggleAttribute("hidden", rows.length === 0);
     if (signal.aborted) return;
     filter();
-    // Only a caller who may read the metrics of the process learns this.
+    // A caller who may read the metrics of the process also learns the addresses.
     const own = await ownMetrics(signal, true).catch(() => []);
     const clock = (/** @type {number} */ time) => clockText(time, Date.now() / 1000, zone());
-    fill(delivery, undelivered(own, clock).map((sentence) => h("p.red", {}, sentence)));
+    const sentences = [...errors, ...undelivered(own, clock), ...dropped(own, clock, Date.now() / 1000)];
+    fill(delivery, sentences.map((sentence) => h("p.red", {}, sentence)));
   }
 
   const turns = refreshed(10, load);

@@ -18,10 +18,26 @@ export function undelivered(samples, clock) {
     const since = own("engram_rules_alerts_failing_since_timestamp_seconds");
     // No request fails to a name without an address.
     if (since === 0 && (waiting === 0 || own("engram_rules_alerts_sent_total") > 0)) return [];
-    const receiver = labels.webhook ? `the webhook ${labels.webhook}` : `the Alertmanager ${labels.alertmanager}`;
     const amount = waiting === 1 ? "1 waits" : `${count(waiting)} wait`;
-    return [`Alerts are not delivered to ${receiver}${since > 0 ? ` since ${clock(since)}` : ""}: ${amount}.`];
+    return [`Alerts are not delivered to ${receiver(labels)}${since > 0 ? ` since ${clock(since)}` : ""}: ${amount}.`];
   });
+}
+
+/**
+ * A sentence for each Alertmanager or webhook for which this process has dropped alerts in the last hour.
+ * @param {Sample[]} samples The metrics of the process.
+ * @param {Clock} clock
+ * @param {number} now Seconds since 1970.
+ */
+export function dropped(samples, clock, now) {
+  return samples
+    .filter(({ name, value }) => name === "engram_rules_alerts_dropped_timestamp_seconds" && now - value < 3600)
+    .map(({ labels, value }) => `Alerts for ${receiver(labels)} were dropped at ${clock(value)}; the log says why.`);
+}
+
+/** @param {Record<string, string>} labels */
+function receiver({ webhook, alertmanager }) {
+  return webhook ? `the webhook ${webhook}` : `the Alertmanager ${alertmanager}`;
 }
 
 /** Gauges that count things which are wrong, with the sentence for one of them and for more. */
@@ -45,7 +61,7 @@ export function troubles(samples, clock) {
   const since = find("engram_ingester_flushes_failing_since_timestamp_seconds")?.value ?? 0;
   const error = find("engram_ingester_flush_error_info")?.labels.error;
   if (since > 0) found.push(`Flushes fail since ${clock(since)}${error ? `: ${error}` : "."}`);
-  found.push(...undelivered(samples, clock));
+  found.push(...undelivered(samples, clock), ...dropped(samples, clock, Date.now() / 1000));
   for (const [name, one, more] of counted) {
     const amount = find(name)?.value ?? 0;
     if (amount > 0) found.push(`${count(amount)} ${amount === 1 ? one : more}.`);
