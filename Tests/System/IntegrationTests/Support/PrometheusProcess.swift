@@ -21,7 +21,7 @@ final class PrometheusProcess {
     /// Whether it stores exemplars, and sends exemplars and metadata as often as possible.
     private let sendsExemplars: Bool
     /// The texts of its rule files.
-    private let rules: [String]
+    var rules: [String]
 
     /// Further jobs, as items of `scrape_configs`.
     private let jobs: [String]
@@ -64,10 +64,7 @@ final class PrometheusProcess {
         guard let path = Command.find("prometheus") else {
             throw TestSupportError("prometheus is not installed")
         }
-        try folder.write(configuration, to: "prometheus.yml")
-        for (number, text) in rules.enumerated() {
-            try folder.write(text, to: "\(number).rules")
-        }
+        try writeFiles()
         program = try RunningProgram(
             command: [
                 path, "--config.file", folder.file("prometheus.yml"), "--storage.tsdb.path",
@@ -85,8 +82,13 @@ final class PrometheusProcess {
 
     /// Makes it read its configuration again.
     func reload() throws {
-        try folder.write(configuration, to: "prometheus.yml")
+        try writeFiles()
         program?.send(SIGHUP)
+    }
+
+    private func writeFiles() throws {
+        try folder.write(configuration, to: "prometheus.yml")
+        for (number, text) in rules.enumerated() { try folder.write(text, to: "\(number).rules") }
     }
 
     /// Ends it with SIGTERM, after it has sent all its samples.
