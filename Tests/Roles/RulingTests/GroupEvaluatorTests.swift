@@ -1,4 +1,5 @@
 import ClusterInterface
+import Foundation
 import MetricsModel
 import QueryScripts
 import RuleScripts
@@ -220,6 +221,17 @@ import Testing
         #expect(
             try await bench.evaluate(4).map { $0.labels["tenant"] } == ["anonymous", "anonymous"]
         )
+    }
+
+    @Test func `an alert that an earlier release has sent keeps its labels`() async throws {
+        var bench = try Bench(up: "0x9", "  - {alert: A, expr: up == 0}\n")
+        let sent = try await bench.evaluate(0).map(\.labels)
+        let stored = String(decoding: try JSONEncoder().encode(bench.state), as: UTF8.self)
+        let earlier = stored.replacing("\"hasTenantLabel\"", with: "\"unknown\"")
+        #expect(earlier != stored && sent.count == 1)
+        bench.state = try JSONDecoder().decode(GroupState.self, from: Data(earlier.utf8))
+        bench.options.hasSeveralTenants = true
+        #expect(try await bench.evaluate(2).map(\.labels) == sent)
     }
 
     @Test(arguments: [([1, 2, 3], [2, 3]), ([2, 3], [1, 2, 3]), ([1, 2], [2, 1])])

@@ -82,6 +82,26 @@ extension IntegrationTests.RuleTests {
     }
 
     @Test(.timeLimit(.minutes(2)))
+    func `a file hides a stored group, which the log and the next push say`() throws {
+        let (mine, folder) = (try ScratchFolder("mine"), try ScratchFolder("rules"))
+        let engram = try EngramProcess.single(["--rules-directory", folder.path])
+        let push = [
+            "rules", "push", mine.file("a.yml"), "--url", "http://127.0.0.1:\(engram.port)",
+        ]
+        let rules = "namespace: shop\n" + Self.rules
+        try mine.write(rules, to: "a.yml")
+        #expect(try CommandRun(push) == CommandRun(status: 0, text: "+ shop/g\n"))
+        try folder.write(rules, to: "a.yml")
+        try eventually(within: 60, "warning") {
+            engram.log.contains("a stored rule group is ignored")
+        }
+        try mine.write(rules.replacing("one > 0", with: "one > 1"), to: "a.yml")
+        let refused = try CommandRun(push)
+        #expect(refused.status == 1 && refused.text.contains("rules.directory"), "\(refused.text)")
+        #expect(try engram.stop() == 0)
+    }
+
+    @Test(.timeLimit(.minutes(2)))
     func `resources are pushed into their namespaces, and pulled into files that can be pushed`()
         throws
     {
