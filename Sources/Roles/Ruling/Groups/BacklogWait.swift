@@ -55,7 +55,8 @@ struct BacklogWait: Sendable {
         self.start = start
         guard now - start < Self.maximumWait else { return nil }
         var limits: [Int64?] = []
-        if let arrival, arrival.lag < Self.patience,
+        // A large lag may be that of an earlier outage, so only senders that are long gone are not waited for.
+        if let arrival, arrival.lag < RuleEvaluation.maximumSilence,
             arrival.newest < now - arrival.lag - Self.slack
         {
             limits.append(
