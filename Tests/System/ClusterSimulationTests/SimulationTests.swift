@@ -4,8 +4,8 @@ import Testing
 @Suite(.timeLimit(.minutes(10))) struct SimulationTests {
     /// A few, since each takes a second in a debug build; `make simulate` runs many.
     static let seeds: [UInt64] = Array(1...12)
-    /// Each takes several seconds.
-    static let ruleSeeds: [UInt64] = [1, 2]
+    /// Few, as each takes seconds; in 26 two outages follow each other, in 64 a sender returns before a recording.
+    static let ruleSeeds: [UInt64] = [1, 2, 26, 64]
 
     @Test(arguments: seeds)
     func `all checks hold`(seed: UInt64) {

@@ -24,7 +24,11 @@ extension RuleEvaluation {
     /// - Parameter state: Remembers that a recording has stopped.
     /// - Returns: nil if no samples are missing.
     func missingSamples(_ state: inout RuleState) async throws -> MissingSamples? {
-        if let missing = try await missingOfSender() { return missing }
+        if let missing = try await missingOfSender() {
+            // When the sender is back, this rule may be evaluated before the recording has caught up.
+            if await readRecordingAtLastSample() { state.lackedRecordingAt = slot }
+            return missing
+        }
         guard let mayLackRecording = options.mayLackRecording else { return nil }
         for selector in rule.selectors {
             guard let name = selector.metric, mayLackRecording(name),
@@ -34,6 +38,16 @@ extension RuleEvaluation {
             return MissingSamples(reason: "an outage has stopped the recording of \(name)")
         }
         return nil
+    }
+
+    private func readRecordingAtLastSample() async -> Bool {
+        guard let newest = options.newestSent, let mayLackRecording = options.mayLackRecording
+        else { return false }
+        for selector in rule.selectors where selector.metric.map(mayLackRecording) == true {
+            let found = try? await result(of: "count(\(selector.selectorText))", at: newest)
+            if found?.elements.isEmpty == false { return true }
+        }
+        return false
     }
 
     /// Whether series have just disappeared without a staleness marker, which would count as a sample, and are still gone.
