@@ -7,5 +7,5 @@ public protocol AccessTokenDirectory: Sendable {
     /// - Parameters:
     ///   - name: ``Caller/name``, or the ID in a wrong token; nil if there is none.
     ///   - peer: The address of the client.
-    func note(_ refusal: AccessRefusal, of name: String?, from peer: String)
+    func note(_ refusal: AccessRefusal, of name: String?, from peer: String, for path: String)
 }

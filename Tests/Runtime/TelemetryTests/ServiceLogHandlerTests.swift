@@ -59,6 +59,26 @@ import Testing
         )
     }
 
+    @Test func `text is for people, and JSON stays as programs read it`() {
+        let metadata: Logger.Metadata = [
+            "error": "connection reset (error set): Connection refused) (errno: 111)",
+            "day": "20812", "queued": "\(Duration.nanoseconds(7_031_562))", "seconds": "1.06710372",
+            "rule": "5.0 seconds", "tenant": "a",
+        ]
+        for format in [LogFormat.text, .json] { logger(format).info("x", metadata: metadata) }
+        #expect(
+            lines.all[0].hasSuffix(
+                #"x tenant=a rule="5.0 seconds" day=2026-12-25 queued=7ms duration=1.07s "#
+                    + #"error="connection refused""# + "\n"
+            )
+        )
+        for field in [
+            #""day":"20812""#, #""seconds":"1.06710372""#, "0.007031562 seconds", "errno",
+        ] {
+            #expect(lines.all[1].contains(field))
+        }
+    }
+
     @Test func `messages below the level are not written`() {
         logger(.json, .warning).info("started")
         #expect(lines.all.isEmpty)

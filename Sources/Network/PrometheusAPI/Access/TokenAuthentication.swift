@@ -58,7 +58,7 @@ public final class TokenAuthentication: Sendable {
             return (caller, try Self.tenants(of: request, for: route.access, caller, limit: limit))
         } catch let refusal as AccessRefusal {
             let name = known?.name ?? token.flatMap { PresentedToken($0)?.id }
-            directory.note(refusal, of: name, from: peer)
+            directory.note(refusal, of: name, from: peer, for: request.uri.path)
             throw refusal
         }
     }

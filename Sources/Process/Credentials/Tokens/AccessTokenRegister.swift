@@ -45,7 +45,12 @@ package final class AccessTokenRegister: AccessTokenDirectory {
         return caller
     }
 
-    package func note(_ refusal: AccessRefusal, of name: String?, from peer: String) {
+    package func note(
+        _ refusal: AccessRefusal,
+        of name: String?,
+        from peer: String,
+        for path: String
+    ) {
         refusals[refusal.reason]?.increment()
         // Browsers and some other clients send their credentials only after they were refused without.
         guard refusal != .missing, let silent = pace.next() else { return }
@@ -53,7 +58,7 @@ package final class AccessTokenRegister: AccessTokenDirectory {
             "request refused",
             metadata: [
                 "error": "\(refusal)", "caller": "\(name ?? "")", "peer": "\(peer)",
-                "not_logged_before": "\(silent)",
+                "path": "\(path.prefix(200))", "not_logged_before": "\(silent)",
             ]
         )
     }

@@ -55,7 +55,10 @@ package struct ServiceLogHandler: LogHandler {
             message: event.message.description,
             logger: label
         )
-        for (name, value) in fields.sorted(by: { $0.key < $1.key }) { line.add(name, value) }
+        let sorted = fields.sorted { $0.key < $1.key }
+        for (name, value) in format == .text ? ReadableLog.fields(sorted) : sorted {
+            line.add(name, value)
+        }
         write(line.finished())
     }
 }

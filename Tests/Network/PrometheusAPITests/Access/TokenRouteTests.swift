@@ -105,7 +105,12 @@ import Testing
                 return caller
             }
 
-            func note(_ refusal: AccessRefusal, of name: String?, from peer: String) {}
+            func note(
+                _ refusal: AccessRefusal,
+                of name: String?,
+                from peer: String,
+                for path: String
+            ) {}
         }
         let pause = Duration.milliseconds(50)
         let directory = Late(try Self.caller("a"))

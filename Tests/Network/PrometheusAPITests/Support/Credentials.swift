@@ -85,7 +85,7 @@ private struct WebTokens: AccessTokenDirectory {
         return caller
     }
 
-    func note(_ refusal: AccessRefusal, of name: String?, from peer: String) {}
+    func note(_ refusal: AccessRefusal, of name: String?, from peer: String, for path: String) {}
 }
 
 extension JWTPolicy {

@@ -25,7 +25,7 @@ final class TestTokens: AccessTokenDirectory {
         return caller
     }
 
-    func note(_ refusal: AccessRefusal, of name: String?, from peer: String) {
+    func note(_ refusal: AccessRefusal, of name: String?, from peer: String, for path: String) {
         refusals.withLock { $0.append(Refusal(refusal: refusal, name: name)) }
     }
 }
