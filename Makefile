@@ -38,7 +38,8 @@ LINTERS := .build-tools/linters
 .PHONY: help dependencies test-dependencies web-tools build run build-tests test test-web docs cluster cluster-stop \
 	build-shared install package test-package test-kubernetes \
 	nightly example fuzz simulate chaos outage sanitize lint lint-swift lint-web lint-others format bench bench-web bench-costs \
-	bench-secure bench-neighbour bench-flood bench-ingest bench-queries bench-series bench-months bench-rules
+	bench-secure bench-neighbour bench-flood bench-ingest bench-queries bench-series bench-months bench-rules \
+	bench-tracing
 
 help:
 	@grep -E '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -172,6 +173,7 @@ bench: dependencies ## benchmarks of hot paths and queries; FILTER='Engine.*' ru
 	swift package --package-path Benchmarks benchmark --no-progress --filter '$(FILTER)'
 
 bench-secure: ## what TLS and access tokens cost
+bench-tracing: ## what Engram's own traces cost
 bench-neighbour: ## small queries beside heavy ones of another tenant
 bench-flood: ## small writes beside another tenant's flood of new series
 bench-series: ## tenants with few and with millions of series
@@ -179,7 +181,8 @@ bench-queries: ## 30 queries beside VictoriaMetrics and Prometheus; VICTORIA_MET
 bench-ingest: ## writes beside the same servers
 bench-months: ## range queries over a month of 20,000 series
 bench-rules: ## 10,000 recording rules beside the writes that they read
-bench-secure bench-neighbour bench-flood bench-series bench-months bench-ingest bench-queries bench-rules: dependencies
+bench-secure bench-neighbour bench-flood bench-series bench-months bench-ingest bench-queries bench-rules \
+    bench-tracing: dependencies
 	swift build $(RELEASE) --product engram
 	Benchmarks/Serving/run $(@:bench-%=%)
 

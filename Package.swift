@@ -22,6 +22,7 @@ let nioHTTP2 = product("NIOHTTP2", "swift-nio-http2")
 let nioPosix = product("NIOPosix", "swift-nio")
 let nioSSL = product("NIOSSL", "swift-nio-ssl")
 let nioTLS = product("NIOTLS", "swift-nio")
+let tracing = product("Tracing", "swift-distributed-tracing")
 let unixSignals = product("UnixSignals", "swift-service-lifecycle")
 let yams = product("Yams", "Yams")
 
@@ -93,7 +94,7 @@ let cluster = layer("Cluster") {
 
 let runtime = layer("Runtime") {
     plain("Machine", ["CBuildInformation", "ClusterInterface"])
-    plain("Telemetry", ["Machine", "MetricsModel", "PromQL", logging, metrics])
+    plain("Telemetry", ["Machine", "MetricsModel", "PromQL", logging, metrics, tracing])
     fast("Scheduling", ["ClusterInterface", "Machine", "MetricsModel", "PromQL", metrics])
     plain(
         "ConfigurationText",
@@ -107,7 +108,7 @@ let runtime = layer("Runtime") {
         ]
     )
     tests("MachineTests", ["Machine"])
-    tests("TelemetryTests", ["Machine", "Telemetry", logging, metrics])
+    tests("TelemetryTests", ["Machine", "Telemetry", logging, metrics, tracing])
     tests(
         "SchedulingTests",
         ["ClusterInterface", "MetricsModel", "PromQL", "Querying", "Scheduling"]
@@ -192,7 +193,10 @@ let storage = layer("Storage") {
     )
     plain(
         "StorageSchema",
-        ["ClusterInterface", "HashRing", "Machine", "MetricsModel", "SchemaMigrations"]
+        [
+            "ClusterInterface", "HashRing", "Machine", "MetricsModel", "SchemaMigrations",
+            "Telemetry",
+        ]
     )
     plain(
         "LocalFiles",
@@ -212,7 +216,7 @@ let storage = layer("Storage") {
         "EmbeddedStorage",
         [
             "CSQLite", "ClusterInterface", "LocalFiles", "MetricsModel", "SchemaMigrations",
-            "StorageSchema",
+            "StorageSchema", "Telemetry",
         ]
     )
     tests(
@@ -243,7 +247,8 @@ let network = layer("Network") {
     fast(
         "ClusterTransport",
         [
-            "ChunkCoding", "ClusterInterface", "MetricsModel", "PromQL", logging, nioCore, nioHPACK,
+            "ChunkCoding", "ClusterInterface", "MetricsModel", "PromQL", "Telemetry", logging,
+            nioCore, nioHPACK,
             nioHTTP2, nioPosix, nioSSL, nioTLS,
         ]
     )
@@ -274,11 +279,19 @@ let network = layer("Network") {
             logging, nioCore, nioHTTP1, nioPosix, nioSSL,
         ]
     )
+    plain(
+        "TraceSending",
+        [
+            "ConfigurationText", "JSONCoding", "QueryClient", "Telemetry", httpClient, lifecycle,
+            logging, metrics, nioCore, nioHTTP1,
+        ]
+    )
     tests(
         "ClusterTransportTests",
         [
-            "ChunkCoding", "ClusterInterface", "ClusterTransport", "MetricsModel", logging, nioCore,
-            nioEmbedded, nioHPACK, nioHTTP2, nioPosix,
+            "ChunkCoding", "ClusterInterface", "ClusterTransport", "MetricsModel", "Telemetry",
+            logging, nioCore,
+            nioEmbedded, nioHPACK, nioHTTP2, nioPosix, tracing,
         ],
         exclude: ["Recorded"]
     )
@@ -304,6 +317,7 @@ let network = layer("Network") {
         "QueryClientTests",
         ["Machine", "MetricsModel", "QueryClient", httpClient, nioCore, nioHTTP1, nioPosix]
     )
+    tests("TraceSendingTests", ["Telemetry", "TraceSending", lifecycle, logging])
 }
 
 let process = layer("Process") {
@@ -328,7 +342,8 @@ let process = layer("Process") {
         [
             "AccessControl", "AlertSending", "Assembly", "ClusterInterface", "ClusterMembership",
             "Compaction", "ConfigurationText", "Distribution", "Ingestion", "Limits", "Machine",
-            "MetricsModel", "Querying", "RemoteWrite", "Ruling", "Telemetry", "YAMLCoding",
+            "MetricsModel", "Querying", "RemoteWrite", "Ruling", "Telemetry", "TraceSending",
+            "YAMLCoding",
             configuration, logging,
         ]
     )
@@ -347,7 +362,7 @@ let process = layer("Process") {
             "Compaction", "ConfigurationText", "Credentials", "Distribution", "EmbeddedStorage",
             "HashRing", "Limits", "LocalFiles", "Machine", "MetricsModel", "PostgresStorage",
             "PrometheusAPI", "Querying", "Ruling", "Scheduling", "Settings", "StorageSchema",
-            "Telemetry", lifecycle, logging, metrics, nioCore, unixSignals,
+            "Telemetry", "TraceSending", lifecycle, logging, metrics, nioCore, unixSignals,
         ]
     )
     tests(
@@ -363,7 +378,7 @@ let process = layer("Process") {
         [
             "AlertSending", "Assembly", "ClusterInterface", "ClusterMembership",
             "ConfigurationText", "Ingestion", "Limits", "Machine", "MetricsModel", "Querying",
-            "Settings",
+            "Settings", "Telemetry", "TraceSending",
         ],
         exclude: ["Cortex"]
     )
@@ -502,6 +517,10 @@ let package = Package(
             url: "https://github.com/apple/swift-configuration",
             .upToNextMinor(from: "1.4.0"),
             traits: ["YAML", "CommandLineArguments"]
+        ),
+        .package(
+            url: "https://github.com/apple/swift-distributed-tracing",
+            .upToNextMinor(from: "1.7.3")
         ),
         .package(url: "https://github.com/apple/swift-http-types", .upToNextMinor(from: "1.8.0")),
         .package(url: "https://github.com/apple/swift-log", .upToNextMinor(from: "1.16.2")),

@@ -39,6 +39,9 @@ enum IngesterMethod: String, CaseIterable {
 
     var path: String { Self.service + rawValue }
 
+    /// The name of its spans at both ends, as is usual for gRPC.
+    var spanName: String { String(path.dropFirst()) }
+
     /// Whether a query relies on the answer to have all samples that the ingester took.
     var readsSamples: Bool {
         switch self {

@@ -9,6 +9,8 @@ struct Payload: Sendable {
 
     /// The message with its prefix.
     let bytes: ByteBuffer
+    /// For a sampled write, the ``TraceMessage`` that may be sent before it, with its prefix.
+    var trace: ByteBuffer?
 
     init(bytes: ByteBuffer) { self.bytes = bytes }
 
@@ -31,6 +33,9 @@ struct Payload: Sendable {
 
     /// Size of the message without its prefix.
     var size: Int { bytes.readableBytes - Self.prefixSize }
+
+    /// The kind in the header of the message; nil if it is too short.
+    var kind: UInt8? { bytes.getInteger(at: bytes.readerIndex + Self.prefixSize + 1) }
 
     func decode<Message: WireMessage>(_ type: Message.Type) throws(WireError) -> Message {
         // NIO's function does not support typed errors, so that the error is returned as a value.

@@ -46,6 +46,8 @@ package struct OutgoingRequests: Sendable {
             timeout: .init(connect: silence, read: silence, write: silence),
             proxy: try? proxy.get()
         )
+        // The spans of the HTTP client would have the URL, which may hold a secret.
+        configuration.tracing.tracer = nil
         // The callers try again, and report each failure.
         configuration.connectionPool.retryConnectionEstablishment = false
         if let address, let host = server?.host { configuration.dnsOverride = [host: address] }

@@ -1,4 +1,5 @@
-package import ClusterInterface
+internal import ClusterInterface
+package import Distribution
 package import Logging
 internal import Machine
 package import MetricsModel
@@ -7,7 +8,7 @@ package import Telemetry
 
 /// Stores the metrics of the process itself, so that a first query finds something.
 package struct SelfMonitoring: Service {
-    let writer: any SampleWriter
+    let writer: TenantWriter
     let registry: PrometheusMetricsRegistry
     let tenant: TenantID
     let instance: String
@@ -18,7 +19,7 @@ package struct SelfMonitoring: Service {
     private static let quickSamples = 60
 
     package init(
-        writer: any SampleWriter,
+        writer: TenantWriter,
         registry: PrometheusMetricsRegistry,
         tenant: TenantID,
         instance: String,
@@ -35,9 +36,11 @@ package struct SelfMonitoring: Service {
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
-            var count = 0
+            var (count, last) = (0, Int64.min)
             repeat {
-                await store()
+                let now = SystemClock.now()
+                await store(at: now, exemplarsAfter: last)
+                last = now
                 count += 1
             } while (try? await Task.sleep(for: Self.pause(after: count, interval: interval)))
                 != nil
@@ -49,20 +52,45 @@ package struct SelfMonitoring: Service {
         count < quickSamples ? min(interval, .seconds(1)) : interval
     }
 
-    private func store() async {
-        let now = SystemClock.now()
+    /// - Parameter last: Earlier exemplars are stored already.
+    private func store(at now: Int64, exemplarsAfter last: Int64) async {
         var series = [self.series("up", [], 1, at: now)]
-        for (name, labels, value) in registry.samples() {
-            series.append(self.series(name, labels, value, at: now))
+        var exemplars: [Int: Exemplar] = [:]
+        for family in registry.families() {
+            for line in family.series {
+                if let traced = line.exemplar, traced.time > last, traced.time <= now {
+                    exemplars[series.count] = Self.exemplar(traced)
+                }
+                series.append(
+                    self.series(
+                        family.name + line.suffix,
+                        line.labels,
+                        line.value.asDouble,
+                        at: now
+                    )
+                )
+            }
         }
         do {
-            if let message = try await writer.write(series, of: tenant).message {
+            let answer = try await writer.write(
+                series,
+                exemplars: exemplars,
+                of: tenant,
+                isFromClient: false
+            )
+            if let message = answer.message {
                 logger.warning("own metrics were refused", metadata: ["error": "\(message)"])
             }
         } catch {
             // The ingester may still be replaying its log.
             logger.debug("own metrics not stored", metadata: ["error": "\(error)"])
         }
+    }
+
+    private static func exemplar(_ traced: MetricFamily.TracedValue) -> Exemplar {
+        var builder = LabelsBuilder()
+        builder.set("trace_id", traced.trace.description)
+        return Exemplar(labels: builder.build(), timestamp: traced.time, value: traced.value)
     }
 
     private func series(

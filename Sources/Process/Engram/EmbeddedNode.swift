@@ -56,7 +56,8 @@ struct EmbeddedNode: Sendable {
     private init(_ roles: SingleNode, _ builder: RoleBuilder, logger: Logger) {
         self.roles = roles
         group = ServiceGroup(services: roles.services + roles.replay, logger: logger)
-        background = Task { [group, gate] in
+        // Detached, so that its work is no part of a trace of the caller.
+        background = Task.detached { [group, gate] in
             var failure: MetricsStoreError?
             do {
                 try await group.run()

@@ -1,3 +1,4 @@
+internal import Assembly
 internal import ConfigurationText
 internal import CoreMetrics
 internal import Limits
@@ -6,11 +7,14 @@ internal import Machine
 internal import PrometheusAPI
 package import Settings
 internal import Telemetry
+internal import TraceSending
 
-/// The logger and the metrics of the process; create it once, before anything that uses them.
+/// The logger, the metrics and the tracer of the process; create it once, before anything that uses them.
 package struct ProcessTelemetry: Sendable {
     let registry: PrometheusMetricsRegistry
     package let logger: Logger
+    /// nil if tracing is off.
+    let tracer: ProcessTracer?
 
     package init(_ configuration: LoadedConfiguration) {
         let settings = configuration.settings.telemetry
@@ -20,6 +24,25 @@ package struct ProcessTelemetry: Sendable {
         registry.addCollector(ProcessMetrics.buildInformation(version: BuildInformation.version))
         MetricsSystem.bootstrap(registry)
         logger = Logger(label: configuration.executable.name)
+        let tracing = configuration.settings.tracing
+        tracer = tracing.endpoint == nil ? nil : ProcessTracer(tracing.sampling)
+        tracer?.bootstrap()
+    }
+
+    /// The service that sends the traces; nil if tracing is off.
+    func spanSender(_ configuration: LoadedConfiguration) -> SpanSender? {
+        guard let tracer else { return nil }
+        let process = [
+            NamedText("service.name", configuration.executable.name),
+            NamedText("service.version", BuildInformation.version),
+            NamedText("service.instance.id", configuration.settings.roles.instanceID),
+        ]
+        return SpanSender(
+            configuration.settings.tracing,
+            tracer: tracer,
+            process: process,
+            logger: logger
+        )
     }
 
     /// The sources of `/metrics`, `/ready`, `/config` and `/runtime_config`.
@@ -29,7 +52,7 @@ package struct ProcessTelemetry: Sendable {
         readiness: Readiness
     ) -> OperationsAPI.Sources {
         let registry = registry
-        return OperationsAPI.Sources(
+        var sources = OperationsAPI.Sources(
             metrics: { registry.render() },
             readiness: { readiness.report() },
             configuration: { shown, withNamesOfCortex in
@@ -50,5 +73,8 @@ package struct ProcessTelemetry: Sendable {
                 }
             }
         )
+        // Without exemplars, scrapers gain nothing from another format.
+        if tracer != nil { sources.openMetrics = { OpenMetricsText.render(registry.families()) } }
+        return sources
     }
 }

@@ -21,7 +21,9 @@ extension ServiceProcess {
     /// What every process serves.
     func parts(title: String) -> HTTPServer.Parts {
         let sources = telemetry.operations(configuration, limits: limits, readiness: readiness)
-        return HTTPServer.Parts(operations: OperationsAPI(title: title, sources: sources))
+        var parts = HTTPServer.Parts(operations: OperationsAPI(title: title, sources: sources))
+        parts.tracer = telemetry.tracer
+        return parts
     }
 
     func addWrites(to parts: inout HTTPServer.Parts, _ distributor: Distributor) {

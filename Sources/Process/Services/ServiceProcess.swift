@@ -12,6 +12,7 @@ internal import ServiceLifecycle
 internal import Settings
 internal import StorageSchema
 internal import Telemetry
+internal import TraceSending
 
 /// One process: the services of its role, wired as the configuration says.
 ///
@@ -124,6 +125,8 @@ struct ServiceProcess {
             keySet?.reload()
         }
         var services: [any Service] = [hangups]
+        // It stops after the roles, so that it sends the spans of the last flush.
+        if let sender = telemetry.spanSender(configuration) { services.append(sender) }
         if !settings.overrides.file.isEmpty { services.append(overridesWatch) }
         if let watch = security.watch { services.append(watch) }
         if let httpIdentity {

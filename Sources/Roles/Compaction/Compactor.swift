@@ -2,6 +2,7 @@ public import ClusterInterface
 internal import CoreMetrics
 internal import MetricsModel
 internal import Synchronization
+internal import Telemetry
 
 /// Merges blocks, retires blocks at the end of their retention, and deletes retired blocks, for all tenants of a
 /// store.
@@ -232,7 +233,12 @@ public final class Compactor: Sendable {
                 )
                 report.promoted += 1
             case .merge(let blocks, let level):
-                try await merge(blocks, level: level, of: day, under: lease)
+                try await traced(.job("merge", of: day.tenant.name, isRare: true)) { span in
+                    span?.set("engram.blocks", blocks.count)
+                    span?.set("engram.bytes", blocks.reduce(0) { $0 + $1.size })
+                    span?.set("engram.level", level)
+                    try await merge(blocks, level: level, of: day, under: lease)
+                }
                 report.merges += 1
             }
         }

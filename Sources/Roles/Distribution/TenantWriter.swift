@@ -29,9 +29,12 @@ public struct TenantWriter: SampleWriter {
         try await write(series, of: tenant, isFromClient: false)
     }
 
-    /// - Parameter isFromClient: Whether the samples are checked and counted as in remote write.
+    /// - Parameters:
+    ///   - exemplars: By the index of their series.
+    ///   - isFromClient: Whether the samples are checked and counted as in remote write.
     package func write(
         _ series: [SampledSeries],
+        exemplars: [Int: Exemplar] = [:],
         of tenant: TenantID,
         isFromClient: Bool
     ) async throws -> SampleWriteAnswer {
@@ -39,12 +42,13 @@ public struct TenantWriter: SampleWriter {
         bounds.isFromClient = isFromClient
         var decoded = DecodedSeries()
         do throws(WriteRequestError) {
-            for one in series {
+            for (index, one) in series.enumerated() {
                 try decoded.append(
                     one.labels,
                     one.samples,
                     limits: bounds
                 )
+                if let exemplar = exemplars[index] { decoded.append(exemplar, limits: bounds) }
             }
         } catch {
             throw PushError(error)

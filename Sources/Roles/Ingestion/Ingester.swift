@@ -3,6 +3,7 @@ internal import CoreMetrics
 internal import HeadStorage
 internal import MetricsModel
 internal import Synchronization
+internal import Telemetry
 internal import WriteAheadLog
 
 /// Holds the recent samples of the series that the ring assigns to it.
@@ -99,7 +100,10 @@ public final class Ingester: IngesterClient {
             throw IngesterError.invalidRequest("the columns of the batch do not match")
         }
         guard batch.rowCount > 0 || !batch.metadata.isEmpty else { return WriteAnswer() }
-        let append = try await append(batch)
+        let append = try await traced("append to head") { span in
+            span?.set("engram.series", batch.rowCount)
+            return try await self.append(batch)
+        }
         noteGrowth(by: append)
         if let ticket = append.ticket { try await wait(for: ticket) }
         metrics.samplesAppended.increment(by: append.stored.count)
@@ -226,7 +230,7 @@ public final class Ingester: IngesterClient {
 
     func wait(for ticket: LogTicket) async throws {
         do {
-            try await log.waitUntilDurable(ticket)
+            try await traced("sync log") { _ in try await log.waitUntilDurable(ticket) }
         } catch {
             throw IngesterError.storageFailed(String(describing: error))
         }

@@ -1,6 +1,7 @@
 import CSQLite
 import ClusterInterface
 public import StorageSchema
+import Telemetry
 
 /// A connection to the store's file, which is closed with the object.
 ///
@@ -64,7 +65,8 @@ public final class SQLiteConnection {
 
     private func run(_ statement: SQLStatement, _ body: (SQLiteRow) throws -> Void) throws {
         let (text, values) = statement.written(for: .sqlite)
-        try prepared(text).run(values, body)
+        try tracedSync(SQLDialect.sqlite.span(of: text)) { _ in try prepared(text).run(values, body)
+        }
     }
 
     private func prepared(_ text: String) throws(StoreError) -> SQLiteStatement {

@@ -1,6 +1,8 @@
 import CLibpq
 public import ClusterInterface
 import Glibc
+import StorageSchema
+import Telemetry
 
 /// A connection that one thread uses; it is closed with the object.
 ///
@@ -99,6 +101,17 @@ public final class PostgresConnection {
     /// It does not stay prepared.
     func query(
         _ sql: String,
+        _ parameters: [PostgresParameter]
+    ) throws(StoreError) -> PostgresResult {
+        try tracedSync(SQLDialect.postgres.span(of: sql)) { span throws(StoreError) in
+            let result = try self.result(of: sql, parameters)
+            span?.set("db.response.returned_rows", result.rowCount)
+            return result
+        }
+    }
+
+    private func result(
+        of sql: String,
         _ parameters: [PostgresParameter]
     ) throws(StoreError) -> PostgresResult {
         var buffer: [UInt8] = []

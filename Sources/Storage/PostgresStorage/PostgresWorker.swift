@@ -1,6 +1,7 @@
 import ClusterInterface
 import MetricsModel
 import StorageSchema
+import Telemetry
 
 /// Runs transactions on a connection, which it opens and replaces as needed.
 ///
@@ -72,7 +73,9 @@ final class PostgresWorker {
         guard let connection else { preconditionFailure("no transaction has begun") }
         do {
             let value = try body(connection)
-            try connection.run("commit")
+            try tracedSync(SQLDialect.postgres.span(of: "commit")) { _ in
+                try connection.run("commit")
+            }
             return value
         } catch {
             rollBack()

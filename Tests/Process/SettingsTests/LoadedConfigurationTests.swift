@@ -98,7 +98,7 @@ import Testing
             sections == [
                 "http:", "rpc:", "process:", "store:", "auth:", "ring:", "distributor:",
                 "haTracker:",
-                "limits:", "telemetry:",
+                "limits:", "telemetry:", "tracing:",
             ]
         )
     }

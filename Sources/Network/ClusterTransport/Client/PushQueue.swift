@@ -49,7 +49,7 @@ final class PushQueue: Sendable {
     var link: Link { state.withLock { $0.window.link } }
 
     /// Sends a batch and waits for its answer.
-    func write(_ batch: WriteBatch) async throws -> WriteAnswer {
+    func write(_ batch: WriteBatch, in trace: TraceMessage? = nil) async throws -> WriteAnswer {
         let (number, refusal) = state.withLock { state in
             (state.window.takeNumber(), state.window.refusal(ofSize: 0, at: .now))
         }
@@ -61,7 +61,8 @@ final class PushQueue: Sendable {
         guard message.encodedSize <= settings.maximumMessageSize else {
             throw TransportError.tooLarge(peer: peer, limit: settings.maximumMessageSize)
         }
-        let payload = Payload(message)
+        var payload = Payload(message)
+        payload.trace = trace.map { Payload($0).bytes }
         return try await withTaskCancellationHandler {
             try await withCheckedThrowingContinuation { admit($0, number, payload) }
         } onCancel: {

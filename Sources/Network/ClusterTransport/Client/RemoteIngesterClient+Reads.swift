@@ -1,4 +1,6 @@
 internal import ClusterInterface
+internal import NIOHPACK
+internal import Telemetry
 
 extension RemoteIngesterClient {
     /// Calls a method that returns a list, and joins its pieces.
@@ -47,11 +49,25 @@ extension RemoteIngesterClient {
         _ message: SelectMessage,
         _ receive: @escaping @Sendable (Call) async throws -> Result
     ) async throws -> Result {
-        let payload = Payload(message)
+        try await traced(.calling(method, at: address)) { span in
+            var headers = IngesterMethod.headers(of: message.request.tenant, beside: self.headers)
+            for (name, value) in span?.headers.fields ?? [] {
+                // Each value comes once, so it is not worth a place in the table of headers.
+                headers.add(name: name.rawValue, value: value, indexing: .nonIndexable)
+            }
+            return try await call(method, headers, Payload(message), receive)
+        }
+    }
+
+    private func call<Result: Sendable>(
+        _ method: IngesterMethod,
+        _ headers: HPACKHeaders,
+        _ payload: Payload,
+        _ receive: @escaping @Sendable (Call) async throws -> Result
+    ) async throws -> Result {
         guard payload.size <= settings.maximumMessageSize else {
             throw TransportError.tooLarge(peer: address, limit: settings.maximumMessageSize)
         }
-        let headers = IngesterMethod.headers(of: message.request.tenant, beside: headers)
         let timeout = settings.readTimeout
         do {
             return try await first(

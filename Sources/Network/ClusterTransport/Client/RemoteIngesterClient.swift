@@ -3,6 +3,7 @@ public import Logging
 internal import MetricsModel
 internal import NIOHPACK
 internal import Synchronization
+internal import Telemetry
 
 /// An ingester in another process.
 ///
@@ -21,6 +22,8 @@ public final class RemoteIngesterClient: IngesterClient {
     private let pushes: PushQueue
     private let logger: Logger
     private let toldMismatch = Mutex(false)
+    /// Whether the server of the current stream knows ``TraceMessage``.
+    private let takesTraces = Atomic(false)
 
     /// - Parameters:
     ///   - identity: The ingester that has to answer; nil for whichever has the address.
@@ -82,7 +85,9 @@ public final class RemoteIngesterClient: IngesterClient {
     public func shutdown() { pushes.stop() }
 
     public func write(_ batch: WriteBatch) async throws -> WriteAnswer {
-        try await pushes.write(batch)
+        try await traced(.calling(.write, at: address)) { span in
+            try await pushes.write(batch, in: span.map { TraceMessage($0.headers) })
+        }
     }
 
     /// Opens the push stream again and again until the client has been stopped.
@@ -104,6 +109,7 @@ public final class RemoteIngesterClient: IngesterClient {
     private func pushThroughOneStream() async -> (opened: Bool, cause: String) {
         // Writes wait for the first attempt, so that it has to fail quickly. Nobody waits for later attempts.
         let isRetry = if case .retrying = pushes.link { true } else { false }
+        takesTraces.store(false, ordering: .relaxed)
         var headers = headers
         if !settings.writesForClients {
             headers.add(name: IngesterMethod.ownWritesHeader, value: "1")
@@ -126,7 +132,12 @@ public final class RemoteIngesterClient: IngesterClient {
     /// Sends writes until no more may be sent on this stream.
     private func send(on call: Call) async {
         do {
-            while let payload = await pushes.nextPayload() { try await call.send(payload) }
+            while let payload = await pushes.nextPayload() {
+                if let trace = payload.trace, takesTraces.load(ordering: .relaxed) {
+                    try await call.send(Payload(bytes: trace))
+                }
+                try await call.send(payload)
+            }
             try await call.endRequest()
         } catch {
             // The receiving task gets the cause.
@@ -137,6 +148,7 @@ public final class RemoteIngesterClient: IngesterClient {
         do {
             let headers = try await call.headers()
             positions?.learn(from: headers)
+            takesTraces.store(headers.contains(name: TraceMessage.header), ordering: .relaxed)
             if let mismatch = ProtocolVersion.mismatch(headers) {
                 report(mismatch)
                 return (false, mismatch)

@@ -1,6 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 internal import NIOHPACK
+internal import Telemetry
 
 /// Passes the calls of clients on to an ingester.
 struct IngesterService: Sendable {
@@ -45,10 +46,13 @@ struct IngesterService: Sendable {
         var start = CallHeaders.answer(custom: ProtocolVersion.headers)
         positions?.tell(in: &start)
         if method == .write {
+            let takesTraces = TraceSpan.isEnabled
+            if takesTraces { start.add(name: TraceMessage.header, value: "1") }
             call.begin(start, isUrgent: true)
             let receiver = PushReceiver(
                 ingester: ingester,
                 isFromClients: !headers.contains(name: IngesterMethod.ownWritesHeader),
+                takesTraces: takesTraces,
                 executors: executors,
                 maximumConcurrentWrites: settings.maximumConcurrentWrites,
                 maximumSize: settings.maximumPendingBytes,
@@ -59,11 +63,12 @@ struct IngesterService: Sendable {
         let message = try await Self.message(of: call, headers)
         if method.readsSamples { try admission?.admit(message.request) }
         call.begin(start, isUrgent: false)
+        let trace = TraceHeaders(headers)
         guard let timeout = CallHeaders.timeout(of: headers) else {
-            return try await read(method, message, call)
+            return try await read(method, message, call, trace)
         }
         try await first(
-            { try await read(method, message, call) },
+            { try await read(method, message, call, trace) },
             {
                 try await Task.sleep(for: timeout)
                 // The client has given up, too (`PROTOCOL-HTTP2`, "Client Cancellation").
@@ -72,10 +77,17 @@ struct IngesterService: Sendable {
         )
     }
 
-    private func read(_ method: IngesterMethod, _ message: SelectMessage, _ call: Call) async throws
-    {
-        try await withTaskExecutorPreference(executors(message.request.tenant)) {
-            try await answer(method, message, call)
+    private func read(
+        _ method: IngesterMethod,
+        _ message: SelectMessage,
+        _ call: Call,
+        _ trace: TraceHeaders
+    ) async throws {
+        let tenant = message.request.tenant
+        try await traced(.call(method.spanName, of: tenant.name, headers: trace)) { _ in
+            try await withTaskExecutorPreference(executors(tenant)) {
+                try await answer(method, message, call)
+            }
         }
     }
 

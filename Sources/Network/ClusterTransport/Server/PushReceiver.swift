@@ -1,11 +1,14 @@
 internal import ClusterInterface
 internal import MetricsModel
+internal import Telemetry
 
 /// The server side of one push stream.
 struct PushReceiver: Sendable {
     let ingester: any IngesterClient
     /// Whether the samples of the stream come from clients.
     let isFromClients: Bool
+    /// Whether the client was told that it may send ``TraceMessage``.
+    let takesTraces: Bool
     /// Where the batches of a tenant are stored.
     let executors: @Sendable (TenantID) -> (any TaskExecutor)?
     /// Maximum number of batches of this stream that are processed at the same time; no more are read meanwhile.
@@ -33,7 +36,12 @@ struct PushReceiver: Sendable {
     private func answer(_ call: Call) async throws {
         try await withThrowingTaskGroup(of: Int.self) { group in
             var (running, runningSize) = (0, 0)
+            var nextTrace = TraceHeaders()
             while let payload = try await call.message() {
+                if takesTraces, payload.kind == TraceMessage.kind {
+                    nextTrace = try Self.message(TraceMessage.self, in: payload).headers
+                    continue
+                }
                 let size = payload.size
                 while running == maximumConcurrentWrites || runningSize + size > maximumSize,
                     let ended = try await group.next()
@@ -41,11 +49,13 @@ struct PushReceiver: Sendable {
                     running -= 1
                     runningSize -= ended
                 }
-                let message = try Self.message(in: payload)
+                let message = try Self.message(PushMessage.self, in: payload)
+                let trace = nextTrace
+                nextTrace = TraceHeaders()
                 running += 1
                 runningSize += size
                 group.addTask(executorPreference: executors(message.batch.tenant)) {
-                    try await call.send(Payload(await reply(to: message)))
+                    try await call.send(Payload(await reply(to: message, in: trace)))
                     return size
                 }
             }
@@ -53,20 +63,29 @@ struct PushReceiver: Sendable {
         }
     }
 
-    private func reply(to message: PushMessage) async -> PushReply {
+    private func reply(to message: PushMessage, in trace: TraceHeaders) async -> PushReply {
         var batch = message.batch
         batch.isFromClient = isFromClients
         do {
-            return .answer(sequence: message.sequence, try await ingester.write(batch))
+            let span = TraceSpan.call(
+                IngesterMethod.write.spanName,
+                of: batch.tenant.name,
+                headers: trace
+            )
+            let answer = try await traced(span) { _ in try await ingester.write(batch) }
+            return .answer(sequence: message.sequence, answer)
         } catch {
             return .failure(sequence: message.sequence, RemoteFailure(error))
         }
     }
 
     /// - Throws: If the message is invalid; later messages of the stream are then not trusted either.
-    private static func message(in payload: Payload) throws -> PushMessage {
+    private static func message<Message: WireMessage>(
+        _ type: Message.Type,
+        in payload: Payload
+    ) throws -> Message {
         do throws(WireError) {
-            return try payload.decode(PushMessage.self)
+            return try payload.decode(type)
         } catch {
             let code: CallError.Code = error.isOfOtherVersion ? .unimplemented : .invalidArgument
             throw CallError(code, error.description)

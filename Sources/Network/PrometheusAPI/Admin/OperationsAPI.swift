@@ -17,6 +17,8 @@ public struct OperationsAPI: Sendable {
     public struct Sources: Sendable {
         /// The metrics of the process in the text format of Prometheus.
         public var metrics: @Sendable () -> String
+        /// The same in OpenMetrics, with exemplars; nil if the process has none.
+        package var openMetrics: (@Sendable () -> String)?
         /// Whether the process can do its job; if not, the body has a line for each reason.
         public var readiness: @Sendable () -> (isReady: Bool, body: String)
         /// The configuration as YAML, with masked secrets.
@@ -66,16 +68,18 @@ public struct OperationsAPI: Sendable {
                 "Tells that the process runs.",
                 [200: "`live`"]
             ) { _ in .text("live\n") },
-            route(
+            Route(
+                [.get],
                 ["/metrics"],
                 for: .operators,
                 // A Prometheus that scrapes should not be able to change anything.
                 scope: .read,
                 "Shows the metrics of the process.",
-                [200: "the text format of Prometheus"]
-            ) { _ in
-                .text(sources.metrics(), contentType: "text/plain; version=0.0.4; charset=utf-8")
-            },
+                answers: [
+                    200:
+                        "the text format of Prometheus; with tracing, OpenMetrics with exemplars if `Accept` prefers it"
+                ]
+            ) { request, _ in metrics(accepting: request.headers[values: .accept]) },
             route(
                 ["/config"],
                 for: .operators,
@@ -107,6 +111,17 @@ public struct OperationsAPI: Sendable {
                 .yaml(sources.overrides(try Self.shown($0), try Self.wantsNamesOfCortex($0)))
             },
         ]
+    }
+
+    private func metrics(accepting fields: [String]) -> Response {
+        // A client that prefers protobuf gets the text that it likes best.
+        let types: [Substring] = fields.joined(separator: ",").split(separator: ",")
+        let texts = types.filter { !$0.contains("protobuf") }
+        let format = ExpositionFormat(accept: texts.map(String.init))
+        guard let openMetrics = sources.openMetrics, format.kind == .openMetrics else {
+            return .text(sources.metrics(), contentType: "text/plain; version=0.0.4; charset=utf-8")
+        }
+        return .text(openMetrics(), contentType: format.contentType)
     }
 
     private static func shown(_ parameters: FormParameters) throws(APIError) -> ShownValues {

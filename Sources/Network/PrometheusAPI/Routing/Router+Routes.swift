@@ -2,6 +2,7 @@ internal import AccessControl
 internal import HTTPTypes
 internal import Hummingbird
 internal import Logging
+internal import Telemetry
 
 extension Router where Context == APIContext {
     /// Makes a router that answers 405 if a path does not take the method of a request.
@@ -12,6 +13,7 @@ extension Router where Context == APIContext {
     ///   - ignoredTenants: Notes tenants that requests name in vain; nil if nobody wants to know.
     ///   - allowsFederation: Whether a request may read the data of several tenants.
     ///   - hasTLS: Whether connections have TLS.
+    ///   - tracer: Samples the requests of tenants; nil if tracing is off.
     ///   - logger: Gets a line for each change that an operator makes.
     convenience init(
         _ routes: [Route],
@@ -21,6 +23,7 @@ extension Router where Context == APIContext {
         ignoredTenants: IgnoredTenants? = nil,
         allowsFederation: Bool = true,
         hasTLS: Bool = false,
+        tracer: ProcessTracer? = nil,
         logger: Logger
     ) {
         self.init(context: APIContext.self, options: .autoGenerateHeadEndpoints)
@@ -47,6 +50,9 @@ extension Router where Context == APIContext {
                     )
                 )
                 .add(middleware: AuditMiddleware(route: route, logger: logger))
+            if let tracer, route.access.isForTenants {
+                group.add(middleware: TraceMiddleware(tracer: tracer, route: route))
+            }
             for path in route.servedPaths {
                 for method in route.methods {
                     group.on(RouterPath(path), method: method, use: route.handler)

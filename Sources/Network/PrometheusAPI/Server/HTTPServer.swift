@@ -6,6 +6,7 @@ public import Logging
 public import NIOCore
 public import ServiceLifecycle
 internal import Synchronization
+package import Telemetry
 
 /// The HTTP server of a process.
 public final class HTTPServer: Service {
@@ -27,6 +28,8 @@ public final class HTTPServer: Service {
         public var rules: RulesAPI?
         public var ruleConfiguration: RuleConfigurationAPI?
         public var web: WebAPI?
+        /// Samples the requests of tenants; nil if tracing is off.
+        package var tracer: ProcessTracer?
 
         public init(operations: OperationsAPI) { self.operations = operations }
     }
@@ -120,6 +123,7 @@ public final class HTTPServer: Service {
                 ignoredTenants: ignoredTenants,
                 allowsFederation: allowsFederation,
                 hasTLS: protect != nil,
+                tracer: parts.tracer,
                 logger: logger
             ),
             server: .negotiating(protect: protect, http1: Self.connections, isStopping: isStopping),

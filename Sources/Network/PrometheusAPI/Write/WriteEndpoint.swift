@@ -6,6 +6,7 @@ internal import MetricsModel
 internal import NIOCore
 internal import RemoteWrite
 internal import Scheduling
+internal import Telemetry
 
 /// The way in for writes over HTTP, whatever their format: admission, receiving, decompression and storing.
 ///
@@ -47,17 +48,23 @@ public struct WriteEndpoint: Sendable {
         defer { distributor.leave(tenant) }
         let share = ReceivedBytes(receiving, of: tenant, weight: limits.tenantWeight)
         defer { share.giveBack() }
-        let body = try await body(of: request, from: tenant, share)
+        let body = try await traced("receive") { span in
+            let body = try await self.body(of: request, from: tenant, share)
+            span?.set("http.request.body.size", body.readableBytes)
+            return body
+        }
         return try await distributor.inTurn(of: tenant, size: body.readableBytes) {
             () async throws(PushError) in
-            let write = try body.withUnsafeReadableBytes { bytes throws(PushError) in
-                try distributor.prepare(
-                    bytes,
-                    by: reader,
-                    tenant: tenant,
-                    now: now(),
-                    limits: limits
-                )
+            let write = try tracedSync(.step("decode and check")) { _ throws(PushError) in
+                try body.withUnsafeReadableBytes { bytes throws(PushError) in
+                    try distributor.prepare(
+                        bytes,
+                        by: reader,
+                        tenant: tenant,
+                        now: now(),
+                        limits: limits
+                    )
+                }
             }
             return try await distributor.send(write)
         }

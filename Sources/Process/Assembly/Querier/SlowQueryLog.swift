@@ -1,5 +1,6 @@
 internal import Logging
 internal import Querying
+internal import Telemetry
 
 /// Logs queries that took long, with what took the time.
 struct SlowQueryLog {
@@ -34,6 +35,7 @@ struct SlowQueryLog {
         for (name, value) in subject.origin.fields {
             metadata[name] = "\(value)"
         }
+        if let trace = TraceID.current { metadata["trace_id"] = "\(trace)" }
         logger.info("slow query", metadata: metadata)
     }
 }

@@ -12,7 +12,8 @@ package enum Configuration {
     ///
     /// - Parameters:
     ///   - arguments: The arguments after the program's name and its subcommand.
-    ///   - environment: Of variables that do not start with `ENGRAM_`, only that of Kubernetes' API server counts.
+    ///   - environment: Of variables that do not start with `ENGRAM_`, only OpenTelemetry's and that of Kubernetes' API
+    ///     server count.
     ///   - host: For defaults that depend on the machine.
     /// - Throws: The mistakes, with the status to exit with.
     package static func load(
@@ -65,6 +66,8 @@ package enum Configuration {
         )
         take(ConfigurationKey.all.filter { $0.section != ProcessResources.keys[0].section })
         try findings.check()
+        let variables = OpenTelemetryVariables(environment, reading.settings, reading.sources)
+        (reading.settings, reading.sources) = (variables.settings, variables.sources)
         try reading.fillDerivedDefaults(host)
         try Contradictions.check(
             executable: executable,
@@ -83,7 +86,7 @@ package enum Configuration {
             sources: reading.sources,
             action: .run,
             overrides: overrides,
-            warnings: findings.warnings + overrides.warnings
+            warnings: findings.warnings + overrides.warnings + variables.warnings
                 + reading.settings.accessWarnings(sources: reading.sources)
         )
         guard flags.wantsCheck else { return loaded }

@@ -6,6 +6,7 @@ package import ConfigurationText
 internal import Distribution
 internal import Limits
 internal import Machine
+internal import TraceSending
 
 /// One key of the configuration: its names, its type and the property that holds its value.
 ///
@@ -26,10 +27,13 @@ package struct ConfigurationKey: Sendable {
     package let holdsSecret: Bool
     let property: PropertyText<ServiceSettings>
     private let describedDefault: String?
+    private let masking: (@Sendable (String) -> String)?
 
     /// Binds a name to a property of the settings.
     ///
-    /// - Parameter default: Describes a default that is not a fixed value, such as the host name.
+    /// - Parameters:
+    ///   - default: Describes a default that is not a fixed value, such as the host name.
+    ///   - masking: Hides the secrets of a value that has more of them than the password of a URL.
     init<Value>(
         _ name: String,
         _ path: any WritableKeyPath<ServiceSettings, Value> & Sendable,
@@ -37,6 +41,7 @@ package struct ConfigurationKey: Sendable {
         for executables: [Executable] = Executable.allCases,
         default describedDefault: String? = nil,
         holdsSecret: Bool = false,
+        masking: (@Sendable (String) -> String)? = nil,
         _ documentation: String
     ) {
         self.init(
@@ -44,7 +49,8 @@ package struct ConfigurationKey: Sendable {
             PropertyText(path, type),
             for: executables,
             default: describedDefault,
-            holdsSecret: holdsSecret,
+            holdsSecret: holdsSecret || masking != nil,
+            masking: masking,
             documentation
         )
     }
@@ -65,6 +71,7 @@ package struct ConfigurationKey: Sendable {
         for executables: [Executable],
         default describedDefault: String? = nil,
         holdsSecret: Bool = false,
+        masking: (@Sendable (String) -> String)? = nil,
         _ documentation: String
     ) {
         let components = name.split(separator: ".").map(String.init)
@@ -77,6 +84,7 @@ package struct ConfigurationKey: Sendable {
         self.executables = executables
         self.documentation = documentation
         self.holdsSecret = holdsSecret
+        self.masking = masking
         self.property = property
         self.describedDefault = describedDefault
     }
@@ -89,7 +97,7 @@ package struct ConfigurationKey: Sendable {
         + HATrackerSettings.keys + IngesterSettings.keys + QuerierSettings.keys
         + CompactionSettings.keys + LimitKey.all.map(ConfigurationKey.init)
         + OverridesSettings.keys + RulesSettings.keys + UISettings.keys
-        + TelemetrySettings.keys
+        + TelemetrySettings.keys + TracingSettings.keys
 
     /// The keys one executable has.
     static func all(for executable: Executable) -> [ConfigurationKey] {
@@ -114,7 +122,9 @@ package struct ConfigurationKey: Sendable {
     }
 
     /// A value of this key as it may be shown.
-    func shown(_ value: String) -> String { holdsSecret ? StoreURL.masked(value) : value }
+    func shown(_ value: String) -> String {
+        masking?(value) ?? (holdsSecret ? StoreURL.masked(value) : value)
+    }
 
     /// The parts of the name, as the configuration sources have them.
     var components: [String] { name.split(separator: ".").map(String.init) }

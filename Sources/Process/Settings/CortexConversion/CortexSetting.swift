@@ -249,7 +249,7 @@ struct CortexSetting: Sendable {
         "set `https_proxy` or `http_proxy` in the environment": alertmanagerClients("proxy_url"),
         "there is no Alertmanager; run that of Prometheus":
             "alertmanager alertmanager_storage configs configdb",
-        "there is no tracing": "tracing",
+        "set `tracing.endpoint`, or OpenTelemetry's variables": "tracing",
         "no statistics are sent anywhere": "usage_stats",
     ]
 

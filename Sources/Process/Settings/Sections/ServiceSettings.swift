@@ -6,6 +6,7 @@ package import ConfigurationText
 package import Limits
 package import Ruling
 internal import Telemetry
+package import TraceSending
 
 /// Everything that a process is configured with, read and checked once at start.
 ///
@@ -26,6 +27,7 @@ package struct ServiceSettings: Sendable {
     package var alerts = AlertSettings()
     package var ui = UISettings()
     package var telemetry = TelemetrySettings()
+    package var tracing = TracingSettings()
     /// Whether the process runs in a pod of Kubernetes.
     package private(set) var isInPod = false
 

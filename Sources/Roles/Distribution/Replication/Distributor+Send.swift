@@ -1,6 +1,7 @@
 internal import ClusterInterface
 internal import HashRing
 internal import MetricsModel
+internal import Telemetry
 
 extension Distributor {
     /// Replicates a prepared request, and returns as soon as its outcome is certain.
@@ -13,7 +14,13 @@ extension Distributor {
         case .unsettled(let unsettled): return try await sendSettled(unsettled)
         }
         do throws(PushError) {
-            let outcome = try await replicate(write)
+            let outcome = try await traced("replicate") { span async throws(PushError) in
+                span?.set("engram.series", write.rowCount)
+                span?.set("engram.samples", write.received)
+                let outcome = try await replicate(write)
+                if let message = outcome.message { span?.set("engram.refused", message) }
+                return outcome
+            }
             if let claim = write.claim { tracker?.noteStored(claim) }
             metrics.count(outcome, of: write)
             for (reason, count) in outcome.refused where !reason.isIntended {

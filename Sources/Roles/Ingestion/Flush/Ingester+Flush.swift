@@ -4,6 +4,7 @@ internal import CoreMetrics
 internal import HeadStorage
 public import MetricsModel
 internal import Synchronization
+internal import Telemetry
 internal import WriteAheadLog
 
 /// The result of a flush.
@@ -14,6 +15,8 @@ public struct FlushReport: Sendable, Equatable {
     ///
     /// Their samples stay in memory and in the log.
     public var failures: [(tenant: TenantID, cause: String)] = []
+    /// The last span, which is that of the largest tenant; the duration of the flush has it as its exemplar.
+    var span: TraceSpan?
 
     /// Adds the result of another flush.
     mutating func add(_ other: FlushReport) {
@@ -80,7 +83,9 @@ extension Ingester {
             }
             // While the log is being read, it is not known which segments are needed.
             if life.takesReads { await trimLog() }
-            if report.blocks > 0 { metrics.countFlush(lasting: ContinuousClock.now - began) }
+            if report.blocks > 0 {
+                within(report.span) { metrics.countFlush(lasting: ContinuousClock.now - began) }
+            }
             return report
         }
     }
@@ -224,6 +229,21 @@ extension Ingester {
         _ part: Part,
         report: inout FlushReport
     ) async throws {
+        try await traced(.job("flush", of: tenant.tenant.name, isRare: true)) { span in
+            let before = report
+            try await publishWindows(cut, of: tenant, part, report: &report)
+            span?.set("engram.blocks", report.blocks - before.blocks)
+            span?.set("engram.samples", report.samples - before.samples)
+            if report.blocks > before.blocks { report.span = span }
+        }
+    }
+
+    private func publishWindows(
+        _ cut: UInt64,
+        of tenant: TenantHead,
+        _ part: Part,
+        report: inout FlushReport
+    ) async throws {
         // From the newest to the oldest, as ``Head/readCutSeries(_:window:slice:)`` wants it.
         for window in tenant.state.withLock({ $0.head.cutWindows(cut) }).reversed() {
             let isStored: @Sendable (Fingerprint) -> Bool
@@ -281,7 +301,11 @@ extension Ingester {
                 return (try writer.finishBlock(), writer, next)
             }
             guard let block else { continue }
-            try await publish(block)
+            try await traced("store block") { span in
+                span?.set("engram.block", "\(block.record.id)")
+                span?.set("engram.bytes", block.record.size)
+                try await publish(block)
+            }
             metrics.blocksFlushed.increment()
             report.blocks += 1
             report.samples += block.record.sampleCount

@@ -2,6 +2,7 @@ public import ClusterInterface
 internal import HeadStorage
 public import MetricsModel
 internal import Synchronization
+internal import Telemetry
 
 extension Ingester {
     public func select(_ request: SelectRequest) async throws -> [SelectedSeries] {
@@ -187,6 +188,17 @@ extension TenantHead {
         _ settings: IngestionSettings,
         _ slice: @escaping @Sendable (borrowing Head, inout SeriesSearch, _ limit: Int) -> [Found],
         finishPart: @escaping @Sendable ([Found]) -> [Found] = { $0 }
+    ) async throws -> [Found] {
+        try await traced("search head") { _ in
+            try await collectParts(request, settings, slice, finishPart)
+        }
+    }
+
+    private func collectParts<Found: Sendable>(
+        _ request: SelectRequest,
+        _ settings: IngestionSettings,
+        _ slice: @escaping @Sendable (borrowing Head, inout SeriesSearch, _ limit: Int) -> [Found],
+        _ finishPart: @escaping @Sendable ([Found]) -> [Found]
     ) async throws -> [Found] {
         while true {
             let search = state.withReadLock { $0.head.search(request.matchers, request.range) }

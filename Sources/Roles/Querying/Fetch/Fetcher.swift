@@ -3,6 +3,7 @@ internal import ClusterInterface
 internal import Machine
 internal import MetricsModel
 internal import PromQL
+internal import Telemetry
 
 /// Fetches one tenant's series from ingesters and blocks.
 ///
@@ -74,9 +75,15 @@ struct Fetcher: Sendable {
         check: @escaping @Sendable () throws -> Void
     ) async throws -> FetchedSeries {
         let known = try await deletions(request)
-        let recent = try await recent(request, memory)
+        let recent = try await traced("read ingesters") { _ in
+            try await self.recent(request, memory)
+        }
         try check()
-        let stored = try await blocks.select(request, memory: memory, check: check)
+        let stored = try await traced("read blocks") { span in
+            let stored = try await blocks.select(request, memory: memory, check: check)
+            span?.set("engram.blocks", stored.count)
+            return stored
+        }
         let rules = try await rules(request, known, stored.map(\.block))
         return FetchedSeries(
             stored: stored,

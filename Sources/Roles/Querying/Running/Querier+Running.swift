@@ -3,6 +3,7 @@ internal import CoreMetrics
 public import MetricsModel
 internal import PromQL
 internal import Scheduling
+internal import Telemetry
 
 /// The requests that run, wait or have ended.
 extension Querier {
@@ -72,6 +73,18 @@ extension Querier {
         _ timeout: Int64? = nil,
         _ body: @escaping @Sendable (RunningQuery) async throws -> Value
     ) async throws -> Value {
+        try await traced("query") { span in
+            span?.describe(subject)
+            return try await timed(subject, timeout, in: span, body)
+        }
+    }
+
+    private func timed<Value: Sendable>(
+        _ subject: QuerySubject,
+        _ timeout: Int64?,
+        in span: TraceSpan?,
+        _ body: @escaping @Sendable (RunningQuery) async throws -> Value
+    ) async throws -> Value {
         try checkMayRead(subject.tenants)
         let limit = min(timeout ?? settings.timeout, settings.timeout)
         // The time limit includes waiting for the concurrency limit.
@@ -115,7 +128,10 @@ extension Querier {
         let watched = deadlines.add(deadline) { task.cancel() }
         defer {
             deadlines.remove(watched)
-            if let finished = register.finish(id) { settings.onFinished(finished) }
+            if let finished = register.finish(id) {
+                span?.describe(finished)
+                settings.onFinished(finished)
+            }
         }
         return try await metrics.measure(subject.measured) {
             try await withTaskCancellationHandler {

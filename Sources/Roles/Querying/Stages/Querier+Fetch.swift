@@ -2,6 +2,7 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
 internal import Scheduling
+internal import Telemetry
 
 /// The fourth stage: the series of all selectors are fetched from ingesters and blocks.
 extension Querier {
@@ -27,7 +28,8 @@ extension Querier {
             sampleCount: running.samples,
             request.tenants
         )
-        var result = try await evaluate(query, sources, memory)
+        var result = try await traced("evaluate") { _ in try await evaluate(query, sources, memory)
+        }
         result.warnings = notes.all + (partial?.warnings ?? []) + result.warnings
         result.trace?.tree.estimates = estimates
         if request.isTraced {
@@ -94,9 +96,25 @@ extension Querier {
         }
     }
 
-    /// Fetches the series of one selector; a traced query records what is read of them.
+    /// Fetches the series of one selector.
     func fetch(
         _ selector: PlannedSelector,
+        _ request: QueryRequest,
+        _ fetcher: Fetcher,
+        _ memory: MemoryAccount,
+        _ check: @escaping @Sendable () throws -> Void
+    ) async throws -> any SizedSource {
+        try await traced("fetch") { span in
+            span?.set("engram.selector", selector.matchers.selectorText)
+            let source = try await self.source(of: selector, request, fetcher, memory, check)
+            span?.set("engram.series", source.seriesCount)
+            return source
+        }
+    }
+
+    /// A query that explains itself records what is read of the series.
+    private func source(
+        of selector: PlannedSelector,
         _ request: QueryRequest,
         _ fetcher: Fetcher,
         _ memory: MemoryAccount,

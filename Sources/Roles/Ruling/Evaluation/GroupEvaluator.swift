@@ -1,6 +1,7 @@
 public import ClusterInterface
 public import MetricsModel
 internal import PromQL
+internal import Telemetry
 
 /// Evaluates rule groups: queries, writes the results, and says which alerts are to be sent.
 public struct GroupEvaluator: Sendable {
@@ -78,7 +79,11 @@ public struct GroupEvaluator: Sendable {
                 slot: slot,
                 sampleTime: slot - offset
             )
-            try await evaluation.run(&state.rules[index])
+            try await traced("evaluate rule") { span async throws(EvaluationPostponed) in
+                span?.set("engram.rule.name", rule.name)
+                try await evaluation.run(&state.rules[index])
+                if state.rules[index].health == .failed { span?.fail(state.rules[index].lastError) }
+            }
             excess += LargeTexts.excess(of: rule, state.rules[index])
             // Without a result, the ruler repeats the alerts; see ``AlertReminder``.
             guard rule.kind == .alerting, !state.rules[index].isQueryFailed else { continue }

@@ -4,6 +4,7 @@ internal import Logging
 internal import MetricsModel
 internal import ServiceLifecycle
 internal import Synchronization
+internal import Telemetry
 
 extension Ruler {
     /// How long evaluations may go on when the process stops; the next process repeats those that take longer.
@@ -46,7 +47,16 @@ extension Ruler {
                 guard await save(state, of: due.key, due.partition) != .lost else { return }
             }
             do {
-                state = try await evaluate(due, at: slot, from: state, now: now)
+                let span = TraceSpan.job(
+                    "evaluate rule group",
+                    of: due.key.tenant.name,
+                    isRare: false
+                )
+                span?.set("engram.rule.namespace", due.key.namespace)
+                span?.set("engram.rule.group", due.key.name)
+                state = try await traced(span) { _ in
+                    try await evaluate(due, at: slot, from: state, now: now)
+                }
             } catch {
                 return await postpone(due, from: state, error, hasIngesters: true, at: now)
             }

@@ -1,4 +1,5 @@
 import CoreMetrics
+import Machine
 import Synchronization
 
 /// A histogram with fixed buckets.
@@ -9,6 +10,8 @@ final class HistogramSeries: MetricSeriesStorage, RecorderHandler, TimerHandler 
         /// Observations per bucket, not cumulative; the last one is above every bound.
         var counts: [Int64]
         var sum = 0.0
+        /// The last traced observation of each bucket that has one.
+        var exemplars: [Int: MetricFamily.TracedValue] = [:]
     }
 
     private let bounds: [Double]
@@ -26,7 +29,11 @@ final class HistogramSeries: MetricSeriesStorage, RecorderHandler, TimerHandler 
     func record(_ value: Double) {
         guard !value.isNaN else { return }
         let bucket = bounds.firstIndex { value <= $0 } ?? bounds.count
+        let exemplar = TraceID.current.map {
+            MetricFamily.TracedValue(trace: $0, value: value, time: SystemClock.now())
+        }
         state.withLock { state in
+            if let exemplar { state.exemplars[bucket] = exemplar }
             state.counts[bucket] += 1
             state.sum += value
         }
@@ -46,7 +53,8 @@ final class HistogramSeries: MetricSeriesStorage, RecorderHandler, TimerHandler 
                 MetricFamily.Series(
                     suffix: "_bucket",
                     labels: labels + [MetricLabel("le", bound)],
-                    value: .integer(total)
+                    value: .integer(total),
+                    exemplar: now.exemplars[index]
                 )
             )
         }

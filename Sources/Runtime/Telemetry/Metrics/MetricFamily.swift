@@ -22,6 +22,14 @@ package struct MetricFamily: Sendable, Equatable {
         }
     }
 
+    /// An observation that was made within a trace.
+    package struct TracedValue: Sendable, Equatable {
+        package let trace: TraceID
+        package let value: Double
+        /// Milliseconds since the Unix epoch.
+        package let time: Int64
+    }
+
     /// One line of the exposition.
     package struct Series: Sendable, Equatable {
         /// Empty, or `_bucket`, `_sum`, `_count` of a histogram.
@@ -29,8 +37,16 @@ package struct MetricFamily: Sendable, Equatable {
         /// Sorted by name, names distinct.
         package var labels: [MetricLabel]
         package var value: Value
+        /// Only for a bucket of a histogram.
+        package var exemplar: TracedValue?
 
-        package init(suffix: String = "", labels: [MetricLabel] = [], value: Value) {
+        package init(
+            suffix: String = "",
+            labels: [MetricLabel] = [],
+            value: Value,
+            exemplar: TracedValue? = nil
+        ) {
+            self.exemplar = exemplar
             self.suffix = suffix
             self.labels = labels
             self.value = value

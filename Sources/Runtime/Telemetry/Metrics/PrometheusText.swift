@@ -11,16 +11,14 @@ package enum PrometheusText {
                 text += "# HELP \(family.name) \(escaped(family.help, quotes: false))\n"
             }
             text += "# TYPE \(family.name) \(family.kind.rawValue)\n"
-            for series in family.series {
-                text += family.name
-                text += series.suffix
-                text += labels(series.labels)
-                text += " "
-                text += number(series.value)
-                text += "\n"
-            }
+            for series in family.series { text += line(series, of: family) + "\n" }
         }
         return text
+    }
+
+    /// Name, labels and value, without a newline.
+    static func line(_ series: MetricFamily.Series, of family: MetricFamily) -> String {
+        "\(family.name)\(series.suffix)\(labels(series.labels)) \(number(series.value))"
     }
 
     /// A value as the format writes it.
@@ -45,7 +43,7 @@ package enum PrometheusText {
         return "{" + pairs.joined(separator: ",") + "}"
     }
 
-    private static func escaped(_ text: String, quotes: Bool) -> String {
+    static func escaped(_ text: String, quotes: Bool) -> String {
         guard text.utf8.contains(where: { $0 == 0x5C || $0 == 0x0A || $0 == 0x22 }) else {
             return text
         }

@@ -1,4 +1,5 @@
 import Synchronization
+import Telemetry
 
 /// Runs blocking calls on a few threads, each with its own worker, such as a connection.
 ///
@@ -59,19 +60,18 @@ public final class BlockingPool<Worker>: Sendable {
         _ work: @escaping @Sendable (Worker) throws -> Value,
         _ id: UInt64
     ) async throws -> Value {
-        try await withCheckedThrowingContinuation { continuation in
-            let job = WorkQueue<Worker>.Job(
-                prepare: prepare,
-                run: { worker in
-                    do {
-                        continuation.resume(returning: try work(worker))
-                    } catch {
-                        continuation.resume(throwing: error)
-                    }
-                },
-                fail: { continuation.resume(throwing: $0) }
-            )
-            queue.handIn(job, for: id)
+        // The span begins with the wait for a connection.
+        try await traced("store") { span in
+            try await withCheckedThrowingContinuation { continuation in
+                let job = WorkQueue<Worker>.Job(
+                    prepare: prepare,
+                    run: { worker in
+                        continuation.resume(with: within(span) { Result { try work(worker) } })
+                    },
+                    fail: { continuation.resume(throwing: $0) }
+                )
+                queue.handIn(job, for: id)
+            }
         }
     }
 

@@ -1,0 +1,58 @@
+internal import Foundation
+
+/// A header or an attribute in the settings.
+package struct NamedText: Sendable, Equatable {
+    package var name: String
+    package var value: String
+
+    /// Most bytes of a list.
+    private static let maximumSize = 16 << 10
+    private static let nameMarks = "!#$%&'*+-.^_`|~/".utf8
+
+    package init(_ name: String, _ value: String) {
+        self.name = name
+        self.value = value
+    }
+
+    /// Reads `name=value,name=value` with percent-encoded values, as OpenTelemetry's variables have it.
+    package static func list(_ text: String) -> [NamedText]? {
+        guard text.utf8.count <= maximumSize else { return nil }
+        var list: [NamedText] = []
+        for item in text.split(separator: ",") where !item.allSatisfy(\.isWhitespace) {
+            let parts = item.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+                .map { $0.trimmingCharacters(in: .whitespacesAndNewlines) }
+            guard parts.count == 2, isName(parts[0]), let value = parts[1].removingPercentEncoding
+            else { return nil }
+            list.append(NamedText(parts[0], value))
+        }
+        return list
+    }
+
+    /// As ``list(_:)`` reads it.
+    package var text: String {
+        name + "=" + value.replacing("%", with: "%25").replacing(",", with: "%2C")
+    }
+
+    /// Whether HTTP allows it as a header; the client's error for another would show the value.
+    package var isHeader: Bool {
+        !name.contains("/") && value.utf8.allSatisfy { $0 >= 0x20 && $0 < 0x7F }
+    }
+
+    /// A list with `***` for its values, even if it is not valid.
+    package static func masked(_ text: String) -> String {
+        text.split(separator: ",").map { item in
+            let name = String(item.prefix { $0 != "=" })
+            return isName(name) && !item.hasSuffix("=") && name != item
+                ? name + "=***" : "header=***"
+        }.joined(separator: ",")
+    }
+
+    private static func isName(_ text: String) -> Bool {
+        !text.isEmpty
+            && text.utf8.allSatisfy { byte in
+                let character = Character(Unicode.Scalar(byte))
+                return byte < 0x80 && (character.isLetter || character.isNumber)
+                    || nameMarks.contains(byte)
+            }
+    }
+}

@@ -1,0 +1,69 @@
+internal import AsyncHTTPClient
+internal import NIOCore
+internal import NIOHTTP1
+internal import QueryClient
+internal import Telemetry
+
+/// Posts batches of spans to their receiver.
+struct SpanTransport: Sendable {
+    /// The receiver has answered with an error.
+    struct Refusal: Error, CustomStringConvertible {
+        let status: UInt
+
+        /// Whether the same request may succeed later (OTLP, "Retryable Response Codes").
+        var isTemporary: Bool { [429, 502, 503, 504].contains(status) }
+
+        var description: String {
+            let hint =
+                [404, 415].contains(status) ? "; check tracing.endpoint and tracing.format" : ""
+            return "the receiver answered with status \(status)" + hint
+        }
+    }
+
+    let endpoint: TraceEndpoint
+    let settings: TracingSettings
+    /// What all spans say about their process.
+    let resource: [NamedText]
+
+    /// Bytes of a response that are read.
+    private static let maximumResponseSize = 64 << 10
+
+    func withClient(_ body: (OutgoingRequests.Client) async -> Void) async {
+        let requests = OutgoingRequests(silenceLimit: settings.timeout, timeLimit: settings.timeout)
+        // Only closing the connections can fail.
+        try? await requests.withClient(for: endpoint.url(for: settings.format), body)
+    }
+
+    /// - Returns: The number of spans that the receiver has rejected while it took the request.
+    func send(_ spans: [FinishedSpan], with client: OutgoingRequests.Client) async throws -> Int {
+        let format = settings.format
+        return try await client.send(request(spans)) { response in
+            let body = try? await response.body.collect(upTo: Self.maximumResponseSize)
+            let status = response.status.code
+            guard (200..<300).contains(status) else { throw Refusal(status: status) }
+            guard format == .otlp, let body else { return 0 }
+            return min(spans.count, OTLPMessages.rejectedCount(in: Array(body.readableBytesView)))
+        }
+    }
+
+    private func request(_ spans: [FinishedSpan]) -> HTTPClientRequest {
+        var request = HTTPClientRequest(url: endpoint.url(for: settings.format))
+        request.method = .POST
+        if let user = endpoint.user {
+            request.setBasicAuth(username: user, password: endpoint.password ?? "")
+        }
+        for header in settings.headers {
+            request.headers.replaceOrAdd(name: header.name, value: header.value)
+        }
+        request.headers.replaceOrAdd(name: "content-type", value: settings.format.contentType)
+        // A sidecar would otherwise trace the sending of traces.
+        request.headers.replaceOrAdd(name: "b3", value: "0")
+        let body =
+            switch settings.format {
+            case .otlp: OTLPMessages.request(spans, of: resource)
+            case .zipkin: ZipkinJSON.request(spans, of: resource)
+            }
+        request.body = .bytes(ByteBuffer(bytes: body))
+        return request
+    }
+}

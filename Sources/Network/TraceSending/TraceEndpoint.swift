@@ -1,0 +1,40 @@
+internal import ConfigurationText
+internal import Foundation
+
+/// Where spans are sent to: `https://USER:PASSWORD@HOST:PORT/PATH`.
+package struct TraceEndpoint: Sendable, Equatable {
+    /// As it was written.
+    package let text: String
+    /// Only scheme, host and port, for the log.
+    package let origin: String
+    let user: String?
+    let password: String?
+    /// Both are percent-encoded; the parameters begin with `?`.
+    private let path: String
+    private let parameters: String
+
+    /// Reads a URL of http or https; nil for anything else.
+    package init?(_ text: String) {
+        guard let parts = URLComponents(string: text, encodingInvalidCharacters: false),
+            let scheme = parts.scheme?.lowercased(), ["http", "https"].contains(scheme),
+            let host = parts.encodedHost, !host.isEmpty, parts.fragment == nil,
+            parts.port.map({ 1...65_535 ~= $0 }) ?? true
+        else { return nil }
+        self.text = text
+        origin = "\(scheme)://\(host)" + (parts.port.map { ":\($0)" } ?? "")
+        (user, password) = (parts.user, parts.password)
+        path = parts.percentEncodedPath
+        parameters = parts.percentEncodedQuery.map { "?" + $0 } ?? ""
+    }
+
+    /// The URL of requests, without the user; one without a path gets the usual one of the format.
+    package func url(for format: TraceFormat) -> String {
+        origin + (path.isEmpty ? format.path : path) + parameters
+    }
+
+    /// A URL without its password and its parameters, even if it is not valid.
+    package static func masked(_ text: String) -> String {
+        let text = text.contains("://") || !text.contains("@") ? StoreURL.masked(text) : "***"
+        return text.firstIndex(of: "?").map { text[...$0] + "***" } ?? text
+    }
+}

@@ -1,0 +1,30 @@
+package import Telemetry
+
+/// Which traces a process records, and where it sends them.
+package struct TracingSettings: Sendable, Equatable {
+    /// nil turns tracing off.
+    package var endpoint: TraceEndpoint?
+    package var format = TraceFormat.otlp
+    /// Headers of each request to the receiver.
+    package var headers: [NamedText] = []
+    /// Longest time for one request to the receiver.
+    package var timeout = Duration.seconds(10)
+    /// Empty for the name of the executable.
+    package var serviceName = ""
+    /// What all spans say about their process.
+    package var attributes: [NamedText] = []
+    package var sampling = TraceSampling()
+
+    package init() {}
+}
+
+/// How spans are written for a receiver.
+package enum TraceFormat: String, Sendable, CaseIterable {
+    case otlp
+    case zipkin
+
+    /// Where receivers take spans.
+    package var path: String { self == .otlp ? "/v1/traces" : "/api/v2/spans" }
+
+    var contentType: String { self == .otlp ? "application/x-protobuf" : "application/json" }
+}

@@ -1,0 +1,42 @@
+/// A span that has ended, as it is sent.
+package struct FinishedSpan: Sendable {
+    /// The raw values are those of OTLP.
+    package enum Kind: Int, Sendable {
+        case inner = 1
+        case server
+        case client
+        case producer
+        case consumer
+    }
+
+    package enum Value: Sendable, Equatable {
+        case text(String)
+        case integer(Int64)
+        case number(Double)
+        case boolean(Bool)
+    }
+
+    package var trace: TraceID
+    package var id: UInt64
+    /// nil for the first span of a trace.
+    package var parent: UInt64?
+    /// The `tracestate` of the caller.
+    package var state = ""
+    package var name: String
+    package var kind = Kind.inner
+    /// Nanoseconds since the Unix epoch; the end is not before the start.
+    package var start: UInt64
+    package var end: UInt64
+    /// Sorted by name.
+    package var attributes: [(name: String, value: Value)] = []
+    /// Why the work has failed; nil if it has not.
+    package var error: String?
+
+    /// About how many bytes it takes in memory.
+    var size: Int {
+        attributes.reduce(200 + name.utf8.count + state.utf8.count + (error?.utf8.count ?? 0)) {
+            guard case .text(let text) = $1.value else { return $0 + 64 }
+            return $0 + 64 + text.utf8.count
+        }
+    }
+}

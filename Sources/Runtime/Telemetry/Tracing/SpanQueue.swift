@@ -1,0 +1,63 @@
+/// The spans that wait to be sent.
+///
+/// When it is full, the lane that holds the most loses spans. Lanes take turns in a batch.
+struct SpanQueue {
+    private let maximumSize: Int
+    private var lanes = [[FinishedSpan]](repeating: [], count: TraceLane.count)
+    private var sizes = [Int](repeating: 0, count: TraceLane.count)
+    private var size = 0
+    /// The lane whose turn it is.
+    private var next = 0
+
+    /// Most spans of a lane in one turn.
+    private static let turnLength = 128
+
+    /// - Parameter maximumSize: In bytes.
+    init(maximumSize: Int) { self.maximumSize = maximumSize }
+
+    var count: Int { lanes.reduce(0) { $0 + $1.count } }
+
+    /// - Returns: The number of spans that were dropped to make room.
+    mutating func add(_ span: FinishedSpan, to lane: TraceLane) -> Int {
+        lanes[lane.index].append(span)
+        resize(lane.index, by: span.size)
+        var dropped = 0
+        while size > maximumSize, let largest = sizes.indices.max(by: { sizes[$0] < sizes[$1] }),
+            let last = lanes[largest].popLast()
+        {
+            resize(largest, by: -last.size)
+            // An array keeps its memory, which all lanes together must not.
+            if lanes[largest].count < lanes[largest].capacity / 4 {
+                lanes[largest] = lanes[largest].map { $0 }
+            }
+            dropped += 1
+        }
+        return dropped
+    }
+
+    /// Removes spans until they have this many bytes, or none is left.
+    mutating func take(size wanted: Int) -> [FinishedSpan] {
+        var batch: [FinishedSpan] = []
+        let rest = max(0, size - wanted)
+        while size > rest {
+            var count = 0
+            for span in lanes[next].prefix(Self.turnLength) where size > rest {
+                batch.append(span)
+                resize(next, by: -span.size)
+                count += 1
+            }
+            if count == lanes[next].count {
+                lanes[next] = []
+            } else {
+                lanes[next].removeFirst(count)
+            }
+            next = (next + 1) % TraceLane.count
+        }
+        return batch
+    }
+
+    private mutating func resize(_ lane: Int, by difference: Int) {
+        sizes[lane] += difference
+        size += difference
+    }
+}

@@ -1,0 +1,53 @@
+internal import Tracing
+
+/// The headers of a request that are about its trace: those of W3C Trace Context and of Zipkin's B3.
+package struct TraceHeaders: Sendable {
+    package enum Name: String, Sendable, CaseIterable {
+        case parent = "traceparent"
+        case state = "tracestate"
+        case b3
+        case b3Trace = "x-b3-traceid"
+        case b3Span = "x-b3-spanid"
+        case b3Sampled = "x-b3-sampled"
+        case b3Flags = "x-b3-flags"
+    }
+
+    package private(set) var fields: [(name: Name, value: String)] = []
+
+    /// Most bytes of a value, as W3C asks for `tracestate`.
+    static let maximumSize = 512
+    private static let maximumCount = 16
+
+    package init() {}
+
+    /// Keeps a header if it is about the trace, and if it can be passed on.
+    ///
+    /// - Parameter name: In lower case.
+    package mutating func add(_ name: String, _ value: @autoclosure () -> String) {
+        // Most headers of a request are told apart by their first letter.
+        switch name.utf8.first {
+        case UInt8(ascii: "t"), UInt8(ascii: "b"), UInt8(ascii: "x"): break
+        default: return
+        }
+        guard let name = Name(rawValue: name), fields.count < Self.maximumCount else { return }
+        let value = value()
+        guard value.utf8.count <= Self.maximumSize,
+            value.utf8.allSatisfy({ $0 >= 0x20 && $0 < 0x7F })
+        else { return }
+        fields.append((name, value))
+    }
+
+    /// The first value of a header.
+    package subscript(name: Name) -> String? { fields.first { $0.name == name }?.value }
+
+    /// How a tracer reads and writes the headers.
+    struct Access: Extractor, Injector {
+        func extract(key: String, from headers: TraceHeaders) -> String? {
+            Name(rawValue: key).flatMap { headers[$0] }
+        }
+
+        func inject(_ value: String, forKey key: String, into headers: inout TraceHeaders) {
+            headers.add(key, value)
+        }
+    }
+}

@@ -1,0 +1,34 @@
+/// Traces that share a limit on their rate and a part of the queue: those of one tenant, name and cause.
+///
+/// So a client that asks for a trace of each request takes nothing from other tenants or routes. The number of lanes is
+/// fixed, and two sources may meet in one.
+struct TraceLane: Sendable, Equatable {
+    static let count = 1024
+
+    let index: Int
+}
+
+extension TraceLane {
+    /// - Parameter isOfCaller: Whether the caller has begun the trace.
+    init(tenant: String, name: String, isOfCaller: Bool) {
+        // FNV-1a.
+        var hash: UInt32 = 0x811C_9DC5
+        for text in [tenant, isOfCaller ? "\u{1}" : "\u{2}", name] {
+            for byte in text.utf8 { hash = (hash ^ UInt32(byte)) &* 0x0100_0193 }
+        }
+        self.init(index: Int(hash ^ hash >> 16) % Self.count)
+    }
+}
+
+/// Counts the traces that each lane has begun in the current second.
+struct TraceRates {
+    private var lanes = [(second: UInt64, count: Int)](repeating: (0, 0), count: TraceLane.count)
+
+    /// Counts a trace, unless its lane has reached the limit.
+    mutating func admit(_ lane: TraceLane, second: UInt64, limit: Int) -> Bool {
+        if lanes[lane.index].second != second { lanes[lane.index] = (second, 0) }
+        guard lanes[lane.index].count < limit else { return false }
+        lanes[lane.index].count += 1
+        return true
+    }
+}

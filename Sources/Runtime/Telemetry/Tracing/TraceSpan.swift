@@ -1,0 +1,97 @@
+internal import Tracing
+
+/// A span that is being recorded, by whichever tracer swift-distributed-tracing has.
+///
+/// Work that is not sampled has no span and no context, so code gets an optional one. It then costs a look at one
+/// task-local value, and `span?.set(…)` does not compute its arguments.
+@usableFromInline
+package final class TraceSpan: Sendable {
+    private let span: any Tracing.Span
+
+    init(_ span: any Tracing.Span, of tenant: String? = nil) {
+        self.span = span
+        if let tenant, !tenant.isEmpty { set("engram.tenant", tenant) }
+    }
+
+    /// Whether the process has a tracer.
+    package static var isEnabled: Bool { !(InstrumentationSystem.instrument is NoOpInstrument) }
+
+    /// Begins a span within the current trace; nil outside of one.
+    ///
+    /// - Parameter isCall: Whether it waits for another process.
+    @usableFromInline
+    package static func step(_ name: @autoclosure () -> String, isCall: Bool = false) -> TraceSpan?
+    {
+        guard let context = ServiceContext.current else { return nil }
+        return begin(name(), in: context, kind: isCall ? .client : .internal)
+    }
+
+    /// Begins the span of work in the background, which is a trace of its own unless a traced request waits for it.
+    ///
+    /// - Parameter isRare: Whether it is so rare that each one is traced.
+    package static func job(_ name: String, of tenant: String, isRare: Bool) -> TraceSpan? {
+        var context = ServiceContext.current ?? .topLevel
+        context[TraceStart.self] = TraceStart(cause: .job(isRare: isRare), tenant: tenant)
+        return begin(name, in: context, kind: .internal, of: tenant)
+    }
+
+    /// Begins the span of a call from another process of the cluster; nil unless that process traces it.
+    package static func call(
+        _ name: @autoclosure () -> String,
+        of tenant: String,
+        headers: TraceHeaders
+    ) -> TraceSpan? {
+        guard !headers.fields.isEmpty else { return nil }
+        var context = ServiceContext.topLevel
+        InstrumentationSystem.tracer.extract(headers, into: &context, using: TraceHeaders.Access())
+        context[TraceStart.self] = TraceStart(cause: .call, tenant: tenant)
+        return begin(name(), in: context, kind: .server, of: tenant)
+    }
+
+    private static func begin(
+        _ name: String,
+        in context: ServiceContext,
+        kind: SpanKind,
+        of tenant: String? = nil
+    ) -> TraceSpan? {
+        let span = InstrumentationSystem.tracer.startSpan(name, context: context, ofKind: kind)
+        guard span.isRecording else {
+            span.end()
+            return nil
+        }
+        return TraceSpan(span, of: tenant)
+    }
+
+    /// The headers that make the spans of another process children of this one.
+    package var headers: TraceHeaders {
+        var headers = TraceHeaders()
+        InstrumentationSystem.tracer.inject(context, into: &headers, using: TraceHeaders.Access())
+        return headers
+    }
+
+    package func set(_ name: String, _ text: String) {
+        span.attributes.set(name, value: .string(text))
+    }
+
+    package func set(_ name: String, _ number: some BinaryInteger) {
+        span.attributes.set(name, value: .int64(Int64(clamping: number)))
+    }
+
+    /// Marks the work as failed.
+    package func fail(_ reason: String) {
+        span.setStatus(SpanStatus(code: .error, message: reason))
+    }
+
+    var context: ServiceContext { span.context }
+
+    func end<Value, Failure>(with result: Result<Value, Failure>) {
+        switch result {
+        case .success: break
+        // A replica that is no longer needed is cancelled, which is no fault.
+        case .failure(let error) where error is CancellationError:
+            span.attributes.set("engram.cancelled", value: .bool(true))
+        case .failure(let error): fail("\(error)")
+        }
+        span.end()
+    }
+}

@@ -1,0 +1,65 @@
+import ClusterInterface
+import MetricsModel
+import Testing
+import Tracing
+
+@testable import ClusterTransport
+@testable import Telemetry
+
+@Suite(.timeLimit(.minutes(3))) struct TraceTests {
+    /// Makes two writes and two reads, of which one each is sampled; returns the spans of both ends.
+    ///
+    /// - Parameter isTracing: Whether the server is.
+    private static func spans(
+        serverIsTracing isTracing: Bool
+    ) async throws -> (client: [FinishedSpan], server: [FinishedSpan]) {
+        var sampling = TraceSampling()
+        sampling.ratio = 1
+        let (ours, theirs) = (ProcessTracer(sampling), ProcessTracer(sampling))
+        let serving: any Tracer = isTracing ? theirs : NoOpTracer()
+        let request = SelectRequest(tenant: .anonymous, matchers: [], range: .all)
+        try await withTracer(serving) {
+            try await Loopback.withPair(FakeIngester()) { client, _ in
+                try await withTracer(ours) {
+                    // After its answer, the client knows what the server takes.
+                    _ = try await client.write(WriteBatch(tenant: .anonymous))
+                    try await traced(.job("job", of: "a", isRare: true)) { _ in
+                        _ = try await client.write(WriteBatch(tenant: .anonymous))
+                        _ = try await client.select(request)
+                    }
+                    _ = try await client.write(WriteBatch(tenant: .anonymous))
+                    _ = try await client.select(request)
+                }
+            }
+        }
+        return (ours.takeSpans(size: .max), theirs.takeSpans(size: .max))
+    }
+
+    @Test func `sampled writes and reads go on in the trace of their caller`() async throws {
+        let (client, server) = try await Self.spans(serverIsTracing: true)
+        #expect(client.map(\.name) == ["engram.Ingester/Write", "engram.Ingester/Select", "job"])
+        #expect(server.count == 2)
+        for call in client.dropLast() {
+            let answer = try #require(server.first { $0.name == call.name })
+            #expect(answer.trace == call.trace && answer.parent == call.id)
+            #expect(call.kind == .client && answer.kind == .server)
+        }
+    }
+
+    /// Such a server, like one of an earlier version, ends the stream at a message of a trace.
+    @Test func `a server that does not ask for traces gets none among its writes`() async throws {
+        let (client, server) = try await Self.spans(serverIsTracing: false)
+        #expect(client.map(\.error) == [nil, nil, nil] && server.isEmpty)
+    }
+
+    @Test func `the message has the bytes that the document shows`() throws {
+        var headers = TraceHeaders()
+        headers.add("b3", "1")
+        let bytes: [UInt8] = [1, 14, 0, 0, 1, 0, 0, 0, 2, 0, 0, 0, 0x62, 0x33, 1, 0, 0, 0, 0x31]
+        #expect(TraceMessage(headers).encoded() == bytes)
+        #expect(try TraceMessage(decoding: bytes).headers[.b3] == "1")
+        for size in bytes.indices {
+            #expect(throws: WireError.self) { try TraceMessage(decoding: Array(bytes[..<size])) }
+        }
+    }
+}
