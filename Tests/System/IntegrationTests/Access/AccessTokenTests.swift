@@ -45,6 +45,7 @@ extension IntegrationTests.AccessTokenTests {
         #expect(try engram.send(push(nil)).status == 401)
         #expect(try engram.send(push(write).tenant("b")).status == 403)
         #expect(try engram.send(push(write + "0")).status == 401)
+        #expect(engram.log.contains("path=/api/v1/push"), "\(engram.log)")
 
         let read = try create(
             ["--tenant", "a", "--scope", "read", "--selector", #"{team="red"}"#, "--comment", "x"],
