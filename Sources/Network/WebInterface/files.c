@@ -44,6 +44,9 @@ static const engram_web_file files[] = {
     {"chart/pointer.js", (const unsigned char[]){
 #embed "page/chart/pointer.js" suffix(, 0)
     }},
+    {"chart/points.js", (const unsigned char[]){
+#embed "page/chart/points.js" suffix(, 0)
+    }},
     {"chart/scale.js", (const unsigned char[]){
 #embed "page/chart/scale.js" suffix(, 0)
     }},
@@ -170,6 +173,9 @@ static const engram_web_file files[] = {
     {"explore/state.js", (const unsigned char[]){
 #embed "page/explore/state.js" suffix(, 0)
     }},
+    {"explore/switches.js", (const unsigned char[]){
+#embed "page/explore/switches.js" suffix(, 0)
+    }},
     {"explore/table.js", (const unsigned char[]){
 #embed "page/explore/table.js" suffix(, 0)
     }},
@@ -268,6 +274,9 @@ static const engram_web_file files[] = {
     }},
     {"promql/grouping.js", (const unsigned char[]){
 #embed "page/promql/grouping.js" suffix(, 0)
+    }},
+    {"promql/label-order.js", (const unsigned char[]){
+#embed "page/promql/label-order.js" suffix(, 0)
     }},
     {"promql/selector.js", (const unsigned char[]){
 #embed "page/promql/selector.js" suffix(, 0)

@@ -9,6 +9,16 @@ from servers import wait_for
 
 TOTAL = "sum by (destination_workload) (rate(istio_requests_total[5m]))"
 
+POINTS_CENTRE = """(chart) => {
+    const canvas = chart.querySelector("canvas.points");
+    const { data, width } = canvas.getContext("2d").getImageData(0, 0, canvas.width, canvas.height);
+    const found = [];
+    for (let pixel = 0; pixel < data.length / 4; pixel += 1) {
+        if (data[4 * pixel + 3] > 0) found.push([pixel % width, Math.floor(pixel / width)]);
+    }
+    return found.reduce(([x, y], one) => [x + one[0] / found.length, y + one[1] / found.length], [0, 0]);
+}"""
+
 
 def drawn(page, text="series in"):
     """Waits for the answer of a query."""
@@ -165,15 +175,7 @@ def test_buckets_become_a_heatmap_and_exemplars_lead_to_traces(engram, traces, o
     page = open_page(engram.base + "/ui/explore", {"q": query})
     page.get_by_text("observation with a trace").wait_for()
     chart = page.get_by_role("img", name="Heatmap of 5 buckets")
-    place = chart.evaluate("""(chart) => {
-        const canvas = chart.querySelector("canvas.top");
-        const { data, width } = canvas.getContext("2d").getImageData(0, 0, canvas.width, canvas.height);
-        const found = [];
-        for (let pixel = 0; pixel < data.length / 4; pixel += 1) {
-            if (data[4 * pixel + 3] > 0) found.push([pixel % width, Math.floor(pixel / width)]);
-        }
-        return found.reduce(([x, y], one) => [x + one[0] / found.length, y + one[1] / found.length], [0, 0]);
-    }""")
+    place = chart.evaluate(POINTS_CENTRE)
     chart.hover(position={"x": place[0], "y": place[1]})
     assert "600 ms" in page.locator(".view .tooltip").inner_text()
     with page.context.expect_page() as opened:

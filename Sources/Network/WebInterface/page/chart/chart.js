@@ -3,8 +3,17 @@ import { isDate, number as valueText } from "../text/numbers.js";
 import { colour, linePalette } from "./colours.js";
 import { inSlices, shade, trace } from "./lines.js";
 import { pointer } from "./pointer.js";
+import { exemplarPoints } from "./points.js";
 import { logScale, valueScale } from "./scale.js";
-import { createSurface, labelWidth, paintAxes, paintSelection, paintThreshold, valueRows } from "./surface.js";
+import {
+  createSurface,
+  labelWidth,
+  paintAxes,
+  paintSelection,
+  paintSpans,
+  paintThreshold,
+  valueRows,
+} from "./surface.js";
 import { createTooltip } from "./tooltip.js";
 
 /** @typedef {import("../data/range.js").Frame} Frame */
@@ -19,6 +28,8 @@ import { createTooltip } from "./tooltip.js";
  * @property {boolean} isLog
  * @property {Float64Array} [heights] Where the values are drawn if lines are put one on the other.
  * @property {number} [threshold] A value to compare with, drawn across.
+ * @property {number} [front] The series that is drawn in front; all others are pale.
+ * @property {{start: number, end: number}[]} [shaded] Times, in seconds, that are shaded behind the lines.
  * @property {(series: number) => string} name
  * @property {(series: number) => number} colour
  */
@@ -30,13 +41,16 @@ import { createTooltip } from "./tooltip.js";
  * @property {(time: number, series: number, place?: {x: number, y: number}) => void} pin
  */
 
+/** The opacity of the lines behind the one in front. */
+const pale = 0.25;
+
 /**
  * A graph of many lines.
  * @param {Partial<Handlers>} handlers
  * @param {string} [id] Of its description; no other element of the page may have it.
  */
 export function createChart(handlers, id = "chart-summary") {
-  const surface = createSurface(["axes", "lines", "top"]);
+  const surface = createSurface(["axes", "lines", "points", "top"]);
   const tooltip = createTooltip();
   const summary = h("p.unseen", { id });
   const element = h(
@@ -45,7 +59,6 @@ export function createChart(handlers, id = "chart-summary") {
     surface.element,
     tooltip.element,
   );
-  const host = h("div.chart-host", {}, element, summary);
   /** @type {Drawing | undefined} */
   let drawing;
   /** @type {import("./scale.js").Scale} */
@@ -53,12 +66,24 @@ export function createChart(handlers, id = "chart-summary") {
   let area = { left: 0, top: 0, width: 1, height: 1 };
   let stop = () => {};
   let palette = linePalette();
+  const points = exemplarPoints(element, { area: () => area, placeOf, unit: () => drawing?.unit ?? "", tooltip });
+  const host = h("div.chart-host", {}, element, summary, points.note);
+
+  /** @param {import("../data/exemplars.js").Exemplar} exemplar */
+  function placeOf({ time, value }) {
+    if (!drawing) return { x: 0, y: 0 };
+    const { frame } = drawing;
+    return {
+      x: area.left + (time - frame.start) / (endOf(frame) - frame.start) * area.width,
+      y: area.top + area.height * (1 - scale.part(value)),
+    };
+  }
 
   function paint() {
     stop();
     surface.resize();
     if (!drawing || surface.width === 0) return;
-    const { frame, before, unit, isRate, isLog } = drawing;
+    const { frame, before, unit, isRate, isLog, front, shaded = [] } = drawing;
     palette = linePalette();
     const [lowest, highest] = extremes(drawing);
     scale = isLog
@@ -68,10 +93,11 @@ export function createChart(handlers, id = "chart-summary") {
     const rows = valueRows(scale, unit);
     const left = labelWidth(axes, rows);
     area = { left, top: 10, width: surface.width - left - 4, height: surface.height - 42 };
+    paintSpans(axes, area, { start: frame.start, end: endOf(frame) }, shaded);
     paintAxes(axes, area, { start: frame.start, end: endOf(frame), rows });
     if (drawing.threshold !== undefined) paintThreshold(axes, area, scale.part(drawing.threshold));
     const lines = surface.clean(1);
-    surface.clean(2);
+    points.paint(surface.clean(2));
     lines.lineJoin = "round";
     lines.lineCap = "round";
     const amount = frame.labels.length;
@@ -81,10 +107,16 @@ export function createChart(handlers, id = "chart-summary") {
       stop = inSlices(amount, (index) => fillBelow(lines, amount - 1 - index));
       return;
     }
-    stop = inSlices(amount + earlier, (index) => {
+    const hasFront = front !== undefined && front >= 0 && front < amount;
+    stop = inSlices(amount + earlier + Number(hasFront), (index) => {
+      if (hasFront && index === amount + earlier) {
+        lines.globalAlpha = 1;
+        lines.lineWidth = 2.4;
+        return stroke(lines, frame, front);
+      }
       const isEarlier = index < earlier;
       const series = isEarlier ? index : index - earlier;
-      lines.globalAlpha = isEarlier ? 0.35 : 1;
+      lines.globalAlpha = hasFront ? pale : isEarlier ? 0.35 : 1;
       // Many lines stay apart only if they are thin.
       lines.lineWidth = amount > 200 ? 0.7 : amount > 30 ? 1.1 : 1.8;
       stroke(lines, isEarlier && before ? before : frame, series);
@@ -103,11 +135,13 @@ export function createChart(handlers, id = "chart-summary") {
     context.globalCompositeOperation = "destination-out";
     context.fill();
     context.globalCompositeOperation = "source-over";
-    context.globalAlpha = 0.4;
+    const isPale = (drawing.front ?? -1) >= 0 && drawing.front !== series;
+    context.globalAlpha = 0.4 * (isPale ? pale : 1);
     context.fillStyle = palette[drawing.colour(series)];
     context.fill();
-    context.globalAlpha = 1;
+    context.globalAlpha = isPale ? pale : 1;
     stroke(context, drawing.frame, series);
+    context.globalAlpha = 1;
   }
 
   /**
@@ -129,7 +163,7 @@ export function createChart(handlers, id = "chart-summary") {
    * @param {number} [column]
    */
   function point(series, column) {
-    const context = surface.clean(2);
+    const context = surface.clean(3);
     surface.element.classList.toggle("faded", series !== undefined);
     if (!drawing || series === undefined) {
       if (column === undefined) return tooltip.hide();
@@ -195,15 +229,22 @@ export function createChart(handlers, id = "chart-summary") {
     frame: () => drawing?.frame,
     rows: () => drawing?.frame.labels.length ?? 0,
     nearest,
-    point(series, column) {
-      point(series, column);
-      handlers.hover?.(series);
+    point(series, column, place) {
+      const isOnPoint = points.pointAt(place);
+      if (isOnPoint) {
+        surface.clean(3);
+        surface.element.classList.remove("faded");
+      } else {
+        point(series, column);
+      }
+      handlers.hover?.(isOnPoint ? undefined : series);
     },
     select(from, to) {
-      paintSelection(surface.clean(2), area, from, to);
+      paintSelection(surface.clean(3), area, from, to);
       tooltip.hide();
     },
     zoom: (start, end) => handlers.zoom?.(start, end),
+    open: points.open,
     pin: (time, series, place) => handlers.pin?.(time, series, place),
   });
   new ResizeObserver(paint).observe(surface.element);
@@ -214,10 +255,19 @@ export function createChart(handlers, id = "chart-summary") {
     /** @param {Drawing} next */
     draw(next) {
       drawing = next;
+      points.set({ shown: [], all: 0 });
       summary.textContent = description(next);
       tooltip.hide();
       surface.element.classList.remove("faded");
       paint();
+    },
+    /**
+     * Shows exemplars until the next `draw`.
+     * @param {Parameters<typeof points.set>[0]} exemplars
+     */
+    mark(exemplars) {
+      points.set(exemplars);
+      if (drawing) points.paint(surface.clean(2));
     },
     /** @param {number | undefined} series */
     highlight: (series) => point(series),
@@ -228,13 +278,19 @@ export function createChart(handlers, id = "chart-summary") {
  * The lowest and the highest value that is drawn.
  * @param {Drawing} drawing
  */
-function extremes({ frame, before, heights, unit, threshold = NaN }) {
+function extremes({ frame, before, heights, unit, isLog, threshold = NaN }) {
   const all = [...frame.summaries, ...(before?.summaries ?? [])];
   let lowest = all.reduce((least, { lowest }) => lowest < least ? lowest : least, Infinity);
   let highest = all.reduce((most, { highest }) => highest > most ? highest : most, -Infinity);
   for (const value of heights ?? [threshold]) {
     if (value > highest) highest = value;
     if (value < lowest) lowest = value;
+  }
+  if (isLog && lowest <= 0 && highest > 0) {
+    lowest = highest;
+    for (const { values } of before ? [frame, before] : [frame]) {
+      for (const value of values) if (value > 0 && value < lowest) lowest = value;
+    }
   }
   // An axis of dates must not begin in 1970.
   if (unit === "time" && !heights && lowest === highest && isDate(lowest)) return [lowest - 1, highest + 1];

@@ -1,10 +1,10 @@
 import { rowOf } from "../data/buckets.js";
-import { traceLink } from "../explore/trace-link.js";
 import { fill, h } from "../frame/elements.js";
 import { number, rough } from "../text/numbers.js";
 import { endOf } from "./chart.js";
 import { colour } from "./colours.js";
 import { pointer } from "./pointer.js";
+import { exemplarPoints } from "./points.js";
 import { createSurface, labelWidth, paintAxes, paintSelection } from "./surface.js";
 import { createTooltip } from "./tooltip.js";
 
@@ -17,17 +17,15 @@ import { createTooltip } from "./tooltip.js";
  * @param {{zoom: (start: number, end: number) => void}} handlers
  */
 export function createHeatmap({ zoom }) {
-  const surface = createSurface(["axes", "lines", "top"]);
+  const surface = createSurface(["axes", "lines", "points", "top"]);
   const tooltip = createTooltip();
   const chart = h("div.chart", { tabIndex: 0, role: "img", "aria-label": "Heatmap" }, surface.element, tooltip.element);
   const scale = h("p.heat-scale");
   const element = h("div.chart-host", {}, chart, scale);
   /** @type {{frame: Frame, buckets: Buckets, unit: import("../text/numbers.js").Unit} | undefined} */
   let drawing;
-  /** @type {Exemplar[]} */
-  let points = [];
-  let ofAll = "";
   let area = { left: 0, top: 0, width: 1, height: 1 };
+  const points = exemplarPoints(chart, { area: () => area, placeOf, unit: () => drawing?.unit ?? "", tooltip });
 
   function paint() {
     surface.resize();
@@ -42,7 +40,7 @@ export function createHeatmap({ zoom }) {
     area = { left, top: 10, width: surface.width - left - 4, height: surface.height - 42 };
     paintAxes(axes, area, { start: frame.start, end: endOf(frame), rows });
     paintCells(surface.clean(1), frame, buckets);
-    paintPoints();
+    points.paint(surface.clean(2));
   }
 
   /**
@@ -73,7 +71,7 @@ export function createHeatmap({ zoom }) {
       h("span.grey", {}, "none"),
       h("i.heat"),
       h("span.grey", {}, number(most)),
-      points.length > 0 && h("span.grey", {}, `○ observation with a trace${ofAll}`),
+      points.note,
     );
   }
 
@@ -90,45 +88,15 @@ export function createHeatmap({ zoom }) {
     };
   }
 
-  function paintPoints() {
-    const context = surface.clean(2);
-    context.strokeStyle = colour("--text");
-    context.fillStyle = colour("--ground");
-    context.lineWidth = 2;
-    for (const point of points) {
-      const { x, y } = placeOf(point);
-      context.beginPath();
-      context.arc(x, y, 4, 0, 7);
-      context.fill();
-      context.stroke();
-    }
-  }
-
-  /** @param {{x: number, y: number} | undefined} place */
-  const near = (place) =>
-    points.find((point) => {
-      const { x, y } = placeOf(point);
-      return place && Math.hypot(x - place.x, y - place.y) < 12;
-    });
-
   /**
    * @param {number | undefined} row
    * @param {number} [column]
    * @param {{x: number, y: number}} [place]
    */
   function point(row, column, place) {
+    if (points.pointAt(place)) return;
     if (!drawing || row === undefined || column === undefined) return tooltip.hide();
     const { frame, buckets, unit } = drawing;
-    const exemplar = near(place);
-    if (exemplar) {
-      const { time, value, series, trace } = exemplar;
-      const name = Object.entries(series).filter(([name]) => name !== "__name__" && name !== "le").slice(0, 4)
-        .map(([, value]) => value).join(" · ");
-      return tooltip.show(
-        { time, value, unit, isRate: false, name, link: traceLink(trace) },
-        { ...placeOf(exemplar), width: surface.width },
-      );
-    }
     const [lower, upper] = [buckets.lower[row], buckets.upper[row]].map((value) => number(value, unit));
     tooltip.show({
       time: frame.start + column * frame.step,
@@ -154,14 +122,11 @@ export function createHeatmap({ zoom }) {
     },
     point,
     select(from, to) {
-      paintSelection(surface.clean(2), area, from, to);
+      paintSelection(surface.clean(3), area, from, to);
       tooltip.hide();
     },
     zoom,
-    pin: (_time, _row, place) => {
-      const link = traceLink(near(place)?.trace ?? "");
-      if (link instanceof HTMLAnchorElement) link.click();
-    },
+    open: points.open,
   });
   new ResizeObserver(paint).observe(surface.element);
 
@@ -174,15 +139,14 @@ export function createHeatmap({ zoom }) {
      */
     draw(frame, buckets, unit) {
       drawing = { frame, buckets, unit };
-      points = [];
+      points.set({ shown: [], all: 0 });
       const amount = rough(buckets.upper.length);
       chart.setAttribute("aria-label", `Heatmap of ${amount} buckets`);
       paint();
     },
     /** @param {{shown: Exemplar[], all: number}} exemplars */
-    mark({ shown, all }) {
-      points = shown;
-      ofAll = all > shown.length ? `, ${shown.length} of ${rough(all)}` : "";
+    mark(exemplars) {
+      points.set(exemplars);
       paint();
     },
   };

@@ -22,6 +22,8 @@ export function trace(context, values, scale, area) {
   const bottom = top + height;
   /** @param {number} value */
   const y = (value) => bottom - scale.part(value) * height;
+  // A logarithmic axis has no place for values up to zero.
+  const floor = Number.isNaN(scale.part(0)) ? 0 : -Infinity;
   let isDrawing = false;
   let column = -1;
   let lowest = Infinity;
@@ -36,7 +38,7 @@ export function trace(context, values, scale, area) {
   };
   for (let index = 0; index < values.length; index++) {
     const value = values[index];
-    const hasPlace = value - value === 0;
+    const hasPlace = value > floor && value < Infinity;
     if (isDense) {
       const next = Math.floor(index / last * width);
       if (next !== column || !hasPlace) {
@@ -59,7 +61,7 @@ export function trace(context, values, scale, area) {
       context.moveTo(x, y(value));
       const next = values[index + 1];
       // With round ends, a line without length is a dot.
-      if (!(next - next === 0)) context.lineTo(x + 0.01, y(value));
+      if (!(next > floor && next < Infinity)) context.lineTo(x + 0.01, y(value));
     }
     isDrawing = true;
   }

@@ -10,7 +10,8 @@
  * @property {(row: number | undefined, column?: number, place?: {x: number, y: number}) => void} point
  * @property {(from: number, to: number) => void} select
  * @property {(start: number, end: number) => void} zoom
- * @property {(time: number, row: number, place?: {x: number, y: number}) => void} pin
+ * @property {() => boolean} open Opens the trace at the pointer; false if there is none.
+ * @property {(time: number, row: number, place?: {x: number, y: number}) => void} [pin]
  */
 
 /** Pixels that the pointer moves before a click becomes a selection. */
@@ -66,7 +67,8 @@ export function pointer(element, target) {
     next = place(event);
   });
   element.addEventListener("pointerdown", (event) => {
-    if (event.button !== 0) return;
+    // The link in a tooltip takes its own clicks.
+    if (event.button !== 0 || event.target instanceof HTMLAnchorElement) return;
     element.setPointerCapture(event.pointerId);
     begun = { x: place(event).x, isMove: event.shiftKey };
     next = place(event);
@@ -79,7 +81,7 @@ export function pointer(element, target) {
     const frame = target.frame();
     if (!from || !frame) return;
     if (Math.abs(x - from.x) <= threshold) {
-      if (read) target.pin(frame.start + read.column * frame.step, read.row, place(event));
+      if (!target.open() && read) target.pin?.(frame.start + read.column * frame.step, read.row, place(event));
     } else if (from.isMove) {
       const by = timeAt(from.x) - timeAt(x);
       target.zoom(frame.start + by, frame.start + frame.step * (frame.count - 1) + by);
@@ -100,7 +102,7 @@ export function pointer(element, target) {
     const now = read ?? { row: 0, column: frame.count - 1 };
     const steps = { ArrowLeft: [0, -1], ArrowRight: [0, 1], ArrowUp: [-1, 0], ArrowDown: [1, 0] };
     const step = steps[/** @type {keyof typeof steps} */ (event.key)];
-    if (event.key === "Enter" && read) target.pin(frame.start + read.column * frame.step, read.row);
+    if (event.key === "Enter" && read) target.pin?.(frame.start + read.column * frame.step, read.row);
     if (event.key === "+" || event.key === "-") {
       const middle = frame.start + now.column * frame.step;
       const half = frame.step * (frame.count - 1) * (event.key === "+" ? 0.25 : 1);

@@ -64,6 +64,8 @@ export function logScale(lowest, highest) {
   };
 }
 
+const month = 30 * 86400;
+
 const steps = [
   1,
   2,
@@ -86,7 +88,7 @@ const steps = [
   172800,
   604800,
   1209600,
-  2592000,
+  month,
 ];
 
 /**
@@ -98,7 +100,7 @@ const steps = [
  * @returns {{time: number, text: string}[]}
  */
 export function timeTicks(start, end, count, zone) {
-  const step = steps.find((step) => (end - start) / step <= count) ?? steps[steps.length - 1];
+  const step = steps.find((step) => (end - start) / step <= count) ?? Math.ceil((end - start) / count / month) * month;
   const ticks = [];
   const offset = zoneOffset(start, zone);
   for (let shown = Math.ceil((start + offset) / step) * step; shown - offset <= end; shown += step) {

@@ -112,6 +112,26 @@ export function paintSelection(context, area, from, to) {
 }
 
 /**
+ * Shades times; a short one is still two pixels wide.
+ * @param {CanvasRenderingContext2D} context
+ * @param {Area} area
+ * @param {{start: number, end: number}} axis
+ * @param {{start: number, end: number}[]} spans
+ */
+export function paintSpans(context, { left, top, width, height }, { start, end }, spans) {
+  /** @param {number} time */
+  const x = (time) => left + Math.min(1, Math.max(0, (time - start) / (end - start))) * width;
+  context.fillStyle = colour("--grey");
+  context.globalAlpha = 0.14;
+  context.beginPath();
+  for (const span of spans.filter((span) => span.end >= start && span.start <= end)) {
+    context.rect(x(span.start), top, Math.max(2, x(span.end) - x(span.start)), height);
+  }
+  context.fill();
+  context.globalAlpha = 1;
+}
+
+/**
  * A dashed line across the chart.
  * @param {CanvasRenderingContext2D} context
  * @param {Area} area

@@ -12,6 +12,7 @@ import { rangeMenu } from "./range-menu.js";
 import { resultView } from "./result.js";
 import { startView } from "./start.js";
 import { gridOf, readState, span, writeState } from "./state.js";
+import { switches } from "./switches.js";
 
 /** @typedef {import("./state.js").State} State */
 /** @typedef {import("./state.js").View} View */
@@ -41,6 +42,9 @@ export function explorePage() {
   const message = h("p.message", { role: "alert", hidden: true });
   const status = h("span.grey", { id: "status", role: "status" });
   const menu = rangeMenu(() => state, change);
+  const boxes = switches(change);
+  /** @type {View} */
+  let shownView = "graph";
   const view = resultView({ zoom, pin, edit });
   const arrival = h("h1.sentence.arrival", { role: "status", hidden: true });
   /** The query that shows the first samples; the sentence about them stays as long as it does. */
@@ -60,7 +64,7 @@ export function explorePage() {
       "div.tabs",
       {},
       h("div", { role: "tablist", "aria-label": "Views" }, tabButtons),
-      h("div.tab-notes", {}, waiting.text, status, menu.element),
+      h("div.tab-notes", {}, waiting.text, status, boxes.element, menu.element),
     ),
     waiting.bar,
     message,
@@ -104,7 +108,14 @@ export function explorePage() {
     if (end - start < 5) return;
     // There is nothing to see in the future.
     const back = Math.max(0, end - Date.now() / 1000);
-    change({ range: "", start: Math.round(start - back), end: Math.round(end - back), time: 0, step: 0 });
+    change({
+      range: "",
+      start: Math.round(start - back),
+      end: Math.round(end - back),
+      time: 0,
+      step: 0,
+      isLive: false,
+    });
   }
 
   /** @param {number} time */
@@ -175,6 +186,8 @@ export function explorePage() {
       fields.accept();
       say(outcome.message ?? "");
       status.textContent = outcome.status ?? "";
+      shownView = outcome.view;
+      boxes.update(state, shownView);
       tabButtons.forEach((tab, index) => tab.setAttribute("aria-selected", String(tabs[index][0] === outcome.view)));
     } catch (error) {
       if (signal.aborted) return;
@@ -235,6 +248,7 @@ export function explorePage() {
       arrival.hidden = text === "" || text !== firstQuery;
       start.element.hidden = text !== "";
       menu.update();
+      boxes.update(state, shownView);
       if (fields.values.join("\n") !== text) fields.values = state.queries;
       if (text === "") {
         leave();

@@ -1,7 +1,6 @@
 import { h } from "../frame/elements.js";
 import { menu } from "../frame/menu.js";
 import { zone } from "../frame/settings.js";
-import { toggle } from "../frame/toggle.js";
 import { isoText, parseDuration, parseTime, spokenDuration } from "../text/times.js";
 import { span } from "./state.js";
 
@@ -18,19 +17,22 @@ const ranges = {
   "2d": "Last 2 days",
   "7d": "Last 7 days",
   "30d": "Last 30 days",
+  "90d": "Last 90 days",
+  "180d": "Last 180 days",
+  "1y": "Last year",
 };
 
 /** @type {Record<string, string>} */
 const comparisons = { "": "nothing", "1h": "an hour before", "1d": "a day before", "7d": "a week before" };
 
 /**
- * The menu for the time range, and for how it is drawn.
+ * The menu for the time range, with the time zone beside it.
  * @param {() => State} state
  * @param {(change: Partial<State>) => void} change
  */
 export function rangeMenu(state, change) {
   const own = menu("", () => {
-    const { range, isLive, before, isLog, isStacked } = state();
+    const { range, before } = state();
     /** @param {Partial<State>} wanted */
     const choose = (wanted) => () => {
       own.close();
@@ -44,7 +46,7 @@ export function rangeMenu(state, change) {
           h("button", {
             type: "button",
             "aria-pressed": String(one === range),
-            click: choose({ range: one, start: 0, end: 0, time: 0 }),
+            click: choose({ range: one, start: 0, end: 0, time: 0, step: 0 }),
           }, name)
         ),
       ),
@@ -61,14 +63,13 @@ export function rangeMenu(state, change) {
           }, name)
         ),
       ),
-      toggle("Logarithmic axis", isLog, (isLog) => change({ isLog, isStacked: false })),
-      toggle("Stacked", isStacked, (isStacked) => change({ isStacked, isLog: false })),
-      range ? toggle("Live", isLive, (isLive) => change({ isLive })) : false,
     ];
   });
+  const zoneName = h("small", { title: "Time zone" });
   return {
-    element: own.element,
+    element: h("span.range", {}, own.element, zoneName),
     update() {
+      zoneName.textContent = zone().replaceAll("_", " ");
       const { range, start, end } = state();
       const from = isoText(start, zone());
       const to = isoText(end, zone());
@@ -97,7 +98,7 @@ function fixedRange(state, choose) {
         from.setCustomValidity(start === undefined ? "A time is like 2026-12-23 20:05" : "");
         to.setCustomValidity(end === undefined || end <= (start ?? 0) ? "The end is a time after the start" : "");
         if (!from.form?.reportValidity()) return;
-        choose({ range: "", start, end, time: 0, isLive: false })();
+        choose({ range: "", start, end, time: 0, step: 0, isLive: false })();
       },
       input: () => [from, to].forEach((field) => field.setCustomValidity("")),
     },

@@ -1,0 +1,37 @@
+import { h } from "../frame/elements.js";
+import { toggle } from "../frame/toggle.js";
+
+/** @typedef {import("./state.js").State} State */
+
+/**
+ * The boxes to tick for how an answer is drawn.
+ * @param {(change: Partial<State>) => void} change
+ */
+export function switches(change) {
+  const live = toggle("Live", false, (isLive) => change({ isLive }));
+  const stacked = toggle("Stacked", false, (isStacked) => change({ isStacked, isLog: false }));
+  const log = toggle("Logarithmic", false, (isLog) => change({ isLog, isStacked: false }));
+  return {
+    element: h("div.switches", {}, stacked, log, live),
+    /**
+     * Shows those that have an effect on a view.
+     * @param {State} state
+     * @param {import("./state.js").View} view
+     */
+    update({ range, isLive, isStacked, isLog }, view) {
+      set(live, isLive, range !== "");
+      set(stacked, isStacked, view === "graph");
+      set(log, isLog, view === "graph");
+    },
+  };
+}
+
+/**
+ * @param {HTMLLabelElement} label
+ * @param {boolean} isChecked
+ * @param {boolean} isShown
+ */
+function set(label, isChecked, isShown) {
+  /** @type {HTMLInputElement} */ (label.control).checked = isChecked;
+  label.hidden = !isShown;
+}
