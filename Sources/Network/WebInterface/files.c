@@ -5,6 +5,9 @@
 
 /// Every file in `page`; a test compares the list with the folder.
 static const engram_web_file files[] = {
+    {"alerts/address.js", (const unsigned char[]){
+#embed "page/alerts/address.js" suffix(, 0)
+    }},
     {"alerts/details.js", (const unsigned char[]){
 #embed "page/alerts/details.js" suffix(, 0)
     }},
@@ -16,6 +19,9 @@ static const engram_web_file files[] = {
     }},
     {"alerts/rows.js", (const unsigned char[]){
 #embed "page/alerts/rows.js" suffix(, 0)
+    }},
+    {"alerts/severity.js", (const unsigned char[]){
+#embed "page/alerts/severity.js" suffix(, 0)
     }},
     {"cardinality/days.js", (const unsigned char[]){
 #embed "page/cardinality/days.js" suffix(, 0)
@@ -59,17 +65,26 @@ static const engram_web_file files[] = {
     {"chart/tooltip.js", (const unsigned char[]){
 #embed "page/chart/tooltip.js" suffix(, 0)
     }},
+    {"cluster/findings.js", (const unsigned char[]){
+#embed "page/cluster/findings.js" suffix(, 0)
+    }},
     {"cluster/ha.js", (const unsigned char[]){
 #embed "page/cluster/ha.js" suffix(, 0)
     }},
     {"cluster/page.js", (const unsigned char[]){
 #embed "page/cluster/page.js" suffix(, 0)
     }},
+    {"cluster/problems.js", (const unsigned char[]){
+#embed "page/cluster/problems.js" suffix(, 0)
+    }},
     {"cluster/state.js", (const unsigned char[]){
 #embed "page/cluster/state.js" suffix(, 0)
     }},
     {"cluster/troubles.js", (const unsigned char[]){
 #embed "page/cluster/troubles.js" suffix(, 0)
+    }},
+    {"cluster/watch.js", (const unsigned char[]){
+#embed "page/cluster/watch.js" suffix(, 0)
     }},
     {"data/buckets.js", (const unsigned char[]){
 #embed "page/data/buckets.js" suffix(, 0)
@@ -182,9 +197,6 @@ static const engram_web_file files[] = {
     {"explore/trace-link.js", (const unsigned char[]){
 #embed "page/explore/trace-link.js" suffix(, 0)
     }},
-    {"frame/attention.js", (const unsigned char[]){
-#embed "page/frame/attention.js" suffix(, 0)
-    }},
     {"frame/copy.js", (const unsigned char[]){
 #embed "page/frame/copy.js" suffix(, 0)
     }},
@@ -202,6 +214,9 @@ static const engram_web_file files[] = {
     }},
     {"frame/long-table.js", (const unsigned char[]){
 #embed "page/frame/long-table.js" suffix(, 0)
+    }},
+    {"frame/marks.js", (const unsigned char[]){
+#embed "page/frame/marks.js" suffix(, 0)
     }},
     {"frame/menu.js", (const unsigned char[]){
 #embed "page/frame/menu.js" suffix(, 0)

@@ -100,7 +100,7 @@ test("the worst problem of a cluster comes first", () => {
   );
   const states = [{ ...member, state: "LEAVING" }, { ...member, instance: "two", state: "UNHEALTHY" }];
   const { problems } = stateOf({ ...parts, members: states });
-  assert.deepEqual(problems, ["two does not answer: it was heard 1 min ago.", "one is leaving."]);
+  assert.deepEqual(problems, ["two does not answer: its last heartbeat was 1 min ago.", "one is leaving."]);
   const old = { ...member, state: "ACTIVE", unstored_age_ms: 5 * 3600 * 1000 };
   assert.deepEqual(stateOf({ ...parts, members: [old], hasStore: false }).problems, [
     "The database does not answer. New samples wait in the ingesters.",
@@ -112,7 +112,10 @@ test("an ingester without a connection comes first, before its heartbeat is too 
   const well = { instance: "one", state: "ACTIVE", zone: "", heartbeat_age_ms: 1000 };
   const members = [{ ...well, state: "LEAVING" }, { ...well, instance: "two", unreachable: "connection refused" }];
   const { problems } = stateOf({ members, compaction: undefined, readiness: "" });
-  assert.deepEqual(problems, ["two cannot be reached: connection refused; it was heard now.", "one is leaving."]);
+  assert.deepEqual(problems, [
+    "two cannot be reached: connection refused; its last heartbeat was just now.",
+    "one is leaving.",
+  ]);
 });
 
 test("the last use of a metric is that of any of its members", () => {

@@ -1,4 +1,4 @@
-import { dropped, undelivered } from "../cluster/troubles.js";
+import { deliveryErrors, dropped, undelivered } from "../cluster/troubles.js";
 import { data, ServerError } from "../data/client.js";
 import { ownMetrics } from "../data/exposition.js";
 import { fill, h } from "../frame/elements.js";
@@ -10,7 +10,7 @@ import { number } from "../text/numbers.js";
 import { clockText } from "../text/times.js";
 import { ruleDetails } from "./details.js";
 import { firstRule } from "./first-rule.js";
-import { deliveryErrors, flattened, matches, timing } from "./rows.js";
+import { flattened, matches, timing } from "./rows.js";
 
 /** @typedef {import("./rows.js").Row} Row */
 

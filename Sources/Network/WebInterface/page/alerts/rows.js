@@ -34,15 +34,6 @@ export function flattened(groups) {
 }
 
 /**
- * A sentence for each reason for which alerts of the tenant do not reach a receiver, whichever querier sends them.
- * @param {{deliveryError?: string}[]} groups
- */
-export function deliveryErrors(groups) {
-  const errors = new Set(groups.flatMap(({ deliveryError }) => deliveryError ? [deliveryError] : []));
-  return [...errors].map((error) => `This tenant: ${error}.`);
-}
-
-/**
  * @param {any} rule
  * @param {string} group
  * @returns {Row[]}

@@ -21,7 +21,11 @@ export function haTable(pairs) {
       h(
         "thead",
         {},
-        h("tr", {}, ["Tenant", "Cluster", "Elected", "Heard"].map((title) => h("th", { scope: "col" }, title))),
+        h(
+          "tr",
+          {},
+          ["Tenant", "Cluster", "Elected replica", "Last sample"].map((title) => h("th", { scope: "col" }, title)),
+        ),
       ),
       h(
         "tbody",

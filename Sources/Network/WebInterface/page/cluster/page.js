@@ -154,18 +154,22 @@ function compactionFacts({ jobs, queue_days: queue, finished, failed, last_succe
       "p",
       {},
       [
-        queue > 0 ? `${count(queue)} days wait to be merged.` : "Nothing waits to be merged.",
+        queue > 0
+          ? `${count(queue)} ${queue === 1 ? "day waits" : "days wait"} to be merged.`
+          : "Nothing waits to be merged.",
         `${count(finished)} ${finished === 1 ? "merge was" : "merges were"} finished${
           failed > 0 ? ` and ${count(failed)} failed` : ""
         } since the start.`,
-        last ? `The last one ended ${ago(Date.now() / 1000 - last)}.` : "",
+        last ? `The last one ended ${ago(Date.now() / 1000 - last).replace("now", "just now")}.` : "",
       ].join(" "),
     ),
     jobs.map((/** @type {any} */ { tenant, day, blocks, percent }) =>
       h(
         "p",
         {},
-        `${tenant}, ${new Date(day * 1000).toISOString().slice(0, 10)}: ${blocks} blocks `,
+        `${tenant}, ${new Date(day * 1000).toISOString().slice(0, 10)}: ${blocks} ${
+          blocks === 1 ? "block" : "blocks"
+        } `,
         h("progress", { value: percent, max: 100 }),
       )
     ),

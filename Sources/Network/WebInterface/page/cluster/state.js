@@ -26,19 +26,21 @@ const latestBlock = 4 * 3600 * 1000;
  * @param {string[]} [parts.troubles] What the metrics of this process say is wrong.
  * @param {string[]} [parts.unseen] A sentence for each part that could not be read.
  * @param {boolean} [parts.isAlone] False for a querier, which does not see the metrics of other processes.
- * @returns {{summary: string, problems: string[]}} The worst problem comes first.
+ * @returns {{summary: string, problems: string[], mild: string[]}} The worst problem comes first; `mild` has those
+ *   of the ingesters and of compaction that can wait.
  */
 export function stateOf(
   { members, compaction, readiness, hasStore = true, troubles = [], unseen = [], isAlone = true },
 ) {
   const problems = [...troubles];
+  const mild = [];
   for (const { instance, state, heartbeat_age_ms: age, unreachable } of members) {
     if (state === "ACTIVE" && !unreachable) continue;
-    const heard = `it was heard ${ago(age / 1000)}`;
+    const heard = `its last heartbeat was ${ago(age / 1000).replace("now", "just now")}`;
     // The connection breaks long before the heartbeat is too old.
     if (unreachable) problems.unshift(`${instance} cannot be reached: ${unreachable}; ${heard}.`);
     else if (state === "UNHEALTHY") problems.unshift(`${instance} does not answer: ${heard}.`);
-    else problems.push(`${instance} is ${state.toLowerCase().replace("_", " ")}.`);
+    else mild.push(`${instance} is ${state.toLowerCase().replace("_", " ")}.`);
   }
   for (const [address, sharing] of Map.groupBy(members, (member) => member.address)) {
     if (!address || sharing.length < 2) continue;
@@ -50,15 +52,19 @@ export function stateOf(
   }
   problems.push(...readiness.split("\n").filter(Boolean).map((reason) => `This process is not ready: ${reason}`));
   const { last_error: error, last_error_at: failed, last_success: succeeded } = compaction ?? {};
-  if (error && (failed ?? 0) > (succeeded ?? 0)) problems.push(`The last merge of blocks failed: ${error}`);
+  if (error && (failed ?? 0) > (succeeded ?? 0)) mild.push(`The last merge of blocks failed: ${error}`);
+  problems.push(...mild);
   const zones = new Set(members.map(({ zone }) => zone).filter(Boolean)).size;
   const amount = members.length === 1 ? "1 ingester" : `${members.length} ingesters`;
   const queue = compaction?.queue_days ?? 0;
-  const merges = queue > 0 ? `${queue} days wait to be merged` : "nothing waits to be merged";
-  if (unseen.length > 0) return { summary: "This page cannot tell whether all is well.", problems };
+  const merges = queue > 0
+    ? `${queue} ${queue === 1 ? "day waits" : "days wait"} to be merged`
+    : "nothing waits to be merged";
+  if (unseen.length > 0) return { summary: "This page cannot tell whether all is well.", problems, mild };
   const verdict = isAlone ? "All is well" : "This querier sees no problem";
   return {
     summary: `${verdict}. ${amount}${zones > 1 ? ` in ${zones} zones` : ""}${compaction ? `, ${merges}` : ""}.`,
     problems,
+    mild,
   };
 }

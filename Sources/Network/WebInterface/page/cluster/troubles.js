@@ -1,4 +1,4 @@
-import { count } from "../text/numbers.js";
+import { count, number } from "../text/numbers.js";
 
 /** @typedef {import("../data/exposition.js").Sample} Sample */
 /** @typedef {(time: number) => string} Clock Writes seconds since 1970 for people. */
@@ -35,8 +35,17 @@ export function dropped(samples, clock, now) {
     .map(({ labels, value }) => `Alerts for ${receiver(labels)} were dropped at ${clock(value)}; the log says why.`);
 }
 
+/**
+ * A sentence for each reason for which alerts of the tenant do not reach a receiver, whichever querier sends them.
+ * @param {{deliveryError?: string}[]} groups
+ */
+export function deliveryErrors(groups) {
+  const errors = new Set(groups.flatMap(({ deliveryError }) => deliveryError ? [deliveryError] : []));
+  return [...errors].map((error) => `This tenant: ${error}.`);
+}
+
 /** @param {Record<string, string>} labels */
-function receiver({ webhook, alertmanager }) {
+export function receiver({ webhook, alertmanager }) {
   return webhook ? `the webhook ${webhook}` : `the Alertmanager ${alertmanager}`;
 }
 
@@ -46,25 +55,76 @@ const counted = [
   ["engram_rules_groups_waiting", "rule group waits for the cluster", "rule groups wait for the cluster"],
   ["engram_rules_groups_set_aside", "rule group is set aside", "rule groups are set aside"],
   ["engram_rules_refused_files", "rule file is refused", "rule files are refused"],
+  ["engram_overrides_reload_failed", "overrides file is refused", "overrides files are refused"],
+  [
+    "engram_overrides_store_refused_tenants",
+    "tenant has limits that are ignored",
+    "tenants have limits that are ignored",
+  ],
 ];
 
 /**
  * What the metrics of a process say is wrong with its log, its flushes, its alerts and its rules.
  * @param {Sample[]} samples
  * @param {Clock} clock
+ * @param {number} [now] Seconds since 1970.
  * @returns {string[]} The worst comes first.
  */
-export function troubles(samples, clock) {
+export function troubles(samples, clock, now = Date.now() / 1000) {
   const find = (/** @type {string} */ wanted) => samples.find(({ name }) => name === wanted);
   const found = [];
   if (find("engram_ingester_wal_failed")?.value === 1) found.push("The log cannot be written, so writes are refused.");
   const since = find("engram_ingester_flushes_failing_since_timestamp_seconds")?.value ?? 0;
   const error = find("engram_ingester_flush_error_info")?.labels.error;
   if (since > 0) found.push(`Flushes fail since ${clock(since)}${error ? `: ${error}` : "."}`);
-  found.push(...undelivered(samples, clock), ...dropped(samples, clock, Date.now() / 1000));
+  if (memoryShare(samples) >= 1) found.push("The samples in memory have reached their limit, so writes are refused.");
+  for (const { port, end } of certificates(samples)) {
+    if (end < now) found.push(`The certificate for ${port} ended at ${clock(end)}.`);
+  }
+  return [...found, ...undelivered(samples, clock), ...dropped(samples, clock, now), ...warnings(samples, clock, now)];
+}
+
+/**
+ * The troubles that can wait until morning; the limits are those of `engram doctor`.
+ * @param {Sample[]} samples
+ * @param {Clock} clock
+ * @param {number} now Seconds since 1970.
+ */
+export function warnings(samples, clock, now) {
+  const found = [];
   for (const [name, one, more] of counted) {
-    const amount = find(name)?.value ?? 0;
+    const amount = valueOf(samples, name);
     if (amount > 0) found.push(`${count(amount)} ${amount === 1 ? one : more}.`);
   }
+  const share = memoryShare(samples);
+  if (share >= 0.9 && share < 1) found.push(`The samples in memory have ${Math.floor(share * 100)} % of their limit.`);
+  const offset = Math.abs(valueOf(samples, "engram_store_clock_offset_seconds"));
+  if (offset >= 5) {
+    found.push(`The clocks of this process and of the database differ by ${number(offset, "seconds", 2)}.`);
+  }
+  for (const { port, end } of certificates(samples)) {
+    if (end >= now && end - now < 48 * 3600) found.push(`The certificate for ${port} ends at ${clock(end)}.`);
+  }
   return found;
+}
+
+/**
+ * @param {Sample[]} samples
+ * @param {string} wanted
+ */
+function valueOf(samples, wanted) {
+  return samples.find(({ name }) => name === wanted)?.value ?? 0;
+}
+
+/** @param {Sample[]} samples */
+function memoryShare(samples) {
+  const limit = valueOf(samples, "engram_ingester_memory_limit_bytes");
+  return limit > 0 ? valueOf(samples, "engram_ingester_memory_bytes") / limit : 0;
+}
+
+/** @param {Sample[]} samples */
+function certificates(samples) {
+  return ["RPC", "HTTP"]
+    .map((port) => ({ port, end: valueOf(samples, `engram_${port.toLowerCase()}_tls_certificate_not_after_seconds`) }))
+    .filter(({ end }) => end > 0);
 }

@@ -1,6 +1,8 @@
-import { watchAlerts } from "./attention.js";
+import { followCaller, watch } from "../cluster/watch.js";
+import { mark } from "./marks.js";
 import { addressOf, go, place } from "./router.js";
 import { settingsMenu } from "./settings-menu.js";
+import { currentTenant } from "./tenant.js";
 import { tenantMenu } from "./tenant-menu.js";
 
 /**
@@ -11,22 +13,29 @@ const part = (selector) => /** @type {HTMLElement} */ (document.querySelector(se
 
 /** The line at the top of every page; the document has its links. */
 export function startHeader() {
-  const links = [...part("nav").querySelectorAll("a")];
+  const links = [/** @type {HTMLAnchorElement} */ (part(".brand")), ...part("nav").querySelectorAll("a")];
   const names = links.map((link) => link.getAttribute("href") ?? "");
   const tenant = tenantMenu();
   part(".account").append(tenant.element, settingsMenu());
-  document.addEventListener("click", (event) => follow(event, names));
-  watchAlerts((firing) => {
-    // A number only where somebody should look.
-    part("nav b").textContent = firing > 0 ? String(firing) : "";
+  document.addEventListener("click", follow);
+  watch((report) => {
+    links.forEach((link, index) => mark(link, names[index], report));
     showCurrent();
   });
+  /** What Explore showed last, and for whom. */
+  let explored = { tenant: "", parameters: new URLSearchParams() };
   return {
     update() {
-      const { page } = place();
+      const { page, parameters } = place();
+      followCaller();
+      if (page === "explore") explored = { tenant: currentTenant(), parameters };
+      // From another page the link leads back to the query; on Explore itself it starts anew.
+      const leadsBack = page !== "explore" && explored.tenant === currentTenant();
       links.forEach((link, index) => {
-        link.href = addressOf(names[index]);
-        if (names[index] === page) link.setAttribute("aria-current", "page");
+        const isInNavigation = index > 0;
+        const isBack = isInNavigation && leadsBack && names[index] === "explore";
+        link.href = addressOf(names[index], isBack ? explored.parameters : {});
+        if (isInNavigation && names[index] === page) link.setAttribute("aria-current", "page");
         else link.removeAttribute("aria-current");
       });
       showCurrent();
@@ -45,15 +54,13 @@ function showCurrent() {
 /**
  * Goes to another of our pages without loading the document again.
  * @param {MouseEvent} event
- * @param {string[]} pages
  */
-function follow(event, pages) {
-  const link = /** @type {Element} */ (event.target).closest?.("a");
-  const isPlain = !event.ctrlKey && !event.metaKey && !event.shiftKey;
-  if (!link || !isPlain || link.target || link.hasAttribute("download") || link.classList.contains("skip")) return;
-  const url = new URL(link.href);
-  const name = pages.find((page) => url.origin + url.pathname === new URL(page, document.baseURI).href);
+function follow(event) {
+  const link = /** @type {Element} */ (event.target).closest?.("a[href]:not([target], [download], .skip)");
+  if (!link || event.ctrlKey || event.metaKey || event.shiftKey || event.defaultPrevented) return;
+  // The addresses of our pages are a word, relative to each other.
+  const [, name, parameters] = link.getAttribute("href")?.match(/^([a-z]+)(?:#(.*))?$/) ?? [];
   if (!name) return;
   event.preventDefault();
-  go(name, new URLSearchParams(url.hash.slice(1)));
+  go(name, new URLSearchParams(parameters));
 }

@@ -10,6 +10,7 @@ const keys = [
   ["← →", "read values, on the graph"],
   ["↑ ↓", "another line, on the graph"],
   ["+ −", "zoom, on the graph"],
+  ["T", "the next exemplar, on the graph; Enter opens its trace"],
   ["?", "this list"],
 ];
 

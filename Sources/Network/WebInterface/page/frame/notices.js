@@ -48,7 +48,14 @@ export function notices() {
   // Somebody who comes back to the tab is about to use it.
   addEventListener("focus", lookForVersion);
 
-  return h("div", { role: "status" }, away, version, ignoredTenants());
+  return h(
+    "div",
+    { role: "status" },
+    facts.notice && h("p.notice.calm", {}, facts.notice),
+    away,
+    version,
+    ignoredTenants(),
+  );
 }
 
 /** Says that tenants are not separated, if requests expect it. */

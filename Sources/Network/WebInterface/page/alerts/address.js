@@ -1,0 +1,9 @@
+import { addressOf } from "../frame/router.js";
+
+/**
+ * The address of the page of an alert; it stays right after the alert has ended.
+ * @param {{labels: Record<string, string>}} alert As in `api/v1/alerts`.
+ */
+export function alertAddress({ labels: { alertname, ...labels } }) {
+  return addressOf("alerts", { rule: alertname, labels: JSON.stringify(labels) });
+}

@@ -1,0 +1,98 @@
+import { api, ask, headers, ServerError } from "../data/client.js";
+import { ownMetrics } from "../data/exposition.js";
+import { refreshed } from "../frame/refreshed.js";
+import { zone } from "../frame/settings.js";
+import { clockText } from "../text/times.js";
+import { findings } from "./findings.js";
+
+/** @typedef {{findings: import("./findings.js").Finding[], firing: number}} Report */
+
+/** Seconds between two looks. */
+const pause = 30;
+
+/** Jobs that had samples in the last hour and have none now. */
+const silence = "group by (job) (last_over_time(up[1h])) unless group by (job) (last_over_time(up[5m]))";
+
+/** Each listener, and whether it wants to know of silent senders, which takes a query. */
+/** @type {Map<(report: Report) => void, boolean>} */
+const listeners = new Map();
+/** @type {Report} */
+let report = { findings: [], firing: 0 };
+/** The tenant and the token that the report is for. */
+let caller = "";
+/** Parts that this caller may not see or this server lacks; they are not asked for again. */
+/** @type {Set<string>} */
+let closed = new Set();
+
+const turns = refreshed(pause, look);
+
+/**
+ * Tells what is wrong, at once and after each look. It never asks anybody to sign in.
+ * @param {(report: Report) => void} listener
+ * @param {boolean} [wantsSenders] Whether to look for senders that fell silent too.
+ * @returns {() => void} Ends it.
+ */
+export function watch(listener, wantsSenders = false) {
+  listeners.set(listener, wantsSenders);
+  if (!followCaller()) turns.start();
+  listener(report);
+  return () => listeners.delete(listener);
+}
+
+/** Starts anew if the tenant or the token has changed, and says whether it did. */
+export function followCaller() {
+  const current = JSON.stringify(headers());
+  if (current === caller) return false;
+  caller = current;
+  closed = new Set();
+  tell({ findings: [], firing: 0 });
+  turns.start();
+  return true;
+}
+
+/** @param {Report} next */
+function tell(next) {
+  report = next;
+  for (const listener of listeners.keys()) listener(report);
+}
+
+/** @param {AbortSignal} signal */
+async function look(signal) {
+  // The pages that appear at the same moment share one look.
+  await new Promise((resolve) => setTimeout(resolve, 100));
+  if (signal.aborted || followCaller()) return;
+  const options = { signal, isOptional: true, isOverview: true };
+  /** @type {string[]} */
+  const failures = [];
+  /**
+   * @param {string} name
+   * @param {() => Promise<any>} request
+   */
+  const part = (name, request) =>
+    closed.has(name) ? undefined : request().catch((error) => {
+      if (!(error instanceof ServerError)) throw error;
+      if ([401, 403, 404].includes(error.status)) closed.add(name);
+      else failures.push(`Not examined: ${name}. ${error.message}`);
+    });
+  const wantsSenders = [...listeners.values()].includes(true);
+  const [rules, refusals, own, ring, compaction, silent, readiness] = await Promise.all([
+    part("rules and alerts", () => ask(`${api}rules`, {}, options)),
+    part("refused samples", () => ask("api/v1/discarded", {}, options)),
+    part("this process", () => ownMetrics(signal, true)),
+    part("the ingesters", () => ask("ingester/ring", {}, options)),
+    part("compaction", () => ask("compactor/status", {}, options)),
+    wantsSenders && part("senders", () => ask(`${api}query`, { query: silence }, options)),
+    ask("ready", {}, { ...options, isText: true }).then(() => "", (error) => error.status === 503 ? error.message : ""),
+  ]);
+  if (signal.aborted) return;
+  /** @type {{rules: any[]}[]} */
+  const groups = rules?.data.groups ?? [];
+  const silentJobs = silent?.data?.result.flatMap((/** @type {any} */ { metric }) => metric.job ?? []).sort();
+  const seen = { groups, refusals: refusals?.data, own, members: ring?.members, compaction, readiness, silentJobs };
+  const now = Date.now() / 1000;
+  const alerts = groups.flatMap((group) => group.rules).flatMap((rule) => rule.alerts ?? []);
+  tell({
+    findings: findings({ ...seen, failures: failures.sort() }, now, (time) => clockText(time, now, zone())),
+    firing: alerts.filter(({ state }) => state === "firing").length,
+  });
+}
