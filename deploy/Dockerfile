@@ -12,6 +12,8 @@ COPY Package.* ./
 RUN swift package resolve
 COPY migrations migrations
 COPY Sources Sources
+# The web interface has the runbook.
+COPY docs/alerts.md docs/
 COPY Tests Tests
 COPY Makefile ./
 COPY scripts/packaging scripts/packaging

@@ -75,6 +75,7 @@ package struct SelfMonitoring: Service {
             let answer = try await writer.write(
                 series,
                 exemplars: exemplars,
+                metadata: registry.families().map(Self.metadata),
                 of: tenant,
                 isFromClient: false
             )
@@ -91,6 +92,11 @@ package struct SelfMonitoring: Service {
         var builder = LabelsBuilder()
         builder.set("trace_id", traced.trace.description)
         return Exemplar(labels: builder.build(), timestamp: traced.time, value: traced.value)
+    }
+
+    private static func metadata(of family: MetricFamily) -> MetricMetadata {
+        let kind = MetricMetadata.Kind.allCases.first { $0.name == family.kind.rawValue }
+        return MetricMetadata(name: family.name, kind: kind ?? .unknown, help: family.help)
     }
 
     private func series(

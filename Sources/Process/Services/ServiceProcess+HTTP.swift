@@ -154,6 +154,8 @@ extension ServiceProcess {
             version: BuildInformation.version,
             authentication: settings.auth.mode.rawValue,
             traceLink: settings.ui.traceLink,
+            traceService: settings.ui.traceService,
+            notice: settings.ui.notice,
             takesWrites: configuration.executable == .engram,
             replicationFactor: settings.roles.membership.replicationFactor
         )

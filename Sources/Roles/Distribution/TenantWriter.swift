@@ -35,6 +35,7 @@ public struct TenantWriter: SampleWriter {
     package func write(
         _ series: [SampledSeries],
         exemplars: [Int: Exemplar] = [:],
+        metadata: [MetricMetadata] = [],
         of tenant: TenantID,
         isFromClient: Bool
     ) async throws -> SampleWriteAnswer {
@@ -53,6 +54,7 @@ public struct TenantWriter: SampleWriter {
         } catch {
             throw PushError(error)
         }
+        for entry in metadata { decoded.append(entry, limits: bounds) }
         let outcome = try await distributor.send(
             try distributor.prepare(
                 decoded,

@@ -91,13 +91,25 @@ import Testing
             for route in routes where route.paths[0] != "/" {
                 #expect(page.body.contains("\(route.paths[0])</"), "\(route.paths[0]) is missing")
             }
-            let links = page.body.matches(of: /href="([^"]*)"/).map { String($0.output.1) }
+            let links = page.body.matches(of: /href="([^"]*)"/).map { "/\($0.output.1)" }
             #expect(links.contains("/prometheus/api/v1/query?query=up"))
             #expect(!links.contains("/ingester/flush"))
             for link in links where link != "/ready" {
                 let answer = try await client.get(link.replacing("&amp;", with: "&"))
                 #expect(answer.status == 200, "\(link): \(answer.body)")
             }
+        }
+    }
+
+    @Test(arguments: [("/routes", ""), ("/prometheus/", "../"), ("/api/prom/", "../../")])
+    func `the links of the start page keep the path of a proxy`(
+        path: String,
+        root: String
+    ) async throws {
+        try await TestNode().serve { client async throws in
+            let page = try await client.get(path).body
+            #expect(page.contains("href=\"\(root)ready\"") && !page.contains("href=\"/"))
+            #expect(page.contains("--accent:"), "it has the colours of the web interface")
         }
     }
 

@@ -17,6 +17,8 @@ import Testing
         version: "1.2.3",
         authentication: "none",
         traceLink: "https://traces/{trace_id}?a=\"<b>",
+        traceService: "{workload}",
+        notice: "Made <up>",
         takesWrites: true
     )
 
@@ -60,15 +62,41 @@ import Testing
                 "const m0 = (() => {", "class three {}", "return { three };", "})();",
                 "const m1 = (() => {", "const { three } = m0;", "const one = three;",
                 "async function two(x) {}", "return { one, two };", "})();",
-                "const m2 = (() => {", "const {  one,  two: second,} = m1;",
+                "const m2 = (() => {", "const {one,two: second,} = m1;",
                 "const later = async () => (m0).three;", "return {  };", "})();",
             ]
         )
     }
 
+    @Test func `comments and indentation are dropped, and code is not`() {
+        let text = """
+            /**
+             * Where it is.
+             */
+            function address() {
+              // A remark.
+
+              /** @type {string} */ const a = "http://a  b"; // Another.
+              return a;
+            }
+            """
+        let lines = ModuleBundle.joined("main.js", of: ["main.js": text]).split(separator: "\n")
+        #expect(
+            lines.dropFirst().dropLast(2) == [
+                "function address() {", " const a = \"http://a  b\"; // Another.", "return a;", "}",
+            ]
+        )
+    }
+
+    @Test func `a document in Markdown is served as text`() {
+        #expect(WebFiles.contentType(of: "runbook.md") == "text/plain; charset=utf-8")
+    }
+
     @Test func `what a browser loads is small`() throws {
         let files = try WebFiles.embedded.get().files.filter { path, _ in
-            !path.hasSuffix(".js") || ["main.js", "data/worker.js"].contains(path)
+            // The runbook is loaded only for an alert that names it.
+            !path.hasSuffix(".js") && !path.hasSuffix(".md")
+                || ["main.js", "data/worker.js"].contains(path)
         }.values
         let compressed = files.compactMap(\.compressed).reduce(0) { $0 + $1.readableBytes }
         #expect(compressed > 0 && compressed <= 120_000)
@@ -85,6 +113,8 @@ import Testing
             let policy = try #require(page.headers[.contentSecurityPolicy])
             #expect(policy.contains("default-src 'none'") && !policy.contains("unsafe"))
             #expect(page.body.contains("{trace_id}?a=\\&quot;\\u003cb\\u003e"))
+            #expect(page.body.contains("traceService&quot;:&quot;{workload}&quot;"))
+            #expect(page.body.contains("notice&quot;:&quot;Made \\u003cup\\u003e&quot;"))
             let paths = page.body.matches(of: /(?:href|src)="(files[^"]*)"/).map { $0.output.1 }
             #expect(paths.count > 5)
             for path in paths {
@@ -116,8 +146,13 @@ import Testing
     }
 
     @Test(arguments: [
-        ("/", "ui/explore"), ("/prometheus/", "../ui/explore"), ("/ui", "ui/explore"),
-        ("/ui/", "../ui/explore"), ("/graph?g0.expr=up", "ui/explore#g0.expr=up"),
+        ("/", "ui/start"), ("/prometheus/", "../ui/start"), ("/ui", "ui/start"),
+        ("/ui/", "../ui/start"), ("/graph", "ui/explore"), ("/ui?q=up", "ui/explore#q=up"),
+        ("/query?g0.expr=up&g0.tab=1", "ui/explore#g0.expr=up&g0.tab=1"),
+        ("/graph?g0.expr=up+%3D%3D+0&g0.tab=1", "ui/alerts#expr=up+%3D%3D+0"),
+        ("/graph?g0.expr=up&g0.tab=0", "ui/explore#g0.expr=up&g0.tab=0"),
+        ("/alerts", "ui/alerts"), ("/prometheus/rules", "../ui/alerts"),
+        ("/tsdb-status", "ui/cardinality"), ("/graph?g0.expr=up", "ui/explore#g0.expr=up"),
         ("/api/prom/graph?g0.expr=a%2Bb", "../../ui/explore#g0.expr=a%2Bb"),
     ])
     func `browsers are led to the interface, below whatever path a proxy has`(

@@ -160,6 +160,28 @@ import Testing
         }
     }
 
+    @Test func `the name of a service in traces has only known places`() throws {
+        #expect(try load(.engram, []).settings.ui.traceService == "{app}.{namespace}")
+        let ui = try load(.engram, ["--ui-trace-service={workload}", "--ui-notice=A, b"]).settings
+            .ui
+        #expect(ui.traceService == "{workload}" && ui.notice == "A, b")
+        for text in ["", "{pod}.{namespace}", "{app"] {
+            let refused = try refusal(.engram, ["--ui-trace-service=\(text)"])
+            #expect(refused.message.contains("may contain {app}, {workload} and {namespace}"))
+        }
+    }
+
+    @Test(arguments: [
+        ("--http-listen=127.0.0.1:9009", "http://127.0.0.1:9009"),
+        ("--http-listen=:80", "http://10.0.0.7:80"), ("--http-listen=[::1]:80", "http://[::1]:80"),
+        ("--http-listen=127.0.0.1:0", ""), ("--ui-enabled=false", ""),
+        ("--rules-external-url=", ""),
+        ("--rules-external-url=https://a.example", "https://a.example"),
+    ])
+    func `alerts link to the server itself by default`(argument: String, url: String) throws {
+        #expect(try load(.engram, [argument]).settings.ruling.externalURL == url)
+    }
+
     @Test func `some defaults depend on other keys`() throws {
         let engram = try load(.engram, ["--data-directory", "/var/lib/engram"]).settings
         #expect(engram.store.url == .sqlite(path: "/var/lib/engram/engram.db"))

@@ -1,3 +1,4 @@
+internal import ClusterInterface
 internal import HTTPTypes
 internal import Hummingbird
 internal import JSONCoding
@@ -80,6 +81,10 @@ package struct LimitsAPI: Sendable {
                     "changeable",
                     "`1` adds, beside `sources`, whether the API may change each limit"
                 ),
+                .init(
+                    "help",
+                    "`1` adds, beside `sources`, the `key` of each limit in the configuration, and its `help`"
+                ),
             ],
             answers: [200: "JSON: limits by name; `ETag` is the version of the overrides"]
         ) { request, context in
@@ -89,7 +94,8 @@ package struct LimitsAPI: Sendable {
                 Self.json(
                     shown.limits,
                     withSources: parameters.first("sources") == "1",
-                    withChangeable: parameters.first("changeable") == "1"
+                    withChangeable: parameters.first("changeable") == "1",
+                    withHelp: parameters.first("help") == "1"
                 )
             )
             response.headers[.eTag] = OverridesAPI.tag(shown.version)
@@ -100,10 +106,12 @@ package struct LimitsAPI: Sendable {
     /// - Parameters:
     ///   - withSources: Whether each value has its source beside it.
     ///   - withChangeable: Whether each source is followed by ``Limit/isChangeable``.
+    ///   - withHelp: Whether each source is followed by the limit's key and what it does.
     private static func json(
         _ limits: [Limit],
         withSources: Bool,
-        withChangeable: Bool
+        withChangeable: Bool,
+        withHelp: Bool
     ) -> JSONBuffer {
         let members = limits.map { limit -> JSON.Member in
             let value: JSON =
@@ -116,9 +124,14 @@ package struct LimitsAPI: Sendable {
                 }
             guard withSources else { return JSON.Member(limit.name, value) }
             let changeable = withChangeable ? limit.isChangeable : nil
+            let definition = withHelp ? LimitKey.named(limit.name)?.definition : nil
+            let key = definition.map { "limits." + $0.name }
             return JSON.Member(
                 limit.name,
-                ["value": value, "source": limit.source, "changeable": changeable]
+                [
+                    "value": value, "source": limit.source, "changeable": changeable, "key": key,
+                    "help": definition?.documentation,
+                ]
             )
         }
         return JSONBuffer(.object(members))

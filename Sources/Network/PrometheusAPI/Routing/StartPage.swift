@@ -5,14 +5,19 @@ enum StartPage {
     /// The path that has the list even for browsers.
     private static let list = "/routes"
 
+    /// The look of the web interface; it is part of the page, as not every process serves those files.
+    private static let style = {
+        let texts = WebFiles.embeddedTexts(joined: false)
+        return ["style/base.css", "style/tables.css"].compactMap { texts[$0] }.joined()
+    }()
+
     /// - Parameter leadsToInterface: Whether browsers are sent on to the web interface.
     static func route(
         _ title: String,
         _ sections: [RouteSection],
         leadsToInterface: Bool
     ) -> Route {
-        let page = html(title, sections)
-        return Route(
+        Route(
             [.get],
             ["/"] + Route.prefixes.filter { !$0.isEmpty }.map { "\($0)/" } + [list],
             for: .anyone,
@@ -22,41 +27,40 @@ enum StartPage {
             // Probes and scripts do not name HTML; they get the answer that they always got.
             let isBrowser = request.headers[.accept]?.contains("text/html") == true
             return leadsToInterface && isBrowser && request.uri.path != list
-                ? WebAPI.redirect(request)
-                : .text(page, contentType: "text/html; charset=utf-8")
+                ? WebRedirect.response(to: request)
+                : .text(
+                    html(title, sections, root: request.pathToRoot),
+                    contentType: "text/html; charset=utf-8"
+                )
         }
     }
 
-    private static func html(_ title: String, _ sections: [RouteSection]) -> String {
+    /// - Parameter root: What links begin with.
+    private static func html(_ title: String, _ sections: [RouteSection], root: String) -> String {
         let tables = sections.map { section in
             "<h2>\(section.title)</h2>\(section.note.isEmpty ? "" : "<p>\(section.note)</p>")<table>\n"
-                + section.routes.map(row).joined(separator: "\n") + "\n</table>"
+                + section.routes.map { row($0, root: root) }.joined(separator: "\n") + "\n</table>"
         }
         return """
             <!doctype html>
             <html lang="en"><head><meta charset="utf-8"><title>\(title)</title>
             <meta name="viewport" content="width=device-width, initial-scale=1">
             <style>
-            :root { color-scheme: light dark }
-            body { font: 16px/1.5 system-ui, sans-serif; max-width: 60rem; margin: 3rem auto; padding: 0 1rem }
-            h2 { font-size: 1.2rem; margin: 1.5rem 0 0 }
-            p { margin: .2rem 0 }
-            td { padding: .2rem 1.5rem .2rem 0; vertical-align: top }
-            td:first-child { width: 26rem; overflow-wrap: anywhere }
-            a, code { font: inherit; font-family: ui-monospace, monospace }
+            \(style)
+            td:first-child { width: 42%; overflow-wrap: anywhere }
             </style></head>
-            <body><h1>\(title)</h1>
+            <body><main><h1>\(title)</h1>
             \(tables.joined(separator: "\n"))
-            </body></html>
+            </main></body></html>
             """
     }
 
     /// A link for GET, otherwise the method and the path.
-    private static func row(_ route: Route) -> String {
+    private static func row(_ route: Route, root: String) -> String {
         let path = HTMLText.escaped(route.paths[0])
         let cell =
             if let example = route.example {
-                "<a href=\"\(HTMLText.escaped(example))\">\(path)</a>"
+                "<a class=\"mono\" href=\"\(root)\(HTMLText.escaped(String(example.dropFirst())))\">\(path)</a>"
             } else {
                 "<code>\(route.methods[0].rawValue) \(path)</code>"
             }

@@ -2,7 +2,8 @@
 ///
 /// Each module becomes a function that runs once and returns what it exports. Only the forms that our files have are
 /// known: `import { a, b as c } from "…";`, `await import("…")`, and `export` before a function, a constant or a class. The
-/// formatter writes each of them at the same place of a line. Imports have no cycles.
+/// formatter writes each of them at the same place of a line. Imports have no cycles, and the text of a template literal
+/// does not span lines.
 struct ModuleBundle {
     /// All modules by their paths.
     private let texts: [String: String]
@@ -51,12 +52,13 @@ struct ModuleBundle {
             "const m\(number) = (() => {\n\(body)return { \(exports.joined(separator: ", ")) };\n})();\n"
     }
 
-    /// The lines without the JSDoc comments that begin a line, which a browser does not need.
+    /// The lines without indentation and without the comments that begin a line, which a browser does not need.
     private static func code(of text: String) -> [Substring] {
         var isInComment = false
-        return text.split(separator: "\n", omittingEmptySubsequences: false).compactMap { line in
-            guard isInComment || line.drop(while: { $0 == " " }).hasPrefix("/**") else {
-                return line
+        return text.split(separator: "\n").compactMap { indented in
+            let line = indented.drop { $0 == " " }
+            guard isInComment || line.hasPrefix("/**") else {
+                return line.hasPrefix("//") ? nil : line
             }
             guard let end = line.firstRange(of: "*/") else {
                 isInComment = true

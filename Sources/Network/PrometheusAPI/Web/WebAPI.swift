@@ -15,6 +15,10 @@ public struct WebAPI: Sendable {
         public var authentication: String
         /// The address of a trace, with `{trace_id}` in the place of its ID; empty if there is none.
         public var traceLink: String
+        /// The name of a workload's service in traces, with `{app}`, `{workload}` and `{namespace}` in it.
+        public var traceService: String
+        /// A sentence at the top of every page; empty if there is none.
+        public var notice: String
         /// Whether this process also takes samples.
         public var takesWrites: Bool
         /// Copies of each series in the statistics of all tenants.
@@ -24,12 +28,16 @@ public struct WebAPI: Sendable {
             version: String,
             authentication: String,
             traceLink: String = "",
+            traceService: String = "",
+            notice: String = "",
             takesWrites: Bool,
             replicationFactor: Int = 1
         ) {
             self.version = version
             self.authentication = authentication
             self.traceLink = traceLink
+            self.traceService = traceService
+            self.notice = notice
             self.takesWrites = takesWrites
             self.replicationFactor = replicationFactor
         }
@@ -40,9 +48,6 @@ public struct WebAPI: Sendable {
     private let ignoredTenants: @Sendable () -> [String]
     /// A folder in the place of the embedded files; empty if there is none.
     private let directory: String
-
-    /// The first page that people see, relative to the root.
-    static let firstPage = "ui/explore"
 
     /// - Parameters:
     ///   - directory: A folder with the files, read again for each request; if it is empty, the files come from the
@@ -71,11 +76,8 @@ public struct WebAPI: Sendable {
             route(["/ui/files/{version}/**"], "Sends a file of the web interface.") {
                 try file($0, $1.parameters.getCatchAll().joined(separator: "/"))
             },
-            route(["/ui"] + Route.prefixes.map { $0 + "/graph" }, "Leads to the web interface.") {
-                request,
-                _ in
-                // Links to graphs of Prometheus have the query there; from the fragment on, no proxy sees it.
-                Self.redirect(request, fragment: request.uri.query)
+            route(WebRedirect.paths, "Leads to the web interface.") { request, _ in
+                WebRedirect.response(to: request)
             },
             Route(
                 [.get],
@@ -86,18 +88,6 @@ public struct WebAPI: Sendable {
                 answers: [200: "JSON with `name`, `tenants` and `scopes`"]
             ) { .json(Self.json($1)) },
         ]
-    }
-
-    /// Leads to the first page; relative, as a proxy may have put a path before ours.
-    static func redirect(_ request: Request, fragment: String? = nil) -> Response {
-        let depth = request.uri.path.count { $0 == "/" } - 1
-        let target = String(repeating: "../", count: depth) + firstPage
-        return Response(
-            status: .found,
-            headers: [
-                .location: target + (fragment.map { "#" + $0 } ?? ""), .vary: "Accept",
-            ]
-        )
     }
 
     private func route(

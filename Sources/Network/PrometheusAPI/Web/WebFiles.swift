@@ -74,6 +74,7 @@ struct WebFiles: Sendable {
         case "html": "text/html; charset=utf-8"
         case "js": "text/javascript; charset=utf-8"
         case "css": "text/css; charset=utf-8"
+        case "md": "text/plain; charset=utf-8"
         case "svg": "image/svg+xml"
         default: nil
         }

@@ -4,6 +4,7 @@ internal import Compaction
 package import ConfigurationText
 internal import Limits
 package import Machine
+internal import Ruling
 
 /// Reads the configuration of a process.
 package enum Configuration {
@@ -138,7 +139,12 @@ package enum Configuration {
             }
             if sources["ring.instanceID"] == nil { settings.roles.instanceID = host.name }
             settings.roles.membership.limitsInterval = settings.overrides.reloadInterval
-            settings.roles.compactor.holder = settings.http.listen.reachable(on: host).description
+            let address = settings.http.listen.reachable(on: host)
+            settings.roles.compactor.holder = address.description
+            // Port 0 is chosen later, and another one at each start.
+            if sources["rules.externalURL"] == nil, settings.ui.isEnabled, address.port != 0 {
+                settings.ruling.externalURL = "\(settings.http.scheme)://\(address)"
+            }
             if settings.ring.advertise == nil {
                 let listen = settings.rpc.listen
                 settings.ring.advertise = NetworkAddress(

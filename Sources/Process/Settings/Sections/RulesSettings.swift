@@ -47,8 +47,10 @@ package struct RulesSettings: Sendable, Equatable {
                 \.ruling.externalURL,
                 .optionalURL,
                 for: rulers,
+                default: "the address of `http.listen`, if the web interface is on",
                 """
-                URL under which users reach a page for queries; alerts have links to `/graph` below it.
+                URL under which users reach the web interface, or another page for queries; alerts have links to \
+                `/graph` below it.
                 """
             ),
         ] + alertKeys

@@ -7,6 +7,10 @@ package struct UISettings: Sendable, Equatable {
     package var directory = ""
     /// See ``ValueType/traceLink``.
     package var traceLink = ""
+    /// See ``ValueType/traceService``.
+    package var traceService = "{app}.{namespace}"
+    /// A sentence at the top of every page; empty if there is none.
+    package var notice = ""
 
     static let keys = [
         ConfigurationKey(
@@ -34,6 +38,23 @@ package struct UISettings: Sendable, Equatable {
             """
             Where the web interface leads from an exemplar, such as `https://jaeger.example/trace/{trace_id}`.
             """
+        ),
+        ConfigurationKey(
+            "ui.traceService",
+            \.ui.traceService,
+            .traceService,
+            for: [.engram, .querier],
+            """
+            The name of a workload's service in Jaeger, for links that search for traces. `{app}`, `{workload}` and \
+            `{namespace}` stand for those of the workload.
+            """
+        ),
+        ConfigurationKey(
+            "ui.notice",
+            \.ui.notice,
+            .text,
+            for: [.engram, .querier],
+            "A sentence that the web interface shows at the top of every page, such as `This is staging.`"
         ),
     ]
 }

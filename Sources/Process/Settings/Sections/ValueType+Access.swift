@@ -94,6 +94,18 @@ extension ValueType where Value == String {
         }
     }
 
+    /// The name of a service in traces, with places for the names of a workload.
+    static var traceService: Self {
+        Self("NAME", "a name that may contain {app}, {workload} and {namespace}") { text in
+            let rest = ["{app}", "{workload}", "{namespace}"].reduce(text) {
+                $0.replacing($1, with: "-")
+            }
+            return rest.isEmpty || rest.contains { "{}".contains($0) } ? nil : text
+        } format: {
+            $0
+        }
+    }
+
     /// A path, or a URL of a web server without a user name and a password.
     static var fileOrURL: Self {
         Self("FILE|URL", "a path, or a URL with http or https and without a password, or nothing") {

@@ -28,6 +28,17 @@ import Testing
         }
     }
 
+    @Test func `a limit comes with its key and what it does`() async throws {
+        var parts = TestNode().parts()
+        parts.limits = LimitsAPI { _, _ in .init([.init("max_label_value_length", .number(7))]) }
+        try await Client.serve(parts.routes) { client async throws in
+            let body = try await client.get("/api/v1/user_limits?sources=1&help=1").body
+            #expect(
+                body.contains(#""key":"limits.maxLabelValueLength","help":"Bytes that a label"#)
+            )
+        }
+    }
+
     @Test func `writes are checked against the current limits of their tenant`() async throws {
         var limits = TenantLimits()
         limits.maxLabelNamesPerSeries = 1

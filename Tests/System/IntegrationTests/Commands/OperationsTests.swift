@@ -15,6 +15,8 @@ extension IntegrationTests.OperationsTests {
             let found = try engram.queries().instant("engram_build_info", at: Moment.now)
             return found.count == 1 && found[0].value?.text == "1"
         }
+        let metadata = try engram.send(.get("/api/v1/metadata?metric=engram_build_info")).text
+        #expect(metadata.contains(#""type":"gauge""#) && !metadata.contains(#""help":"""#))
         #expect(try engram.stop() == 0)
     }
 

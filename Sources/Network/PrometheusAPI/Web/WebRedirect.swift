@@ -1,0 +1,45 @@
+internal import HTTPTypes
+internal import Hummingbird
+
+/// Leads browsers from the root, and from the addresses of Prometheus' pages, to the page that is meant.
+enum WebRedirect {
+    /// Our pages by the names that Prometheus has for them.
+    private static let pages = [
+        "graph": "explore", "query": "explore", "alerts": "alerts", "rules": "alerts",
+        "tsdb-status": "cardinality",
+    ]
+
+    /// The paths that lead to a page; `/api/prom/rules` is an API, so that prefix has only `graph`.
+    static let paths =
+        ["/ui", "/api/prom/graph"]
+        + pages.keys.sorted().flatMap { ["/\($0)", "/prometheus/\($0)"] }
+
+    static func response(to request: Request) -> Response {
+        let name = request.uri.path.split(separator: "/").last.map(String.init) ?? ""
+        let place = place(name, query: request.uri.query ?? "")
+        return Response(
+            status: .found,
+            headers: [.location: "\(request.pathToRoot)ui/\(place)", .vary: "Accept"]
+        )
+    }
+
+    /// A page with its parameters, which are in the fragment, where no proxy sees them.
+    private static func place(_ name: String, query: String) -> String {
+        let parameters = query.split(separator: "&")
+        // The link of an alert has this form. If no rule has the expression, Alerts passes it on to Explore.
+        if name == "graph", parameters.count == 2, parameters[0].hasPrefix("g0.expr="),
+            parameters[1] == "g0.tab=1"
+        {
+            return "alerts#" + parameters[0].dropFirst("g0.".count)
+        }
+        guard !query.isEmpty else { return pages[name] ?? "start" }
+        return "\(pages[name] ?? "explore")#\(query)"
+    }
+}
+
+extension Request {
+    /// The way up to the root, such as `../`; links are relative, as a proxy may have put a path before ours.
+    var pathToRoot: String {
+        String(repeating: "../", count: uri.path.dropFirst().count { $0 == "/" })
+    }
+}
