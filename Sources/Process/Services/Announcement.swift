@@ -1,28 +1,84 @@
 internal import Machine
+internal import ServiceLifecycle
+internal import Settings
+internal import Synchronization
+internal import Telemetry
 
-/// The first steps that `engram` prints once it is ready.
-enum Announcement {
-    /// - Parameter needsToken: Whether clients need an access token.
-    static func write(url: String, needsToken: Bool) {
-        let note =
-            needsToken
-            ? "\n  Clients need an access token; engram help tokens says how to create one.\n" : ""
-        StandardError.write(
+/// Prints the first steps of a user, once `engram` listens and is ready.
+final class Announcement: Service, CustomStringConvertible {
+    private let readiness: Readiness
+    private let text: @Sendable (_ url: String) -> String
+    private let url = Mutex<String?>(nil)
+
+    /// The name of this service in the log.
+    var description: String { "announcement" }
+
+    init(readiness: Readiness, text: @escaping @Sendable (_ url: String) -> String) {
+        self.readiness = readiness
+        self.text = text
+    }
+
+    func serverListens(at url: String) { self.url.withLock { $0 = url } }
+
+    func run() async throws {
+        await cancelWhenGracefulShutdown {
+            repeat {
+                guard self.readiness.isReady, let url = self.url.withLock({ $0 }) else { continue }
+                return StandardError.write("\n\(self.text(url))\n\n")
+            } while (try? await Task.sleep(for: .milliseconds(50))) != nil
+        }
+        try? await gracefulShutdown()
+    }
+
+    /// Lines that work as they are printed.
+    ///
+    /// - Parameters:
+    ///   - hasPages: Whether the web interface is on.
+    ///   - authentication: What clients have to send.
+    ///   - ownTenant: The tenant with the metrics of the process; nil if they are not stored.
+    static func firstSteps(
+        url: String,
+        hasPages: Bool,
+        authentication: AuthSettings.Mode,
+        ownTenant: String?
+    ) -> String {
+        let tenant = ownTenant ?? "anonymous"
+        // A tenant may have characters that mean something to a shell.
+        let quoted = tenant.replacing("'", with: #"'\''"#)
+        var parts = [hasPages ? "Open \(url) in a browser." : "Engram is ready at \(url)"]
+        var (header, sender) = ("", "")
+        switch authentication {
+        case .none: break
+        case .header:
+            header = "-H 'X-Scope-OrgID: \(quoted)' "
+            sender = "\n        headers: {X-Scope-OrgID: \"\(tenant)\"}"
+        case .token:
+            header = #"-H "Authorization: Bearer $(cat token)" "#
+            sender = "\n        authorization: {credentials_file: token}"
+            parts.append(
+                """
+                  Clients need an access token. Create one, with the flags of this server's store:
+                    engram tokens create --tenant '\(quoted)' --scope read,write > token
+                """
+            )
+        }
+        if ownTenant != nil {
+            parts.append(
+                """
+                  A first query (Engram stores its own metrics):
+                    curl \(header)'\(url)/prometheus/api/v1/query?query=engram_build_info'
+                """
+            )
+        }
+        parts.append(
             """
-
-            Engram is ready at \(url)
-            \(note)
-              A first query (Engram stores its own metrics):
-                curl '\(url)/prometheus/api/v1/query?query=engram_build_info'
-
               Prometheus, in prometheus.yml:
                 remote_write:
-                  - url: \(url)/api/v1/push
+                  - url: \(url)/api/v1/push\(sender)
 
               Grafana: add a data source of type Prometheus with the URL \(url)/prometheus
-
-
             """
         )
+        return parts.joined(separator: "\n\n")
     }
 }

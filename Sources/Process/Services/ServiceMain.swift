@@ -5,7 +5,7 @@ package import ConfigurationText
 internal import Credentials
 internal import Foundation
 internal import Logging
-internal import Machine
+package import Machine
 internal import NIOCore
 package import Settings
 
@@ -35,28 +35,40 @@ public enum ServiceMain {
     private static func run(_ executable: Executable, _ arguments: [String]) async -> Never {
         // Until `HangupService` runs.
         signal(SIGHUP, SIG_IGN)
-        let configuration = load(executable, arguments)
+        await run(load(executable, arguments)).exit()
+    }
+
+    /// Runs a server until it is stopped.
+    package static func run(
+        _ configuration: LoadedConfiguration,
+        feed: (any SampleFeed)? = nil
+    ) async -> ExitCode {
         NIOSingletons.groupLoopCountSuggestion = configuration.settings.roles.resources.cores
         NIOSingletons.blockingPoolThreadCountSuggestion = lookupThreads
         let telemetry = ProcessTelemetry(configuration)
         do {
-            try await ServiceProcess(configuration, telemetry: telemetry).run().exit()
+            var process = try ServiceProcess(configuration, telemetry: telemetry)
+            process.feed = feed
+            return try await process.run()
         } catch {
             telemetry.logger.error("cannot start", metadata: ["error": "\(error)"])
-            ExitCode.failure.exit()
+            return .failure
         }
     }
 
     /// Reads the configuration.
     ///
     /// Ends the process after options such as `--help`, and if the configuration is invalid.
-    package static func load(_ executable: Executable, _ arguments: [String]) -> LoadedConfiguration
-    {
+    package static func load(
+        _ executable: Executable,
+        _ arguments: [String],
+        environment: [String: String] = ProcessInfo.processInfo.environment
+    ) -> LoadedConfiguration {
         do {
             let configuration = try Configuration.load(
                 executable: executable,
                 arguments: arguments,
-                environment: ProcessInfo.processInfo.environment
+                environment: environment
             )
             if configuration.wasRead {
                 try RPCSecurity.check(configuration)

@@ -92,11 +92,11 @@ extension ServiceProcess {
 
     /// The HTTP server, and the service that delays its stop.
     ///
-    /// - Parameter announcing: Whether to print the first steps of a user once the server listens.
-    func server(_ parts: HTTPServer.Parts, announcing: Bool = false) -> [any Service] {
+    /// - Parameter announcement: Is told where the server listens.
+    func server(_ parts: HTTPServer.Parts, announcement: Announcement? = nil) -> [any Service] {
         let listen = settings.http.listen
         let (log, isInPod) = (logger, settings.isInPod)
-        let (scheme, needsToken) = (settings.http.scheme, settings.auth.mode == .token)
+        let scheme = settings.http.scheme
         let server = HTTPServer(
             parts: parts,
             authentication: authentication,
@@ -112,10 +112,10 @@ extension ServiceProcess {
             onListening: { port in
                 var address = NetworkAddress(host: listen.host, port: port)
                 log.info("listening", metadata: ["address": "\(address)"])
-                guard announcing else { return }
+                guard let announcement else { return }
                 if isInPod { address = address.reachable() }
                 if address.isWildcard { address.host = "127.0.0.1" }
-                Announcement.write(url: "\(scheme)://\(address)", needsToken: needsToken)
+                announcement.serverListens(at: "\(scheme)://\(address)")
             }
         )
         return [server, StopAnnouncement(readiness: readiness, delay: settings.http.drainDelay)]

@@ -1,6 +1,7 @@
 internal import Assembly
 internal import Compaction
 internal import ConfigurationText
+internal import Limits
 internal import Machine
 internal import MetricsModel
 internal import PostgresStorage
@@ -47,9 +48,28 @@ extension ServiceProcess {
                 )
             )
         }
-        services += server(parts, announcing: true)
-        let code = await run(services + node.replay + rules)
+        let announcement = Announcement(readiness: readiness, text: greeting)
+        services += server(parts, announcement: announcement) + node.replay
+        if let feed {
+            services.append(
+                FeedService(feed, to: node.distributor, limits: limits.table, readiness: readiness)
+            )
+        }
+        let code = await run(services + rules + [announcement])
         await node.close()
         return code
+    }
+
+    private var greeting: @Sendable (_ url: String) -> String {
+        { [feed, settings] url in
+            let own = settings.telemetry
+            return feed?.greeting(url: url)
+                ?? Announcement.firstSteps(
+                    url: url,
+                    hasPages: settings.ui.isEnabled,
+                    authentication: settings.auth.mode,
+                    ownTenant: own.selfMonitoringInterval > .zero ? own.selfMonitoringTenant : nil
+                )
+        }
     }
 }

@@ -32,6 +32,8 @@ struct ServiceProcess {
     let keySet: KeySetWatch?
     let accessTokens: AccessTokenRegister
     let ignoredTenants: IgnoredTenants
+    /// What writes samples in place of clients; only `engram` has one.
+    var feed: (any SampleFeed)?
     private let reloadSignal = ReloadSignal()
 
     var settings: ServiceSettings { configuration.settings }

@@ -27,8 +27,7 @@ extension EngramCommand {
             \(lines.joined(separator: "\n"))
 
             engram help COMMAND        explains a command and its options.
-            engram help configuration  lists the keys of the configuration. Each is an
-                                       option too, such as --http-listen ADDRESS.
+            engram help configuration  lists the keys, which are options too: --http-listen.
             """
     }
 

@@ -6,7 +6,8 @@ public struct EngramCommand: AsyncParsableCommand {
     public static let configuration = CommandConfiguration(
         commandName: "engram",
         subcommands: [
-            ServeCommand.self, QueryCommand.self, CompareCommand.self, BlocksCommand.self,
+            ServeCommand.self, DemoCommand.self, QueryCommand.self, CompareCommand.self,
+            BlocksCommand.self,
             TenantsCommand.self,
             TokensCommand.self, DoctorCommand.self, RingCommand.self, LossesCommand.self,
             CompactCommand.self,

@@ -28,7 +28,8 @@ enum OwnNames {
         "Ruling/Alerts/TextMap.swift",
         // Keys of the configuration and of limits, names of our own metrics and log fields.
         "Commands/ConfigurationFlags.swift", "Commands/EngramCommand+Help.swift",
-        "Commands/Queries/ParseCommand.swift",
+        "Commands/Queries/ParseCommand.swift", "Commands/Demo/DemoCommand.swift",
+        "Services/ServiceMain.swift",
         "ConfigurationText/", "Limits/", "Settings/", "Telemetry/",
         "Distribution/DistributionMetrics.swift",
         "Distribution/HighAvailability/ElectionMetrics.swift",

@@ -1,0 +1,98 @@
+internal import ClusterInterface
+internal import Distribution
+internal import Glibc
+internal import Machine
+internal import MetricsModel
+internal import RemoteWrite
+internal import Services
+
+/// Writes the made-up mesh into the server of `engram demo`.
+struct DemoFeed: SampleFeed {
+    private let mesh: DemoMesh
+    /// Where the past ends, in milliseconds since the Unix epoch.
+    private let start = SystemClock.now()
+
+    /// - Parameter past: Milliseconds.
+    init(past: Int64) { mesh = DemoMesh(startedAt: start, past: past) }
+
+    func writePast(to distributor: Distributor, limits: LimitsTable) async throws {
+        let (times, flows) = (mesh.times(through: start), DemoFlow.mesh.indices)
+        let isTerminal = isatty(STDERR_FILENO) == 1
+        let title = "Making up the past of a service mesh"
+        if !isTerminal { StandardError.write(title + "\n") }
+        for flow in flows {
+            if isTerminal { StandardError.write("\r\(title): \(100 * flow / flows.count) %") }
+            try await write(flow, at: times, to: distributor, limits: limits)
+        }
+        if isTerminal { StandardError.write("\r\(title): 100 %\n") }
+    }
+
+    func writeLive(to distributor: Distributor, limits: LimitsTable) async throws {
+        var last = start
+        while true {
+            let wait = DemoMesh.interval - SystemClock.now() % DemoMesh.interval
+            try await Task.sleep(for: .milliseconds(wait))
+            let times = mesh.times(after: last, through: SystemClock.now())
+            guard let newest = times.last else { continue }
+            for flow in DemoFlow.mesh.indices {
+                try await write(flow, at: times, to: distributor, limits: limits)
+            }
+            last = newest
+        }
+    }
+
+    func greeting(url: String) -> String {
+        """
+        Open \(url) in a browser.
+
+          This is a demo: the mesh, its past and its incident are made up.
+          One workload began to fail 20 minutes ago. Which one, and why?
+
+          Ctrl-C stops the server and removes its data.
+        """
+    }
+
+    /// Writes the samples of one flow, and waits while the server has no room for them.
+    private func write(
+        _ flow: Int,
+        at times: [Int64],
+        to distributor: Distributor,
+        limits: LimitsTable
+    ) async throws {
+        let series = mesh.series(ofFlow: flow, at: times)
+        for attempt in 1... {
+            try Task.checkCancellation()
+            do {
+                let outcome = try await distributor.send(
+                    try distributor.prepare(
+                        try Self.request(series),
+                        tenant: .anonymous,
+                        now: SystemClock.now(),
+                        limits: limits.limits(for: .anonymous)
+                    )
+                )
+                // A visitor may try limits; the pages then show what was refused, and so does the terminal.
+                if let message = outcome.message { printError("Refused: \(message)\n") }
+                return
+            } catch let error as PushError {
+                guard let seconds = error.retryAfterSeconds, attempt < Self.maximumTries else {
+                    return printError("Refused: \(error)\n")
+                }
+                try await Task.sleep(for: .seconds(min(seconds, 5)))
+            }
+        }
+    }
+
+    private static let maximumTries = 5
+
+    private static func request(_ series: [DemoMesh.Series]) throws -> DecodedSeries {
+        let bounds = WriteRequestLimits()
+        var request = DecodedSeries()
+        for one in series {
+            try request.append(one.labels, one.samples, limits: bounds)
+            for exemplar in one.exemplars { request.append(exemplar, limits: bounds) }
+        }
+        for entry in DemoMesh.metadata { request.append(entry, limits: bounds) }
+        return request
+    }
+}

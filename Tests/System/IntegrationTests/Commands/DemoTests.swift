@@ -1,0 +1,91 @@
+import Foundation
+import Glibc
+import TestSupport
+import Testing
+
+extension IntegrationTests {
+    @Suite struct DemoTests {}
+}
+
+/// `engram demo`.
+extension IntegrationTests.DemoTests {
+    @Test func `the demo has a past and an incident that goes on, and leaves nothing behind`()
+        throws
+    {
+        let (folder, temporary) = (try ScratchFolder("demo"), try ScratchFolder("temporary"))
+        let port = ServerPort.unused()
+        let demo = try RunningProgram(
+            command: [
+                try Executable.engram.path, "demo", "--past", "3h", "--http-listen",
+                "127.0.0.1:\(port)",
+            ],
+            environment: [
+                "TMPDIR": temporary.path, "ENGRAM_DATA_DIRECTORY": folder.file("real"),
+                "ENGRAM_STORE_URL": "sqlite:" + folder.file("real.db"),
+            ],
+            log: folder.file("log")
+        )
+        try eventually(within: 120, "greeting: \(folder.tail(of: "log"))") {
+            folder.tail(of: "log").contains("Open http://127.0.0.1:\(port) in a browser")
+        }
+        let (ready, client) = (Moment.now, QueryClient(port: port))
+        func workloads(_ query: String) throws -> [String] {
+            try client.instant(query, at: Moment.now).compactMap {
+                $0.metric["destination_workload"]
+            }
+        }
+        let past = "sum by (destination_workload) (rate(istio_requests_total[5m] offset 2h)) > 0"
+        #expect(try workloads(past).count == 8)
+        #expect(try workloads(#"istio_requests_total{response_flags="UF"}"#) == ["ratings-v2"])
+        #expect(try workloads(#"{__name__=~"istio.*", mesh_id!="made-up"}"#).isEmpty)
+        let failed = #"istio_request_duration_milliseconds_bucket{response_code="503"}"#
+        #expect(try !client.exemplars(failed, ready - 1_200_000...ready).isEmpty)
+        #expect(try client.metadata()["istio_requests_total"]?.first?.type == "counter")
+
+        try eventually(within: 60, "firing alert", every: 0.5) {
+            try workloads(#"ALERTS{alertstate="firing", mesh_id="made-up"}"#) == ["ratings-v2"]
+        }
+        try eventually(within: 60, "new sample and recording", every: 0.5) {
+            try !workloads("timestamp(istio_requests_total) > \(ready / 1000)").isEmpty
+                && workloads("destination:istio_requests:rate5m").count == 7
+        }
+
+        #expect(try FileManager.default.contentsOfDirectory(atPath: temporary.path).count == 1)
+        demo.send(SIGINT)
+        #expect(try demo.exitStatus(within: 60) == 0)
+        #expect(try FileManager.default.contentsOfDirectory(atPath: temporary.path).isEmpty)
+        #expect(try FileManager.default.contentsOfDirectory(atPath: folder.path) == ["log"])
+        let log = folder.tail(of: "log")
+        #expect(log.contains("made up") && !log.contains("Refused"), "\(log)")
+    }
+
+    @Test(
+        arguments: [
+            (["--store-url", "sqlite:/none"], 64, "does not take --store-url"),
+            (["--data-directory=/none"], 64, "does not take --data-directory"),
+            (["--config", "/none"], 64, "does not take --config"),
+            (["--past", "1y"], 64, "--past needs a duration from 30m to 31d"),
+            (["--http-listen", "x"], 78, "http.listen: \"x\" from flag"),
+        ] as [([String], Int32, String)]
+    )
+    func `a demo that cannot start says why, and leaves no folder`(
+        flags: [String],
+        status: Int32,
+        text: String
+    ) throws {
+        let temporary = try ScratchFolder("temporary")
+        let end = try CommandRun(["demo"] + flags, environment: ["TMPDIR": temporary.path])
+        #expect(end.status == status && end.text.contains(text), "\(end)")
+        #expect(try FileManager.default.contentsOfDirectory(atPath: temporary.path).isEmpty)
+    }
+
+    @Test func `a demo whose address is in use leaves no folder`() throws {
+        let (engram, temporary) = (try EngramProcess.single(), try ScratchFolder("temporary"))
+        let end = try CommandRun(
+            ["demo", "--http-listen", "127.0.0.1:\(engram.port)"],
+            environment: ["TMPDIR": temporary.path]
+        )
+        #expect(end.status == 1 && end.text.contains("the address is in use"), "\(end)")
+        #expect(try FileManager.default.contentsOfDirectory(atPath: temporary.path).isEmpty)
+    }
+}
