@@ -8,20 +8,68 @@ static const engram_web_file files[] = {
     {"alerts/address.js", (const unsigned char[]){
 #embed "page/alerts/address.js" suffix(, 0)
     }},
+    {"alerts/choice.js", (const unsigned char[]){
+#embed "page/alerts/choice.js" suffix(, 0)
+    }},
+    {"alerts/clock.js", (const unsigned char[]){
+#embed "page/alerts/clock.js" suffix(, 0)
+    }},
+    {"alerts/condition.js", (const unsigned char[]){
+#embed "page/alerts/condition.js" suffix(, 0)
+    }},
+    {"alerts/delivery.js", (const unsigned char[]){
+#embed "page/alerts/delivery.js" suffix(, 0)
+    }},
     {"alerts/details.js", (const unsigned char[]){
 #embed "page/alerts/details.js" suffix(, 0)
+    }},
+    {"alerts/fired.js", (const unsigned char[]){
+#embed "page/alerts/fired.js" suffix(, 0)
     }},
     {"alerts/first-rule.js", (const unsigned char[]){
 #embed "page/alerts/first-rule.js" suffix(, 0)
     }},
+    {"alerts/graph.js", (const unsigned char[]){
+#embed "page/alerts/graph.js" suffix(, 0)
+    }},
+    {"alerts/history.js", (const unsigned char[]){
+#embed "page/alerts/history.js" suffix(, 0)
+    }},
+    {"alerts/latest.js", (const unsigned char[]){
+#embed "page/alerts/latest.js" suffix(, 0)
+    }},
+    {"alerts/list.js", (const unsigned char[]){
+#embed "page/alerts/list.js" suffix(, 0)
+    }},
+    {"alerts/markdown.js", (const unsigned char[]){
+#embed "page/alerts/markdown.js" suffix(, 0)
+    }},
     {"alerts/page.js", (const unsigned char[]){
 #embed "page/alerts/page.js" suffix(, 0)
+    }},
+    {"alerts/recordings.js", (const unsigned char[]){
+#embed "page/alerts/recordings.js" suffix(, 0)
+    }},
+    {"alerts/replay.js", (const unsigned char[]){
+#embed "page/alerts/replay.js" suffix(, 0)
     }},
     {"alerts/rows.js", (const unsigned char[]){
 #embed "page/alerts/rows.js" suffix(, 0)
     }},
+    {"alerts/runbook.js", (const unsigned char[]){
+#embed "page/alerts/runbook.js" suffix(, 0)
+    }},
     {"alerts/severity.js", (const unsigned char[]){
 #embed "page/alerts/severity.js" suffix(, 0)
+    }},
+    {"alerts/spans.js", (const unsigned char[]){
+#embed "page/alerts/spans.js" suffix(, 0)
+    }},
+    {"alerts/timeline.js", (const unsigned char[]){
+#embed "page/alerts/timeline.js" suffix(, 0)
+    }},
+    {"alerts/trial.js", (const unsigned char[]){
+#embed "page/alerts/trial.js" suffix(, 0)
     }},
     {"cardinality/days.js", (const unsigned char[]){
 #embed "page/cardinality/days.js" suffix(, 0)
@@ -310,6 +358,9 @@ static const engram_web_file files[] = {
     }},
     {"queries/page.js", (const unsigned char[]){
 #embed "page/queries/page.js" suffix(, 0)
+    }},
+    {"runbook.md", (const unsigned char[]){
+#embed "page/runbook.md" suffix(, 0)
     }},
     {"style/base.css", (const unsigned char[]){
 #embed "page/style/base.css" suffix(, 0)

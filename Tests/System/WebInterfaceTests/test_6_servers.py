@@ -104,7 +104,7 @@ def test_ten_thousand_rules_are_listed_and_filtered_at_once(folder, open_page):
         def listing():
             page.goto("about:blank")
             page.goto(engram.base + "/ui/alerts")
-            listed = "() => document.querySelector('tbody button') && performance.now()"
+            listed = "() => document.querySelector('tbody a') && performance.now()"
             return page.wait_for_function(listed).json_value()
 
         within(1000, listing)
@@ -145,7 +145,7 @@ def test_alerts_that_are_not_delivered_are_named_and_can_be_read_on_a_phone(fold
         page = open_page(engram.base + "/ui/alerts")
         page.get_by_text(sentence).wait_for()
         page.get_by_text("This tenant: an Alertmanager has taken no alerts since").wait_for()
-        page.locator("tbody tr", has_text=re.compile(r"fires in \d min")).get_by_role("button").click()
+        page.locator("tbody tr", has_text=re.compile(r"fires in \d min")).get_by_role("link").click()
         page.get_by_text("It fires after 10 min").wait_for()
         phone = open_page(engram.base + "/ui/alerts", width=390)
         row = phone.locator("tbody tr", has_text="shop/ratings-v2")

@@ -1,85 +1,191 @@
-import { createChart } from "../chart/chart.js";
-import { queryRange } from "../data/query.js";
-import { colourKeeper } from "../explore/line-colours.js";
-import { namesOf } from "../explore/names.js";
-import { fill, h } from "../frame/elements.js";
-import { addressOf } from "../frame/router.js";
-import { zone } from "../frame/settings.js";
-import { unitOf } from "../promql/unit.js";
-import { number } from "../text/numbers.js";
-import { ago, isoText, spokenDuration } from "../text/times.js";
+import { fill, h, renew } from "../frame/elements.js";
+import { facts } from "../frame/facts.js";
+import { addressOf, go } from "../frame/router.js";
+import { count, number } from "../text/numbers.js";
+import { ago, durationText, spokenDuration } from "../text/times.js";
+import { ruleParameters } from "./choice.js";
+import { clock } from "./clock.js";
+import { deliveryOf } from "./delivery.js";
+import { ruleGraph } from "./graph.js";
+import { firingHistory } from "./history.js";
+import { rowAddress, valueText } from "./list.js";
+import { sourcesOf } from "./recordings.js";
+import { replay } from "./replay.js";
 import { timing } from "./rows.js";
+import { linked, runbook } from "./runbook.js";
 
 /** @typedef {import("./rows.js").Row} Row */
+/** @typedef {import("./choice.js").Choice} Choice */
 
-/** Seconds of the graph. */
-const shownSeconds = 3 * 3600;
-const step = 60;
+/** Alerts that the page of a rule lists. */
+const fewAlerts = 10;
 
-/** One rule or alert: the graph of its expression, and what its author says about it. */
+/** The page of one alert or one rule. */
 export function ruleDetails() {
-  const chart = createChart({});
-  const colours = colourKeeper();
-  const text = h("div");
-  const element = h("section.card", { hidden: true, "aria-label": "Rule" }, text, chart.element);
-  let shown = "";
-
-  /**
-   * @param {string} query
-   * @param {number | undefined} threshold
-   */
-  async function draw(query, threshold) {
-    const start = Math.floor(Date.now() / 1000 / step) * step - shownSeconds;
-    const frame = await queryRange(query, { start, step, count: shownSeconds / step + 1 });
-    chart.element.hidden = frame.labels.length === 0;
-    if (frame.labels.length === 0 || query !== shown) return;
-    chart.draw({
-      frame,
-      ...unitOf(query),
-      isLog: false,
-      threshold,
-      name: namesOf(frame.labels, frame.labels.map(() => query)).of,
-      colour: colours(frame, query),
-    });
-  }
+  /** @type {Record<string, string>} */
+  let identity = {};
+  let address = new URLSearchParams();
+  /** @param {Record<string, string>} wanted */
+  const changed = (wanted) => ({ ...Object.fromEntries(address), expr: "", ...identity, ...wanted });
+  const graph = ruleGraph((range) => go("alerts", changed(range)));
+  const history = firingHistory();
+  const book = runbook();
+  const past = replay(() => go("alerts", changed({ replay: "" }), { isSameStep: true }));
+  const start = h("button", { type: "button", click: () => go("alerts", changed({ replay: "1" })) }, "Replay 30 days");
+  const other = h("a", {}, "Try it with changes");
+  const title = h("h1.sentence", { tabIndex: -1 });
+  const [state, about, alerts, delivery, definition, evaluation, sources] = Array.from({ length: 7 }, () => h("div"));
+  const ofAlerts = [
+    h("div.halves", {}, book.element, section("Delivery", delivery)),
+    section("History", history.element),
+    section("When would it have fired last month?", h("p.tools", {}, start, other), past.element),
+  ];
+  const element = h(
+    "div.rule",
+    {},
+    [title, state, about, alerts, graph.element, ...ofAlerts],
+    h("div.halves", {}, section("Rule", definition, evaluation), section("What it reads", sources)),
+  );
 
   return {
     element,
-    /** @param {Row | undefined} row */
-    show(row) {
-      element.hidden = !row;
-      if (!row) return void (shown = "");
-      fill(
-        text,
-        h("h2", {}, row.name),
-        h(
-          "p",
-          { className: `state ${row.state}` },
-          row.state,
-          row.state === "pending" ? ", " : " ",
-          timing(row, Date.now() / 1000).long,
-        ),
-        row.since > 0 && h("p.grey", {}, `The condition became true at ${isoText(row.since, zone())}.`),
-        row.pendingSeconds > 0 && h("p.grey", {}, `It fires after ${spokenDuration(row.pendingSeconds)} (for).`),
-        row.problem && h("p.red", {}, row.problem),
-        Object.entries(row.annotations).map(([name, value]) => h("p", {}, h("span.grey", {}, `${name}: `), value)),
-        row.labels && h("p.grey", {}, row.labels),
-        h("p", {}, h("a.mono", { href: addressOf("explore", { q: row.query }) }, row.query)),
-        row.evaluated > 0 && h(
-          "p.grey",
-          {},
-          `Group ${row.group}, evaluated ${ago(Date.now() / 1000 - row.evaluated)} in ${
-            number(row.duration, "seconds", 2)
-          }`,
-        ),
-      );
-      // Without its threshold, the expression shows more than the moments at which the rule fires.
-      const [, query, limit] = row.query.match(/^([^]*?)\s*(?:[<>]=?|[=!]=)\s*(-?[\d.]+(?:e[+-]?\d+)?)\s*$/i) ??
-        ["", row.query];
-      if (query === shown) return;
-      shown = query;
-      chart.element.hidden = true;
-      draw(query, limit === undefined ? undefined : Number(limit)).catch(() => {});
+    /**
+     * @param {Choice} choice
+     * @param {URLSearchParams} parameters
+     * @param {Row[]} rows All of the tenant.
+     * @param {import("../data/exposition.js").Sample[] | undefined} own
+     */
+    show(choice, parameters, rows, own) {
+      const { rule: row, labels, alert } = choice;
+      const { rule, group, query, pendingSeconds } = row;
+      const isAlerting = rule.type === "alerting";
+      address = parameters;
+      identity = labels ? { rule: row.name, labels: JSON.stringify(labels) } : ruleParameters(row);
+      renew(title, row.name);
+      fill(state, stateLine(choice));
+      renew(about, description(choice));
+      renew(alerts, labels ? wayToRule(choice) : alertLinks(choice));
+      renew(definition, definitionOf(row));
+      fill(evaluation, lastEvaluation(row));
+      renew(sources, sourceList(sourcesOf(query, rows)));
+      graph.show(choice, parameters);
+      for (const part of ofAlerts) part.hidden = !isAlerting;
+      if (!isAlerting) return [history, past].forEach((part) => part.stop());
+      const { annotations } = alert ?? (labels ? undefined : choice.alerts[0]) ?? rule;
+      book.show(annotations?.runbook_url ?? annotations?.runbook ?? "");
+      const sentences = deliveryOf(choice, own, facts.takesWrites, clock, Date.now() / 1000);
+      renew(delivery, sentences.map(({ text, isBad }) => h(isBad ? "p.red" : "p", {}, text)));
+      history.show(choice);
+      const keepSeconds = rule.keepFiringFor ?? 0;
+      const times = { for: durationText(pendingSeconds), keep: durationText(keepSeconds) };
+      other.href = addressOf("alerts", { view: "try", q: query, ...times });
+      start.hidden = parameters.has("replay");
+      if (start.hidden) past.show({ query, pendingSeconds, keepSeconds, interval: group.interval });
+      else past.stop();
     },
+    stop: () => [graph, history, past].forEach((part) => part.stop()),
   };
+}
+
+/**
+ * @param {string} name
+ * @param {...Node} children
+ */
+const section = (name, ...children) => h("section", { "aria-label": name }, h("h2", {}, name), children);
+
+/** @param {Choice} choice */
+function stateLine({ rule, labels, alert, alerts }) {
+  if (alert) {
+    const { state, since } = alert;
+    const text = `${state}${state === "pending" ? "," : ""} ${timing(alert, Date.now() / 1000).long}`;
+    const rest = ` · value ${valueText(alert)} · the condition became true at ${clock(since)}`;
+    return h("p", {}, h("span", { className: `state ${state}` }, text), h("span.grey", {}, rest));
+  }
+  if (labels) return h("p.state", {}, "inactive: this alert is neither firing nor pending now");
+  const amounts = [...Map.groupBy(alerts, ({ state }) => state)].map(([state, all]) => `${count(all.length)} ${state}`);
+  const { state } = alerts[0] ?? rule;
+  return h("p", { className: `state ${state}` }, amounts.join(", ") || state);
+}
+
+/**
+ * What the author says about an alert, and its labels.
+ * @param {Choice} choice
+ */
+function description({ rule: { rule }, labels, alert }) {
+  const { summary, runbook_url: _, ...others } = alert?.annotations ?? {};
+  const pairs = Object.entries(labels ?? rule.labels ?? {}).map(([name, value]) => `${name}=${value}`);
+  return [
+    rule.lastError && h("p.red", {}, `The rule cannot be evaluated: ${rule.lastError}`),
+    summary && h("p.summary", {}, prose(summary)),
+    ...Object.entries(others).map(([name, text]) =>
+      h("p.prose", {}, h("span.grey", {}, `${name}: `), linked(prose(text)))
+    ),
+    pairs.length > 0 && h("p.grey", {}, pairs.join(", ")),
+  ];
+}
+
+/**
+ * Annotations often have the line breaks of their YAML file.
+ * @param {string} text
+ */
+const prose = (text) => text.replace(/[\n\r\t]+/g, " ").trim();
+
+/** @param {Choice} choice */
+function wayToRule({ rule, alerts }) {
+  const text = alerts.length > 1 ? `All ${count(alerts.length)} alerts of this rule` : "The page of the rule";
+  return h("p", {}, h("a", { href: addressOf("alerts", ruleParameters(rule)) }, text));
+}
+
+/** @param {Choice} choice */
+function alertLinks({ rule, alerts }) {
+  const more = alerts.length - fewAlerts;
+  return alerts.length > 0 && h(
+    "ul",
+    {},
+    alerts.slice(0, fewAlerts).map((row) => {
+      const link = h("a", { href: rowAddress(row) }, prose(row.summary) || row.labelText || row.name);
+      return h("li", {}, h("span", { className: `state ${row.state}` }, row.state), " ", link);
+    }),
+    more > 0 && h("li", {}, h("a", { href: addressOf("alerts", { find: rule.name }) }, `${count(more)} more`)),
+  );
+}
+
+/** @param {Row} row */
+function definitionOf({ query, pendingSeconds, rule: { keepFiringFor } }) {
+  return [
+    h("div.code", {}, h("pre", { textContent: query.trim() })),
+    h("p", {}, h("a", { href: addressOf("explore", { q: query }) }, "Open the expression in Explore")),
+    pendingSeconds > 0 && h("p.grey", {}, `It fires after ${spokenDuration(pendingSeconds)} (for).`),
+    keepFiringFor > 0 && h("p.grey", {}, `It keeps firing for ${spokenDuration(keepFiringFor)} (keep_firing_for).`),
+  ];
+}
+
+/** @param {Row} row */
+function lastEvaluation({ group, rule }) {
+  const time = Date.parse(rule.lastEvaluation) / 1000;
+  const took = number(rule.evaluationTime, "seconds", 2);
+  const text = time > 0 ? `evaluated ${ago(Date.now() / 1000 - time)} in ${took}` : "not evaluated yet";
+  return h("p.grey", {}, `Group ${group.name}, ${text}.`);
+}
+
+/**
+ * @param {import("./recordings.js").Source[]} sources
+ * @returns {HTMLElement}
+ */
+function sourceList(sources) {
+  if (sources.length === 0) return h("p.grey", {}, "It names no metric.");
+  return h(
+    "ul",
+    {},
+    sources.map(({ name, recording, sources, isCut }) =>
+      h(
+        "li",
+        {},
+        h("a.mono", { href: recording ? rowAddress(recording) : addressOf("metrics", { find: name }) }, name),
+        recording?.problem ? h("span.red", {}, " broken") : recording && h("span.grey", {}, " recorded"),
+        isCut && h("span.grey", {}, "; its page has more"),
+        sources.length > 0 && sourceList(sources),
+      )
+    ),
+  );
 }

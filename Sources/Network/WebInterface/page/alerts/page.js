@@ -1,137 +1,107 @@
 import { deliveryErrors, dropped, undelivered } from "../cluster/troubles.js";
 import { data, ServerError } from "../data/client.js";
 import { ownMetrics } from "../data/exposition.js";
-import { fill, h } from "../frame/elements.js";
-import { longTable } from "../frame/long-table.js";
+import { fill, h, renew } from "../frame/elements.js";
 import { refreshed } from "../frame/refreshed.js";
-import { go } from "../frame/router.js";
-import { zone } from "../frame/settings.js";
-import { number } from "../text/numbers.js";
-import { clockText } from "../text/times.js";
+import { addressOf, go } from "../frame/router.js";
+import { chosen } from "./choice.js";
+import { clock } from "./clock.js";
 import { ruleDetails } from "./details.js";
 import { firstRule } from "./first-rule.js";
-import { flattened, matches, timing } from "./rows.js";
+import { ruleList } from "./list.js";
+import { flattened } from "./rows.js";
+import { ruleTrial } from "./trial.js";
 
-/** @typedef {import("./rows.js").Row} Row */
-
-/** Rules and the alerts that they raise. */
+/** Rules and their alerts: the list of all, the page of one, or the trial of a new rule. */
 export function alertsPage() {
-  /** @type {Row[]} */
-  let rows = [];
-  let state = "";
-  const find = h("input", {
-    type: "search",
-    placeholder: "Find a rule",
-    "aria-label": "Find a rule",
-    input: () => {
-      filter();
-      go("alerts", { find: find.value }, { isSameStep: true });
-    },
-  });
-  const states = h("div.choices", { role: "group", "aria-label": "State" });
-  const message = h("div.empty", { role: "status" });
+  /** Undefined until the server has answered. */
+  /** @type {import("./rows.js").Row[] | undefined} */
+  let rows;
+  /** Why the rules cannot be read. */
+  let problem = "";
+  /** @type {string[]} */
+  let errors = [];
+  /** Undefined if the caller may not read them. */
+  /** @type {import("../data/exposition.js").Sample[] | undefined} */
+  let own;
+  /** Undefined while another page is shown. */
+  /** @type {URLSearchParams | undefined} */
+  let address;
+  const back = h("a", {}, "All alerts");
+  const way = h("p", { hidden: true }, back);
   const delivery = h("div", { role: "status" });
-  const details = ruleDetails();
-  /** The row that is open, by its key. */
-  let chosen = "";
-  const table = longTable({
-    name: "Rules",
-    height: 61,
-    head: () => [
-      h("th.state", { scope: "col" }, "State"),
-      h("th", { scope: "col" }, "Rule"),
-      h("th.number", { scope: "col" }, "Value"),
-    ],
-    row: (/** @type {Row} */ row) =>
-      h(
-        "tr",
-        { "aria-selected": String(row.key === chosen) },
-        h("td", { className: `state ${row.state}` }, row.state, h("small", {}, timing(row, Date.now() / 1000).short)),
-        h(
-          "td.metric",
-          {},
-          h(
-            "button.series",
-            { type: "button", click: () => choose(row) },
-            h("span", {}, row.name),
-            h("span", { className: `state narrow-only ${row.state}` }, row.state),
-          ),
-          h("small", {}, row.problem || [row.summary, row.labels].filter(Boolean).join(" · ")),
-        ),
-        h("td.number", {}, row.value === undefined ? "" : number(row.value)),
-      ),
-  });
-  const columns = h("div.columns", {}, table.element, details.element);
-  const element = h("div.alerts", {}, delivery, h("div.filters", {}, find, states), message, columns);
+  const message = h("div.empty", { role: "status" });
+  const none = firstRule();
+  const [list, details, trial] = [ruleList(), ruleDetails(), ruleTrial()];
+  const view = h("div");
+  const element = h("div.alerts", {}, way, delivery, message, view);
 
-  /** @param {Row} row */
-  function choose(row) {
-    chosen = chosen === row.key ? "" : row.key;
-    filter();
-  }
-
-  function filter() {
-    const found = rows.filter((row) => matches(row, find.value));
-    fill(
-      states,
-      ["firing", "pending", "broken", "quiet", "recording"].map((name) => {
-        const amount = found.filter((row) => row.state === name).length;
-        return h("button", {
-          type: "button",
-          "aria-pressed": String(state === name),
-          click: () => {
-            state = state === name ? "" : name;
-            filter();
-          },
-        }, `${name} ${amount}`);
-      }),
-    );
-    table.show(found.filter((row) => !state || row.state === state));
-    details.show(rows.find((row) => row.key === chosen));
-    columns.classList.toggle("single", chosen === "");
+  function paint() {
+    if (!address) return;
+    const isTrial = address.get("view") === "try";
+    const [name, expression] = [address.get("rule"), address.get("expr")];
+    const isList = !isTrial && !name && !expression;
+    const choice = isList || isTrial ? undefined : chosen(rows ?? [], address);
+    // Links to a table of Prometheus look like those of alerts.
+    if (rows && !isTrial && expression && !choice) {
+      return go("explore", { "g0.expr": expression, "g0.tab": "1" }, { isSameStep: true });
+    }
+    way.hidden = isList;
+    back.href = addressOf("alerts", list.parameters());
+    const failures = [...errors, ...undelivered(own ?? [], clock), ...dropped(own ?? [], clock, Date.now() / 1000)];
+    renew(delivery, isList && failures.map((sentence) => h("p.red", {}, sentence)));
+    const part = isTrial ? trial : choice ? details : isList && rows?.length ? list : undefined;
+    const said = rows && !part && (problem || (isList ? none : `There is no rule ${name}.`));
+    if (message.firstChild !== said) fill(message, said);
+    if (view.firstChild !== (part?.element ?? null)) {
+      details.stop();
+      trial.stop();
+      fill(view, part?.element);
+    }
+    if (isTrial) trial.show(address);
+    else if (choice) details.show(choice, address, rows ?? [], own);
+    else if (isList) list.show(rows ?? [], address);
+    document.title = `${isTrial ? "Try a rule" : choice?.rule.name ?? "Alerts"} · Engram`;
   }
 
   /** @param {AbortSignal} signal */
   async function load(signal) {
-    let problem = "";
-    /** @type {string[]} */
-    let errors = [];
+    // A caller who may read the metrics of the process also learns the addresses of the receivers.
+    const metrics = ownMetrics(signal, true).catch(() => undefined);
     try {
       const { groups } = await data("rules", {}, { signal });
-      rows = flattened(groups);
-      errors = deliveryErrors(groups);
+      [rows, errors, problem] = [flattened(groups), deliveryErrors(groups), ""];
     } catch (error) {
       if (!(error instanceof ServerError)) throw error;
-      rows = [];
-      problem = error.status === 404 ? "" : error.message;
+      [rows, errors, problem] = [[], [], error.status === 404 ? "" : error.message];
     }
-    fill(message, rows.length === 0 && (problem || firstRule()));
-    table.element.hidden = rows.length === 0;
-    find.parentElement?.toggleAttribute("hidden", rows.length === 0);
+    const samples = await metrics;
     if (signal.aborted) return;
-    filter();
-    // A caller who may read the metrics of the process also learns the addresses.
-    const own = await ownMetrics(signal, true).catch(() => []);
-    const clock = (/** @type {number} */ time) => clockText(time, Date.now() / 1000, zone());
-    const sentences = [...errors, ...undelivered(own, clock), ...dropped(own, clock, Date.now() / 1000)];
-    fill(delivery, sentences.map((sentence) => h("p.red", {}, sentence)));
+    own = samples;
+    paint();
   }
 
   const turns = refreshed(10, load);
-  let isShown = false;
   return {
     title: "Alerts",
     element,
     /** @param {URLSearchParams} parameters */
     show(parameters) {
-      if (isShown) return;
-      isShown = true;
-      find.value = parameters.get("find") ?? "";
-      turns.start();
+      if (!address) turns.start();
+      const isElsewhere = ["rule", "n", "labels", "view"].some((key) => address?.get(key) !== parameters.get(key));
+      const isWithin = address !== undefined;
+      address = parameters;
+      paint();
+      if (!isWithin || !isElsewhere) return;
+      // The link that had the focus is gone.
+      view.querySelector("h1")?.focus({ preventScroll: true });
+      scrollTo(0, 0);
     },
     leave() {
-      isShown = false;
+      [address, rows] = [undefined, undefined];
       turns.stop();
+      details.stop();
+      trial.stop();
     },
   };
 }

@@ -1,13 +1,17 @@
 import { ago } from "../text/times.js";
+import { urgency } from "./severity.js";
 
 /**
  * A rule without alerts, or one alert of a rule.
  * @typedef {object} Row
- * @property {"broken" | "firing" | "pending" | "quiet" | "recording"} state
+ * @property {"broken" | "firing" | "pending" | "inactive" | "recording"} state
  * @property {string} name
- * @property {string} labels
+ * @property {number} place Among the rules of that name, from 1.
+ * @property {Record<string, string>} labels Without the name.
+ * @property {string} labelText
  * @property {string} query
- * @property {string} group
+ * @property {any} rule As in Prometheus' API.
+ * @property {{name: string, interval?: number, deliveryError?: string}} group
  * @property {string} problem
  * @property {string} summary What its author says about an alert; empty for a rule without alerts.
  * @property {number} since When its condition became true, in seconds since 1970; 0 if it is not active.
@@ -15,59 +19,68 @@ import { ago } from "../text/times.js";
  * @property {boolean} isKept Whether it fires only because of `keep_firing_for`.
  * @property {number | undefined} value
  * @property {string} text Everything that a filter looks at.
- * @property {string} key Tells rows apart, also after an update.
  * @property {Record<string, string>} annotations
- * @property {number} evaluated When the rule ran last, in seconds since 1970; 0 if it did not.
- * @property {number} duration How long that took, in seconds.
  */
 
-const order = ["broken", "firing", "pending", "quiet", "recording"];
+export const states = ["broken", "firing", "pending", "inactive", "recording"];
 
 /**
- * One row for each alert, what is broken first.
+ * One row for each alert: by state, then by severity, and those of one rule together.
  * @param {{name: string, rules: any[]}[]} groups The answer of Prometheus' API for rules.
  * @returns {Row[]}
  */
 export function flattened(groups) {
-  const rows = groups.flatMap((group) => group.rules.flatMap((rule) => rowsOf(rule, group.name)));
-  return rows.sort((a, b) => order.indexOf(a.state) - order.indexOf(b.state));
+  /** @type {Map<string, number>} */
+  const places = new Map();
+  const rows = groups.flatMap((group) =>
+    group.rules.flatMap((rule) => {
+      const place = (places.get(rule.name) ?? 0) + 1;
+      places.set(rule.name, place);
+      return rowsOf(rule, group, place);
+    })
+  );
+  return rows.map((row) => ({ row, state: states.indexOf(row.state), rank: urgency(row.labels) }))
+    .sort((a, b) => a.state - b.state || a.rank - b.rank).map(({ row }) => row);
 }
 
 /**
  * @param {any} rule
- * @param {string} group
+ * @param {Row["group"]} group
+ * @param {number} place
  * @returns {Row[]}
  */
-function rowsOf(rule, group) {
+function rowsOf(rule, group, place) {
   const alerts = rule.alerts ?? [];
-  const quiet = rule.health === "err" ? "broken" : rule.type === "alerting" ? "quiet" : "recording";
+  const idle = rule.health === "err" ? "broken" : rule.type === "alerting" ? "inactive" : "recording";
   // The alerts of a rule that fails go on.
-  const own = alerts.length === 0 || quiet === "broken" ? [{ labels: rule.labels ?? {}, state: quiet }] : [];
+  const own = alerts.length === 0 || idle === "broken" ? [{ labels: rule.labels ?? {}, state: idle }] : [];
   /** @param {[string, unknown]} label */
   const isOfRule = ([name]) => Number(Object.hasOwn(rule.labels ?? {}, name));
   return [...own, ...alerts].map(
-    (/** @type {any} */ { labels, state, activeAt, value, annotations, keepFiringSince }) => {
-      const shown = Object.entries(labels).filter(([name]) => name !== "alertname")
-        // Those that tell alerts apart come first.
-        .sort((a, b) => isOfRule(a) - isOfRule(b))
+    (
+      /** @type {any} */ { labels: { alertname: _, ...labels }, state, activeAt, value, annotations, keepFiringSince },
+    ) => {
+      // Those that tell alerts apart come first.
+      const labelText = Object.entries(labels).sort((a, b) => isOfRule(a) - isOfRule(b))
         .map(([name, value]) => `${name}=${value}`).join(", ");
       return {
         state,
         name: rule.name,
-        labels: shown,
+        place,
+        labels,
+        labelText,
         query: rule.query,
+        rule,
         group,
         problem: activeAt ? "" : rule.lastError ?? "",
         summary: annotations?.summary ?? "",
         since: activeAt ? Date.parse(activeAt) / 1000 : 0,
         pendingSeconds: rule.duration ?? 0,
         isKept: keepFiringSince !== undefined,
-        value: value === undefined ? undefined : Number(value),
-        key: [group, rule.name, rule.query, shown, state === "broken"].join("\n"),
+        value: value === undefined ? undefined : Number(value.replace("Inf", "Infinity")),
         annotations: annotations ?? rule.annotations ?? {},
-        evaluated: Math.max(0, Date.parse(rule.lastEvaluation) / 1000 || 0),
-        duration: rule.evaluationTime ?? 0,
-        text: [rule.name, shown, rule.query, group, rule.lastError, annotations?.summary].join(" ").toLowerCase(),
+        text: [rule.name, labelText, rule.query, group.name, rule.lastError, annotations?.summary].join(" ")
+          .toLowerCase(),
       };
     },
   );

@@ -1,4 +1,4 @@
-import { fill, h } from "../frame/elements.js";
+import { fill, h, renew } from "../frame/elements.js";
 import { addressOf } from "../frame/router.js";
 import { count } from "../text/numbers.js";
 import { ranks } from "./findings.js";
@@ -15,7 +15,6 @@ export function problemList() {
   /** @type {import("./findings.js").Finding[]} */
   let found = [];
   let isOpen = false;
-  let painted = "";
   let end = () => {};
 
   function toggle() {
@@ -29,12 +28,9 @@ export function problemList() {
     more.setAttribute("aria-expanded", String(isOpen));
     fill(more, isOpen ? "Show fewer" : `${count(found.length - fewLines)} more`);
     const lines = (isOpen ? found : found.slice(0, fewLines)).map(({ text, rank, page, parameters }) => {
-      return { text, className: rank < ranks.warning ? "grave" : "", href: addressOf(page, parameters) };
+      return h(rank < ranks.warning ? "li.grave" : "li", {}, h("a", { href: addressOf(page, parameters) }, text));
     });
-    // A link keeps the focus while nothing changes.
-    if (painted === JSON.stringify(lines)) return;
-    painted = JSON.stringify(lines);
-    fill(list, lines.map(({ text, className, href }) => h("li", { className }, h("a", { href }, text))));
+    renew(list, lines);
   }
 
   return {

@@ -39,3 +39,14 @@ export function fill(element, ...children) {
     ...nodes.map((child) => child instanceof Node ? child : visible(String(child))),
   );
 }
+
+/**
+ * Replaces what an element contains unless it would look the same, so that focus and selection outlive a refresh.
+ * @param {Element} element
+ * @param {...(Child | Child[])} children Without listeners, as the old ones may stay.
+ */
+export function renew(element, ...children) {
+  const next = /** @type {Element} */ (element.cloneNode());
+  fill(next, ...children);
+  if (!next.isEqualNode(element)) element.replaceChildren(...next.childNodes);
+}

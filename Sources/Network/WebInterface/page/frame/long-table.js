@@ -8,9 +8,10 @@ const margin = 10;
 /**
  * A table of which only the rows in sight are in the document; all rows have the same height.
  * @template Item
- * @param {{head: () => (Child | Child[])[], row: (item: Item, index: number) => HTMLTableRowElement, height?: number, name: string}} parts
+ * @param {{head: () => (Child | Child[])[], row: (item: Item, index: number) => HTMLTableRowElement, height?: number | (() => number), name: string}} parts
  */
-export function longTable({ head, row, height = 41, name }) {
+export function longTable({ head, row, height: wanted = 41, name }) {
+  const rowHeight = () => typeof wanted === "number" ? wanted : wanted();
   const body = h("tbody");
   const header = h("thead");
   const element = h("table.long", { "aria-label": name }, header, body);
@@ -22,16 +23,17 @@ export function longTable({ head, row, height = 41, name }) {
   const space = (rows) => {
     const columns = [...header.querySelectorAll("th")].filter((cell) => cell.offsetWidth > 0).length;
     const cell = h("td", { colSpan: columns });
-    cell.style.height = `${rows * height}px`;
+    cell.style.height = `${rows * rowHeight()}px`;
     return h("tr.space", { "aria-hidden": "true" }, cell);
   };
 
   function paint() {
     if (!element.isConnected) return removeEventListener("scroll", paint);
+    const height = rowHeight();
     const top = -body.getBoundingClientRect().top;
     const first = Math.max(0, Math.min(items.length, Math.floor(top / height)) - margin);
     const last = Math.min(items.length, Math.ceil((top + innerHeight) / height) + margin);
-    const range = `${first} ${last}`;
+    const range = `${first} ${last} ${height}`;
     if (range === shown) return;
     shown = range;
     fill(

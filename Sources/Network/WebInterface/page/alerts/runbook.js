@@ -1,0 +1,65 @@
+import { fill, h } from "../frame/elements.js";
+import { latest } from "./latest.js";
+import { sectionOf } from "./markdown.js";
+
+const script = /** @type {HTMLScriptElement} */ (document.querySelector("script"));
+
+/**
+ * A text as a link if it is an address of the web; any other stays text.
+ * @param {string} text
+ * @param {string} [label]
+ */
+export function linked(text, label = text) {
+  const isAddress = /^https?:\/\/\S+$/i.test(text) && URL.canParse(text);
+  return isAddress ? h("a", { href: text, target: "_blank", rel: "noreferrer" }, label) : label;
+}
+
+/** What to do about an alert: a link, or the text of our own runbook. */
+export function runbook() {
+  const body = h("div.prose");
+  const work = latest();
+
+  /**
+   * @param {string} address
+   * @param {AbortSignal} signal
+   */
+  async function load(address, signal) {
+    const anchor = address.match(/^docs\/alerts\.md#(.+)$/)?.[1];
+    fill(body, address ? h("p", {}, linked(address)) : h("p.grey", {}, "The rule has no annotation runbook_url."));
+    if (!anchor) return;
+    const response = await fetch(new URL("runbook.md", script.src), { signal });
+    if (!response.ok) throw new Error(`status ${response.status}`);
+    const text = await response.text();
+    const section = sectionOf(text, anchor);
+    if (!section) throw new Error("it has no such section");
+    // The sections that it points to follow it.
+    const targets = new Set(section.paragraphs.flat().flatMap(({ target }) => target?.match(/^#(.+)/)?.[1] ?? []));
+    const further = [...targets].flatMap((target) => sectionOf(text, target) ?? []);
+    fill(
+      body,
+      section.paragraphs.map(paragraph),
+      further.flatMap(({ title, paragraphs }) => [h("h3", {}, title), ...paragraphs.map(paragraph)]),
+    );
+  }
+
+  return {
+    element: h("section", { "aria-label": "Runbook" }, h("h2", {}, "Runbook"), body),
+    /** @param {string} address */
+    show(address) {
+      work.run(address, Infinity, (signal) => load(address.trim(), signal), (message) => {
+        body.append(h("p.red", {}, `The runbook cannot be shown: ${message}.`));
+      });
+    },
+  };
+}
+
+/** @param {import("./markdown.js").Piece[]} pieces */
+function paragraph(pieces) {
+  const parts = pieces.flatMap(({ text, isCode, target }) => {
+    if (!target) return [isCode ? h("code", {}, text) : text];
+    // The server has no other documents, so their names are said.
+    const isDocument = /^[\w-]+\.md/.test(target);
+    return [linked(target, text), isDocument && h("span.grey", {}, ` (docs/${target})`)];
+  });
+  return h("p", {}, parts);
+}
