@@ -80,8 +80,17 @@ static const engram_web_file files[] = {
     {"cardinality/page.js", (const unsigned char[]){
 #embed "page/cardinality/page.js" suffix(, 0)
     }},
+    {"cardinality/period.js", (const unsigned char[]){
+#embed "page/cardinality/period.js" suffix(, 0)
+    }},
+    {"cardinality/rule-view.js", (const unsigned char[]){
+#embed "page/cardinality/rule-view.js" suffix(, 0)
+    }},
     {"cardinality/rules.js", (const unsigned char[]){
 #embed "page/cardinality/rules.js" suffix(, 0)
+    }},
+    {"cardinality/users.js", (const unsigned char[]){
+#embed "page/cardinality/users.js" suffix(, 0)
     }},
     {"chart/chart.js", (const unsigned char[]){
 #embed "page/chart/chart.js" suffix(, 0)
@@ -311,6 +320,12 @@ static const engram_web_file files[] = {
     {"main.js", (const unsigned char[]){
 #embed "page/main.js" suffix(, 0)
     }},
+    {"metrics/families.js", (const unsigned char[]){
+#embed "page/metrics/families.js" suffix(, 0)
+    }},
+    {"metrics/label-filter.js", (const unsigned char[]){
+#embed "page/metrics/label-filter.js" suffix(, 0)
+    }},
     {"metrics/last-use.js", (const unsigned char[]){
 #embed "page/metrics/last-use.js" suffix(, 0)
     }},
@@ -386,6 +401,9 @@ static const engram_web_file files[] = {
     {"tenants/advice.js", (const unsigned char[]){
 #embed "page/tenants/advice.js" suffix(, 0)
     }},
+    {"tenants/command.js", (const unsigned char[]){
+#embed "page/tenants/command.js" suffix(, 0)
+    }},
     {"tenants/deletions.js", (const unsigned char[]){
 #embed "page/tenants/deletions.js" suffix(, 0)
     }},
@@ -397,6 +415,9 @@ static const engram_web_file files[] = {
     }},
     {"tenants/page.js", (const unsigned char[]){
 #embed "page/tenants/page.js" suffix(, 0)
+    }},
+    {"tenants/refusal-groups.js", (const unsigned char[]){
+#embed "page/tenants/refusal-groups.js" suffix(, 0)
     }},
     {"tenants/refusals.js", (const unsigned char[]){
 #embed "page/tenants/refusals.js" suffix(, 0)

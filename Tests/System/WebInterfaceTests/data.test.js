@@ -120,10 +120,10 @@ test("an ingester without a connection comes first, before its heartbeat is too 
 
 test("the last use of a metric is that of any of its members", () => {
   const uses = { since: 1000, times: new Map([["a_sum", 4600], ["a_count", 8140]]) };
-  assert.equal(lastUse(uses, ["a_sum", "a_count"], 8200), "1 min ago");
-  assert.equal(lastUse(uses, ["b"], 8200), "none in 2 h");
-  assert.equal(lastUse(uses, ["b"], 1001), "none yet");
-  assert.equal(lastUse(undefined, ["b"], 1001), "");
+  assert.equal(lastUse(uses, ["a_sum", "a_count"], 8200, "UTC"), "1 min ago");
+  assert.equal(lastUse(uses, ["b"], 8200, "UTC"), "not since 00:16");
+  assert.equal(lastUse(uses, ["b"], 90_000, "UTC"), "not since 1 Jan");
+  assert.equal(lastUse(undefined, ["b"], 1001, "UTC"), "");
 });
 
 test("rules without labels add up series that become one", () => {

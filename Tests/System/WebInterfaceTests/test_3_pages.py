@@ -112,7 +112,7 @@ def test_deletions_under_way_are_listed(engram, open_page):
 
 def test_a_running_query_is_listed(engram, open_page):
     page = opened(open_page, engram.base, "queries")
-    page.get_by_text("No query runs").wait_for()
+    page.get_by_text("No running queries").wait_for()
     assert "istio" in page.locator("main").inner_text()
 
 

@@ -1,6 +1,5 @@
 import { metadata } from "../data/catalog.js";
-import { ask, data } from "../data/client.js";
-import { copyButton } from "../frame/copy.js";
+import { api, ask, data } from "../data/client.js";
 import { fill, h } from "../frame/elements.js";
 import { addressOf } from "../frame/router.js";
 import { zone } from "../frame/settings.js";
@@ -9,189 +8,204 @@ import { suggestedQuery, typeOf } from "../promql/suggested.js";
 import { count } from "../text/numbers.js";
 import { timeText } from "../text/times.js";
 import { dayByDay } from "./days.js";
+import { rangeOf } from "./period.js";
+import { ruleView } from "./rule-view.js";
 import { addition, dropRule, ruleWithout } from "./rules.js";
+import { userList, usersOf, warningAbout } from "./users.js";
+
+/** @typedef {import("./period.js").Period} Period */
+/** @typedef {import("../metrics/last-use.js").Uses} Uses */
+/** @typedef {(changes: Record<string, string | string[]>, isSameStep?: boolean) => void} Change */
 
 /**
- * @typedef {object} Label
- * @property {string} name
- * @property {number} values
- * @property {boolean} isChosen
- * @property {number | undefined} left Series that are left without this label alone.
+ * The labels of one metric, to try what it would cost without them.
+ * @param {Change} change Changes the address.
  */
-
-/** The labels of one metric, to try what it would cost without them. */
-export function labelPanel() {
+export function labelPanel(change) {
   const element = h("section.card", { hidden: true, "aria-label": "Labels of the metric" });
-  /** @type {AbortController | undefined} */
-  let asking;
+  /** @type {{key: string, asking: AbortController, weigh: ReturnType<typeof opened>} | undefined} */
+  let shown;
 
-  /**
-   * The series that are left if labels are not stored.
-   * @param {string} series An expression with all series of the metric.
-   * @param {string[]} labels
-   * @param {AbortSignal} signal
-   * @returns {Promise<number>}
-   */
-  async function left(series, labels, signal) {
-    const query = `count(count without (${labels.map(labelName).join(", ")}) (${series}))`;
-    const answer = await data("query", { query }, { method: "POST", signal, isOverview: true });
-    return Number(answer.result[0]?.value[1] ?? 0);
+  function hide() {
+    shown?.asking.abort();
+    shown = undefined;
+    element.hidden = true;
   }
 
   /**
-   * @param {{name: string, value: number}} metric
-   * @param {import("./page.js").Period} period
-   * @param {import("../metrics/last-use.js").Uses} [uses]
+   * @param {string} metric
+   * @param {Period} period
+   * @param {string[]} ticked
+   * @param {Uses} [uses]
    */
-  async function show(metric, period, uses) {
-    asking?.abort();
-    asking = new AbortController();
-    const { signal } = asking;
-    const selector = selectorText(metric.name);
-    const [answer, help] = await Promise.all([
-      ask("prometheus/api/v1/cardinality/label_names", {
-        selector,
-        start: Math.floor(Date.now() / 1000) - period.seconds,
-        limit: 100,
-      }, { signal }),
-      metadata(),
-    ]);
-    const type = typeOf(metric.name, help[metric.name]?.[0]);
-    const adding = addition(metric.name, answer.cardinality.map((/** @type {any} */ one) => one.label_name), help);
-    /** @type {Label[]} */
-    const labels = answer.cardinality
-      // Without its buckets a histogram has no meaning, and neither has a summary without its quantiles.
-      .filter((/** @type {any} */ { label_name: name }) => !["__name__", "le", "quantile"].includes(name))
-      .filter((/** @type {any} */ label) => label.label_values_count > 1)
-      .map((/** @type {any} */ label) => ({
-        name: label.label_name,
-        values: label.label_values_count,
-        isChosen: false,
-        left: undefined,
-      }));
-    const rows = h("tbody");
-    const outcome = h("div.outcome", { role: "status" });
-    const rule = h("div");
-    const days = h("div");
-    const series = `last_over_time(${selector}[${period.seconds}s])`;
-    const now = await left(series, [], signal);
-
-    function paint() {
-      fill(
-        rows,
-        labels.map((label) => {
-          const box = h("input", {
-            type: "checkbox",
-            checked: label.isChosen,
-            change: () => {
-              label.isChosen = box.checked;
-              weigh();
-            },
-          });
-          return h(
-            "tr",
-            {},
-            h("td", {}, h("label.toggle", {}, box, label.name)),
-            h("td.number", {}, count(label.values)),
-            h(
-              "td.number",
-              { className: `number ${label.left === now ? "grey" : ""}` },
-              label.left === undefined ? "…" : count(label.left),
-            ),
-          );
-        }),
-      );
+  async function show(metric, period, ticked, uses) {
+    const key = `${period.key} ${metric}`;
+    if (shown?.key !== key) {
+      shown?.asking.abort();
+      const asking = new AbortController();
+      shown = { key, asking, weigh: opened(element, metric, period, uses, change, asking.signal) };
     }
-
-    async function weigh() {
-      const chosen = labels.filter(({ isChosen }) => isChosen).map(({ name }) => name);
-      fill(rule);
-      if (chosen.length === 0) return fill(outcome, h("p.grey", {}, "Tick labels to see what would be left."));
-      const rest = await left(series, chosen, signal);
-      if (signal.aborted) return;
-      const offered = ruleWithout(metric.name, chosen, adding, rest === now);
-      const less = Math.round((1 - rest / (now || 1)) * 100);
-      fill(
-        outcome,
-        h(
-          "p",
-          {},
-          h("strong.large", {}, count(rest)),
-          " series would be left ",
-          less > 0 && h("span.gain", {}, `−${less} %`),
-        ),
-        h("p.grey", {}, adviceOn(chosen, rest === now, adding)),
-        offered && h("button.primary", { type: "button", click: () => showRule(offered) }, "Show the rule"),
-      );
-    }
-
-    /** @param {import("./rules.js").Rule} shown */
-    function showRule(shown) {
-      fill(
-        rule,
-        h("p", {}, shown.where),
-        h("div.code", {}, h("pre", { textContent: shown.text }), copyButton("Copy", () => shown.text)),
-      );
-    }
-
-    element.hidden = false;
-    fill(
-      element,
-      h("h2.mono", {}, metric.name),
-      h("p.grey", {}, `${count(now)} series in the ${period.name}. Which labels are worth them?`),
-      h(
-        "table",
-        {},
-        h(
-          "thead",
-          {},
-          h(
-            "tr",
-            {},
-            h("th", { scope: "col" }, "Leave out"),
-            h("th.number", { scope: "col" }, "Values"),
-            h("th.number", { scope: "col" }, "Series left"),
-          ),
-        ),
-        rows,
-      ),
-      outcome,
-      rule,
-      days,
-      uses && !uses.times.has(metric.name) &&
-        h("p", {}, `No query has asked for this metric since ${timeText(uses.since, zone())}.`),
-      h(
-        "p.tools",
-        {},
-        h("a", { href: addressOf("explore", { q: suggestedQuery(metric.name, type) }) }, "See its graph"),
-        h(
-          "button.plain",
-          { type: "button", click: () => showRule(dropRule(metric.name)) },
-          "Leave out the whole metric",
-        ),
-      ),
-    );
-    paint();
-    weigh();
-    dayByDay(metric.name, signal).then((table) => fill(days, table), () => {});
-    for (const label of labels) {
-      label.left = await left(series, [label.name], signal).catch(() => undefined);
-      if (signal.aborted) return;
-      paint();
+    const { weigh, asking } = shown;
+    try {
+      await (await weigh)(ticked);
+    } catch (error) {
+      if (asking.signal.aborted) return;
+      hide();
+      element.hidden = false;
+      fill(element, h("h2.mono", {}, metric), h("p.red", {}, /** @type {Error} */ (error).message));
     }
   }
 
-  return {
+  return { element, show, hide };
+}
+
+/**
+ * The series of a metric that are left if labels are not stored.
+ * @param {string} metric
+ * @param {Period} period
+ * @param {string[]} labels
+ * @param {AbortSignal} signal
+ */
+async function seriesLeft(metric, { seconds, end }, labels, signal) {
+  const series = `last_over_time(${selectorText(metric)}[${seconds}s])`;
+  const query = `count(count without (${labels.map(labelName).join(", ")}) (${series}))`;
+  const answer = await data("query", { query, time: end }, { method: "POST", signal, isOverview: true });
+  return Number(answer.result[0]?.value[1] ?? 0);
+}
+
+/**
+ * Fills the panel; the result shows what is left without some labels.
+ * @param {HTMLElement} element
+ * @param {string} metric
+ * @param {Period} period
+ * @param {Uses | undefined} uses
+ * @param {Change} change
+ * @param {AbortSignal} signal
+ */
+async function opened(element, metric, period, uses, change, signal) {
+  const left = (/** @type {string[]} */ labels) => seriesLeft(metric, period, labels, signal);
+  const isUnused = uses && !uses.times.has(metric);
+  const users = usersOf(metric, !isUnused, signal).catch((/** @type {Error} */ error) => error);
+  /** @type {[{cardinality: {label_name: string, label_values_count: number}[]}, any, number]} */
+  const [{ cardinality }, help, now] = await Promise.all([
+    ask(`${api}cardinality/label_names`, { selector: selectorText(metric), ...rangeOf(period), limit: 100 }, {
+      signal,
+    }),
+    metadata(),
+    left([]),
+  ]);
+  signal.throwIfAborted();
+  const adding = addition(metric, cardinality.map((one) => one.label_name), help);
+  const tick = () => change({ metric, drop: ticked() }, true);
+  const labels = cardinality
+    // Without its buckets a histogram has no meaning, and neither has a summary without its quantiles.
+    .filter((one) => !["__name__", "le", "quantile"].includes(one.label_name) && one.label_values_count > 1)
+    .map(({ label_name: name, label_values_count: values }) => {
+      return { name, values, box: h("input", { type: "checkbox", change: tick }), cell: h("td.number", {}, "…") };
+    });
+  const ticked = () => labels.filter(({ box }) => box.checked).map(({ name }) => name);
+  const outcome = h("div.outcome", { role: "status" });
+  const details = h("div");
+  const days = h("div");
+
+  /** @param {import("../frame/elements.js").Child[]} children */
+  function detail(children) {
+    fill(details, children);
+    details.scrollIntoView({ block: "nearest" });
+  }
+
+  /** @param {import("./rules.js").Rule} rule */
+  const showRule = async (rule) => detail(await ruleView(rule, signal));
+
+  async function showUsers() {
+    const found = await users;
+    detail(found instanceof Error ? [h("p.red", {}, found.message)] : userList(found));
+  }
+
+  element.hidden = false;
+  fill(
     element,
-    /** @type {(...parts: Parameters<typeof show>) => void} */
-    show(...parts) {
-      show(...parts).catch((error) => {
-        if (error.name === "AbortError") return;
-        element.hidden = false;
-        fill(element, h("h2.mono", {}, parts[0].name), h("p.red", {}, error.message));
-      });
-    },
+    h("h2.mono", {}, metric),
+    // A rule is for the whole metric, so the filter of the list does not apply here.
+    h("p.grey", {}, `${count(now)} series ${period.name}, in all.`),
+    labels.length > 0 && [labelTable(labels), outcome],
+    isUnused && h("p", {}, `Not queried since ${timeText(uses.since, zone())}.`),
+    h(
+      "p.tools",
+      {},
+      h("a", { href: graphOf(metric, typeOf(metric, help[metric]?.[0]), period) }, "See its graph"),
+      h("button.plain", { type: "button", click: showUsers }, "See what uses it"),
+      h("button.plain", { type: "button", click: () => showRule(dropRule(metric)) }, "Drop the metric"),
+    ),
+    details,
+    days,
+  );
+  dayByDay(metric, period, (day) => change({ metric, period: day }), signal).then(
+    (table) => fill(days, table),
+    () => {},
+  );
+  countEach();
+
+  async function countEach() {
+    for (const { name, cell } of labels) {
+      const rest = await left([name]).catch(() => undefined);
+      if (signal.aborted) return;
+      cell.textContent = rest === undefined ? "unknown" : count(rest);
+      cell.classList.toggle("grey", rest === now);
+    }
+  }
+
+  /** The labels that the outcome is for, as JSON. */
+  let weighed = "";
+  return async (/** @type {string[]} */ wanted) => {
+    for (const { name, box } of labels) box.checked = wanted.includes(name);
+    const chosen = ticked();
+    const key = JSON.stringify(chosen);
+    if (key === weighed) return;
+    weighed = key;
+    fill(details);
+    if (chosen.length === 0) return fill(outcome, h("p.grey", {}, "Tick labels to see what would be left."));
+    const [rest, found] = await Promise.all([left(chosen), users]);
+    if (key !== weighed) return;
+    const offered = ruleWithout(metric, chosen, adding, rest === now);
+    const less = Math.round((1 - rest / (now || 1)) * 100);
+    fill(
+      outcome,
+      h(
+        "p",
+        {},
+        h("strong.large", {}, count(rest)),
+        " series would be left ",
+        less > 0 && h("span.gain", {}, `−${less} %`),
+      ),
+      h("p.grey", {}, adviceOn(chosen, rest === now, adding)),
+      found instanceof Error ? h("p.amber", {}, "What uses these labels is not known.") : warningAbout(found, chosen),
+      offered && h("button.primary", { type: "button", click: () => showRule(offered) }, "Show the rule"),
+    );
   };
+}
+
+/**
+ * The labels in a box that scrolls, so that the outcome below it stays in sight.
+ * @param {{name: string, values: number, box: HTMLElement, cell: HTMLElement}[]} labels
+ */
+function labelTable(labels) {
+  const titles = ["Values", "Series left"].map((title) => h("th.number", { scope: "col" }, title));
+  const rows = labels.map(({ name, values, box, cell }) =>
+    h("tr", {}, h("td", {}, h("label.toggle", {}, box, name)), h("td.number", {}, count(values)), cell)
+  );
+  const head = h("thead", {}, h("tr", {}, h("th", { scope: "col" }, "Drop"), titles));
+  return h("div.scrolled", {}, h("table", {}, head, h("tbody", {}, rows)));
+}
+
+/**
+ * @param {string} metric
+ * @param {string} type
+ * @param {Period} period
+ */
+function graphOf(metric, type, { seconds, end }) {
+  const range = end ? { start: String(Math.ceil(end) - seconds), end: String(Math.ceil(end)) } : {};
+  return addressOf("explore", { q: suggestedQuery(metric, type), ...range });
 }
 
 /**

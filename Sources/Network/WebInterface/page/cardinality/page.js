@@ -1,48 +1,62 @@
-import { metricUses, seriesCounts } from "../data/catalog.js";
+import { metricUses } from "../data/catalog.js";
 import { data } from "../data/client.js";
 import { fill, h } from "../frame/elements.js";
 import { longTable } from "../frame/long-table.js";
-import { go } from "../frame/router.js";
+import { go, place } from "../frame/router.js";
+import { zone } from "../frame/settings.js";
+import { filteredCounts, labelFilter, mostRanked } from "../metrics/label-filter.js";
 import { lastUse } from "../metrics/last-use.js";
 import { count } from "../text/numbers.js";
 import { labelPanel } from "./labels.js";
+import { periodOf, rangeOf, recentPeriods } from "./period.js";
 
 /** @typedef {{name: string, value: number}} Metric */
+/** @typedef {import("./period.js").Period} Period */
 
-/** @typedef {{key: string, seconds: number, name: string}} Period */
+/**
+ * Changes a part of the address.
+ * @param {Record<string, string | string[]>} changes
+ * @param {boolean} [isSameStep]
+ */
+function change(changes, isSameStep) {
+  const { parameters } = place();
+  go("cardinality", { ...Object.fromEntries(parameters), drop: parameters.getAll("drop"), ...changes }, { isSameStep });
+}
 
-/** All numbers of the page count the series that have a sample in one of these. */
-/** @type {Period[]} */
-const periods = [
-  { key: "20m", seconds: 1200, name: "last 20 minutes" },
-  { key: "1d", seconds: 86400, name: "last 24 hours" },
-];
-
-/** What costs, and what could be left out. */
+/** What costs, and what could be dropped. */
 export function cardinalityPage() {
   /** @type {Metric[]} */
   let metrics = [];
   /** @type {import("../metrics/last-use.js").Uses | undefined} */
   let uses;
   let chosen = "";
-  /** The period that the address names; empty if it names none. */
-  let wanted = "";
-  const choices = h("div.choices", { role: "group", "aria-label": "Period" });
+  const buttons = recentPeriods.map(({ key, name }) =>
+    h("button", { type: "button", value: key, click: () => change({ period: key }) }, name.replace("in the l", "L"))
+  );
+  const day = h("input", {
+    type: "date",
+    min: "2000-01-01",
+    "aria-label": "Day (UTC)",
+    // While a year is typed, it is a very early one.
+    change: () => day.validity.valid && change({ period: day.value }),
+  });
+  const labels = labelFilter(() => change({ labels: labels.value, metric: "", drop: [] }));
+  const widest = h("p.grey");
   const title = h("h1");
   const growth = h("span.grey");
   const find = h("input", {
     type: "search",
     placeholder: "Find a metric",
     "aria-label": "Find a metric",
-    input: filter,
+    input: () => change({ find: find.value }, true),
   });
-  const panel = labelPanel();
+  const panel = labelPanel(change);
   const table = longTable({
     name: "Metrics by series",
     head: () => [
       h("th", { scope: "col" }, "Metric"),
       h("th.number", { scope: "col" }, "Series"),
-      h("th.wide-only", { scope: "col" }, "Last query"),
+      h("th.wide-only.use", { scope: "col" }, "Last queried"),
       h("th.wide-only.share", { "aria-hidden": "true" }),
     ],
     row: (/** @type {Metric} */ { name, value }) =>
@@ -52,12 +66,16 @@ export function cardinalityPage() {
         h(
           "td",
           {},
-          h("button.series", { type: "button", title: name, click: () => choose(name) }, h("span", {}, name)),
+          h("button.series", {
+            type: "button",
+            title: name,
+            click: () => change({ metric: name, drop: [] }),
+          }, h("span", {}, name)),
         ),
         h("td.number", {}, count(value)),
-        h("td.wide-only.grey", {}, lastUse(uses, [name], Date.now() / 1000)),
+        h("td.wide-only.grey", {}, lastUse(uses, [name], Date.now() / 1000, zone())),
         h(
-          "td.wide-only",
+          "td.wide-only.share",
           { "aria-hidden": "true" },
           h("meter", { value, max: metrics[0].value, "aria-label": "Share" }),
         ),
@@ -66,8 +84,13 @@ export function cardinalityPage() {
   const element = h(
     "div",
     {},
-    h("div.title", {}, h("div", {}, title, growth), choices, find),
-    h("div.columns", {}, table.element, panel.element),
+    h(
+      "div.title",
+      {},
+      h("div", {}, title, growth),
+      h("div.choices", { role: "group", "aria-label": "Period" }, buttons, day),
+    ),
+    h("div.columns", {}, h("div", {}, h("div.filters", {}, find, labels), widest, table.element), panel.element),
   );
 
   function filter() {
@@ -75,46 +98,47 @@ export function cardinalityPage() {
     table.show(metrics.filter(({ name }) => words.every((word) => name.toLowerCase().includes(word))));
   }
 
-  /** @param {string} name */
-  function choose(name) {
-    go("cardinality", { metric: name, period: wanted });
-  }
-
   /**
-   * The period in the address; without one, the shortest that has series to show.
-   * @param {string | null} metric
+   * Counts the period in the address; without one, the shortest that has series to show.
+   * @param {URLSearchParams} parameters
    */
-  async function periodFor(metric) {
-    const named = periods.find(({ key }) => key === wanted);
-    if (named) return named;
-    const active = (await seriesCounts(periods[0].seconds)).seriesCountByMetricName;
-    return active.some(({ name }) => !metric || name === metric) ? periods[0] : periods[1];
+  async function counted(parameters) {
+    const [text, metric] = [parameters.get("labels") ?? "", parameters.get("metric")];
+    const named = periodOf(parameters.get("period") ?? "");
+    const first = await once(named ?? recentPeriods[0], text);
+    const isEnough = named || first.counts.seriesCountByMetricName.some(({ name }) => !metric || name === metric);
+    return isEnough ? first : once(recentPeriods[1], text);
   }
 
-  /** @param {Period} period */
-  async function load(period) {
-    const { headStats, seriesCountByMetricName } = await seriesCounts(period.seconds);
-    metrics = seriesCountByMetricName;
-    title.textContent = `${count(headStats.numSeries)} series`;
-    const text = `of ${count(metrics.length)} metrics in the ${period.name}`;
-    growth.textContent = text;
+  /** What was counted since the page was opened. */
+  /** @type {Map<string, ReturnType<typeof load>>} */
+  const answers = new Map();
+
+  /** @type {typeof load} */
+  function once(period, text) {
+    const key = `${period.key} ${text}`;
+    const answer = answers.get(key) ?? load(period, text);
+    answers.set(key, answer);
+    answer.catch(() => answers.delete(key));
+    return answer;
+  }
+
+  /** @param {Awaited<ReturnType<typeof load>>} answer */
+  function describe({ period, counts, trend }) {
+    title.textContent = `${count(counts.headStats.numSeries)} series`;
+    const amount = metrics.length === 1 ? "1 metric" : `${count(metrics.length)} metrics`;
+    growth.textContent = `of ${metrics.length < mostRanked ? "" : "at least "}${amount} ${period.name}${trend}`;
+    for (const button of buttons) button.ariaPressed = String(button.value === period.key);
+    const key = period.end ? period.key : "";
+    if (day.value !== key) day.value = key;
+    const most = counts.labelValueCountByLabelName.filter(({ name }) => name !== "__name__").slice(0, 4);
     fill(
-      choices,
-      periods.map(({ key, name }) =>
-        h("button", {
-          type: "button",
-          "aria-pressed": String(key === period.key),
-          click: () => go("cardinality", { metric: chosen, period: key }),
-        }, name)
-      ),
+      widest,
+      most.length > 0 && "Labels with the most values: ",
+      most.map(({ name, value }) => `${name} (${count(value)})`).join(", "),
     );
-    uses = await metricUses(metrics.map(({ name }) => name)).catch(() => undefined);
-    // The past is counted by days.
-    if (period === periods[1]) growth.textContent = text + await weekAgo(headStats.numSeries).catch(() => "");
   }
 
-  /** @type {Period | undefined} */
-  let loaded;
   /** Counts changes of the address, so that only the last one is shown. */
   let turns = 0;
   return {
@@ -123,36 +147,56 @@ export function cardinalityPage() {
     /** @param {URLSearchParams} parameters */
     async show(parameters) {
       const turn = ++turns;
-      wanted = parameters.get("period") ?? "";
-      let period;
-      try {
-        period = await periodFor(parameters.get("metric"));
-        if (turn === turns && period !== loaded) await load(period);
-      } catch (error) {
-        return fill(title, /** @type {Error} */ (error).message);
+      find.value = parameters.get("find") ?? "";
+      labels.value = parameters.get("labels") ?? "";
+      const answer = await counted(parameters).catch((/** @type {Error} */ error) => error);
+      if (turn !== turns) return;
+      if (answer instanceof Error) {
+        fill(title);
+        fill(growth, h("span.red", { role: "alert" }, answer.message));
+        fill(widest);
+        table.show([]);
+        return panel.hide();
       }
-      loaded = turn === turns ? period : undefined;
-      if (!loaded) return;
+      metrics = answer.counts.seriesCountByMetricName;
+      uses = answer.uses;
+      describe(answer);
       // Where the panel would hide the list, it waits for a choice.
       const first = matchMedia("(max-width: 900px)").matches ? "" : metrics[0]?.name ?? "";
       chosen = parameters.get("metric") ?? first;
       filter();
-      const metric = metrics.find(({ name }) => name === chosen);
-      if (metric) panel.show(metric, period, uses);
-      else panel.element.hidden = true;
+      if (!metrics.some(({ name }) => name === chosen)) return panel.hide();
+      panel.show(chosen, answer.period, parameters.getAll("drop"), uses);
     },
     leave() {
-      loaded = undefined;
+      turns += 1;
+      answers.clear();
+      panel.hide();
     },
   };
 }
 
 /**
- * The change since a week ago; nothing if there was no data then.
- * @param {number} now
+ * @param {Period} period
+ * @param {string} labels The text of the filter.
  */
-async function weekAgo(now) {
-  const day = Math.floor(Date.now() / 1000) - 7 * 86400;
+async function load(period, labels) {
+  const counts = await filteredCounts(labels, rangeOf(period));
+  const [uses, trend] = await Promise.all([
+    metricUses(counts.seriesCountByMetricName.map(({ name }) => name)).catch(() => undefined),
+    // The past is counted by days, and without labels.
+    period.seconds === 86400 && !labels ? weekBefore(counts.headStats.numSeries, period).catch(() => "") : "",
+  ]);
+  return { period, counts, uses, trend };
+}
+
+/**
+ * The change since a week before; nothing if there was no data then.
+ * @param {number} now
+ * @param {Period} period
+ */
+async function weekBefore(now, { end = Date.now() / 1000 }) {
+  const day = Math.floor(end) - 7 * 86400;
   const [then] = await data("cardinality/days", { start: day, end: day, limit: 1 });
   const before = then?.series.at_least ?? 0;
   if (before === 0) return "";
@@ -160,6 +204,6 @@ async function weekAgo(now) {
   const size = Math.abs(percent).toLocaleString();
   const most = then.series.exact ? "" : "at most ";
   return percent === 0
-    ? ", as many as a week ago"
-    : `, ${percent > 0 ? most : ""}${size} % ${percent > 0 ? "more" : "fewer"} than a week ago`;
+    ? ", as many as a week before"
+    : `, ${percent > 0 ? most : ""}${size} % ${percent > 0 ? "more" : "fewer"} than a week before`;
 }

@@ -2,7 +2,12 @@ import { quoted } from "../promql/tokens.js";
 import { labelName, selectorText } from "../promql/selector.js";
 import { recorded } from "../promql/unit.js";
 
-/** @typedef {{where: string, text: string}} Rule */
+/**
+ * @typedef {object} Rule
+ * @property {string} where
+ * @property {string} text For Prometheus.
+ * @property {object[]} [relabeling] The same as the tenant's `metric_relabel_configs`, if those can do it.
+ */
 
 /**
  * How series of a metric can be added up: as `rates`, as they are (`values`), or not at all.
@@ -33,7 +38,7 @@ export function addition(metric, labels, metadata) {
 /**
  * Rules for Prometheus that store a metric without some labels.
  *
- * Leaving out labels is enough only if no two series become one. Otherwise they have to be added up: counters as rates,
+ * Dropping labels is enough only if no two series become one. Otherwise they have to be added up: counters as rates,
  * because a sum of counters is wrong whenever one of them begins again.
  * @param {string} metric
  * @param {string[]} labels
@@ -54,6 +59,7 @@ export function ruleWithout(metric, labels, adding, isSame) {
           '    replacement: ""',
         ]),
       ].join("\n") + "\n",
+      relabeling: labels.map((label) => ({ ...matching(metric), target_label: label, replacement: "" })),
     };
   }
   if (!adding) return undefined;
@@ -89,8 +95,15 @@ export function dropRule(metric) {
   return {
     where: "In prometheus.yml, in the job that scrapes it:",
     text: ["metric_relabel_configs:", ...drop(metric)].join("\n") + "\n",
+    relabeling: [{ ...matching(metric), action: "drop" }],
   };
 }
+
+/** @param {string} metric */
+const matching = (metric) => ({ source_labels: ["__name__"], regex: escaped(metric) });
+
+/** @param {string} name */
+const escaped = (name) => name.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
 
 /** @param {string} metric */
 function drop(metric) {
@@ -102,6 +115,5 @@ function drop(metric) {
  * @param {string} name
  */
 function pattern(name) {
-  const escaped = name.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
-  return /^[\w:]+$/.test(name) ? name : quoted(escaped);
+  return /^[\w:]+$/.test(name) ? name : quoted(escaped(name));
 }

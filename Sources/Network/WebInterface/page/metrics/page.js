@@ -1,29 +1,33 @@
-import { metadata, metricNames, metricUses, seriesCounts } from "../data/catalog.js";
+import { metadata, metricNames, metricUses } from "../data/catalog.js";
 import { fill, h } from "../frame/elements.js";
 import { longTable } from "../frame/long-table.js";
 import { addressOf, go } from "../frame/router.js";
-import { isRecordedBuckets, suggestedQuery, typeOf } from "../promql/suggested.js";
+import { zone } from "../frame/settings.js";
+import { labelName, restrict, selectors } from "../promql/selector.js";
+import { isRecordedBuckets } from "../promql/suggested.js";
+import { quoted } from "../promql/tokens.js";
 import { count } from "../text/numbers.js";
-import { grouped } from "../promql/grouped.js";
+import { families } from "./families.js";
+import { filteredCounts, filterSelector, labelFilter, mostRanked } from "./label-filter.js";
 import { lastUse } from "./last-use.js";
 import { sparkline } from "./sparkline.js";
 
 /**
- * A metric of the list.
- * @typedef {object} Metric
- * @property {string} name
- * @property {string} type
- * @property {string} help
- * @property {number | undefined} series
- * @property {string} use When a query last asked for it.
- * @property {string} query
+ * A metric of the list; `use` says when a query last asked for it.
+ * @typedef {import("./families.js").Family & {series: number | undefined, use: string}} Metric
  */
+
+/** The most labels that are offered for the words of a search. */
+const mostOffered = 6;
 
 const types = ["all types", "counter", "gauge", "histogram", "summary", "info"];
 
 /** What the small graph of a type shows. */
 /** @type {Record<string, string>} */
 const meanings = { counter: "per second", histogram: "p95", summary: "highest", info: "series" };
+
+/** @param {Metric} metric */
+const meaningOf = ({ name, type, members }) => (type !== "summary" || members[0] === name) && meanings[type] || "mean";
 
 /**
  * The query for the one line of the small graph.
@@ -37,6 +41,11 @@ function lineOf({ name, type, query }) {
 export function metricsPage() {
   /** @type {Metric[]} */
   let metrics = [];
+  /** @type {import("./label-filter.js").Ranking} */
+  let pairs = [];
+  let isCut = false;
+  const labels = labelFilter(choose);
+  const offers = h("p.choices");
   const find = h("input", {
     type: "search",
     placeholder: "Find a metric",
@@ -51,7 +60,7 @@ export function metricsPage() {
     head: () => [
       h("th", { scope: "col" }, "Metric"),
       h("th.number", { scope: "col" }, "Series"),
-      h("th.wide-only", { scope: "col" }, "Last query"),
+      h("th.wide-only", { scope: "col" }, "Last queried"),
       h("th.wide-only.spark", { scope: "col" }, "Last hour"),
     ],
     row: (/** @type {Metric} */ metric) =>
@@ -66,10 +75,10 @@ export function metricsPage() {
         ),
         h("td.number", {}, metric.series === undefined ? "" : count(metric.series)),
         h("td.wide-only.grey", {}, metric.use),
-        h("td.wide-only.spark", {}, sparkline(lineOf(metric)), h("small", {}, meanings[metric.type] ?? "mean")),
+        h("td.wide-only.spark", {}, sparkline(lineOf(metric)), h("small", {}, meaningOf(metric))),
       ),
   });
-  const element = h("div", {}, h("div.filters", {}, find, type, amount), table.element);
+  const element = h("div", {}, h("div.filters", {}, find, labels, type, amount), offers, table.element);
 
   function filter() {
     const words = find.value.toLowerCase().split(/\s+/).filter(Boolean);
@@ -77,53 +86,90 @@ export function metricsPage() {
       const text = `${metric.name} ${metric.help}`.toLowerCase();
       return words.every((word) => text.includes(word)) && (type.selectedIndex === 0 || metric.type === type.value);
     });
-    fill(amount, found.length === 1 ? "1 metric" : `${count(found.length)} metrics`);
+    fill(
+      amount,
+      found.length === 1 ? "1 metric" : `${count(found.length)} metrics`,
+      isCut && `; only ${count(mostRanked)} names are searched, so filter by labels`,
+    );
     table.show(found);
+    offer(words);
+  }
+
+  /** @param {string[]} words Labels that have all of them in their value are offered as a filter. */
+  function offer(words) {
+    const matchers = words.length === 0 ? [] : pairs.flatMap(({ name: pair }) => {
+      const [name, value] = pair.split(/=(.*)/s);
+      const isFound = name !== "__name__" && words.every((word) => value.toLowerCase().includes(word));
+      return isFound ? `${labelName(name)}=${quoted(value)}` : [];
+    });
+    offers.hidden = matchers.length === 0;
+    fill(
+      offers,
+      matchers.slice(0, mostOffered).map((matcher) =>
+        h("button.mono", {
+          type: "button",
+          title: "Show the metrics with this label",
+          click: () =>
+            go("metrics", { labels: [filterSelector(loaded ?? "").slice(1, -1), matcher].filter(Boolean).join(", ") }),
+        }, matcher)
+      ),
+    );
   }
 
   function choose() {
-    filter();
-    go("metrics", { find: find.value, type: type.selectedIndex > 0 ? type.value : "" }, { isSameStep: true });
+    const chosen = type.selectedIndex > 0 ? type.value : "";
+    go("metrics", { find: find.value, labels: labels.value, type: chosen }, { isSameStep: true });
   }
 
-  async function load() {
-    const [names, help, counts] = await Promise.all([metricNames(), metadata(), seriesCounts()]);
+  /** @param {string} text The filter of labels. */
+  async function load(text) {
+    const [stored, help, counts] = await Promise.all([
+      text ? undefined : metricNames(),
+      metadata(),
+      filteredCounts(text),
+    ]);
+    const series = new Map(counts.seriesCountByMetricName.map(({ name, value }) => [name, value]));
+    const names = stored ?? [...series.keys()].sort();
     // Older servers do not tell.
     const uses = await metricUses(names).catch(() => undefined);
+    if (text !== loaded) return;
     const now = Date.now() / 1000;
-    const series = new Map(counts.seriesCountByMetricName.map(({ name, value }) => [name, value]));
-    metrics = grouped(names).map(({ name, members }) => {
-      const known = help[name]?.[0] ?? help[members[0]]?.[0];
-      const type = members.length > 1 ? "histogram" : typeOf(name, known);
-      const own = members.map((member) => series.get(member)).filter((value) => value !== undefined);
+    const matchers = selectors(filterSelector(text))[0]?.matchers.filter(({ name }) => name !== "__name__") ?? [];
+    pairs = counts.seriesCountByLabelValuePair;
+    isCut = names.length >= mostRanked;
+    metrics = families(names, help).map((family) => {
+      const own = family.members.flatMap((member) => series.get(member) ?? []);
       return {
-        name,
-        type,
-        help: known?.help ?? "",
-        use: lastUse(uses, members, now),
+        ...family,
+        use: lastUse(uses, family.members, now, zone()),
         series: own.length > 0 ? own.reduce((sum, value) => sum + value, 0) : undefined,
-        query: suggestedQuery(members[0], type),
+        query: matchers.reduce(restrict, family.query),
       };
     });
   }
 
-  let isLoaded = false;
+  /** The filter of labels that the list is for. */
+  /** @type {string | undefined} */
+  let loaded;
+  let loading = Promise.resolve();
   return {
     title: "Metrics",
     element,
     /** @param {URLSearchParams} parameters */
     show(parameters) {
-      if (isLoaded) return;
-      isLoaded = true;
       find.value = parameters.get("find") ?? "";
-      type.value = parameters.get("type") || types[0];
-      load().then(filter, (error) => {
-        isLoaded = false;
-        fill(amount, error.message);
+      type.value = types.find((name) => name === parameters.get("type")) ?? types[0];
+      const text = labels.value = parameters.get("labels") ?? "";
+      if (text !== loaded) loading = load(loaded = text);
+      loading.then(() => text === loaded && filter(), (error) => {
+        if (text !== loaded) return;
+        loaded = undefined;
+        table.show([]);
+        fill(amount, h("span.red", {}, error.message));
       });
     },
     leave() {
-      isLoaded = false;
+      loaded = undefined;
     },
   };
 }

@@ -2,7 +2,7 @@ import { api, ask, ServerError } from "../data/client.js";
 import { fill, h } from "../frame/elements.js";
 import { refreshed } from "../frame/refreshed.js";
 import { addressOf } from "../frame/router.js";
-import { hasTenants } from "../frame/tenant.js";
+import { canTypeTenant, hasTenants } from "../frame/tenant.js";
 import { toggle } from "../frame/toggle.js";
 import { number, rough } from "../text/numbers.js";
 
@@ -22,8 +22,8 @@ import { number, rough } from "../text/numbers.js";
 /** @typedef {Request & {count: number, cpu: number, duration: number, longest: number}} Cost */
 
 /** Columns with numbers, and those of them that a phone has no room for. */
-const amounts = new Set(["For", "Samples", "Processor", "Times", "Longest"]);
-const further = new Set(["Times", "Longest"]);
+const amounts = new Set(["Duration", "Samples", "CPU time", "Runs", "Longest"]);
+const further = new Set(["Runs", "Longest"]);
 
 /** What runs now, and what the last queries cost. */
 export function queriesPage() {
@@ -31,10 +31,16 @@ export function queriesPage() {
   const costs = h("section", { "aria-label": "Expensive queries" });
   /** Whether an operator wants to see the queries of everybody. */
   let isForAll = false;
-  const scope = hasTenants() && toggle("All tenants", isForAll, (isChosen) => {
-    isForAll = isChosen;
-    turns.start();
-  });
+  const scope = h("div");
+  if (hasTenants() && canTypeTenant()) {
+    // Only the server knows whether its tokens, or a proxy, let the caller see them.
+    ask("querier/active_queries", {}, { isOptional: true }).then(() => {
+      scope.append(toggle("All tenants", isForAll, (isChosen) => {
+        isForAll = isChosen;
+        turns.start();
+      }));
+    }, () => {});
+  }
   const problem = h("p.red", { role: "alert" });
   const element = h("div", {}, scope, problem, running, costs);
 
@@ -64,12 +70,12 @@ export function queriesPage() {
       h(
         "h1.sentence",
         {},
-        active.length === 0 ? "No query runs" : active.length === 1 ? "1 query runs" : `${active.length} queries run`,
+        active.length === 1 ? "1 running query" : `${active.length || "No"} running queries`,
       ),
       active.length > 0 && h(
         "table",
         {},
-        head(["State", "For", "Samples", "Query", ""]),
+        head(["State", "Duration", "Samples", "Query", ""]),
         h(
           "tbody",
           {},
@@ -89,12 +95,12 @@ export function queriesPage() {
     );
     fill(
       costs,
-      h("h2", {}, "What the last queries cost"),
-      top.length === 0 && h("p.grey", {}, "Nobody has asked for anything since the process started."),
+      h("h2", {}, "Most expensive recent queries"),
+      top.length === 0 && h("p.grey", {}, "No queries since the process started."),
       top.length > 0 && h(
         "table",
         {},
-        head(["Processor", "Times", "Longest", "Query"]),
+        head(["CPU time", "Runs", "Longest", "Query"]),
         h(
           "tbody",
           {},
@@ -164,9 +170,12 @@ const nameOf = (agent) => agent?.startsWith("Mozilla/") ? "browser" : agent;
  * @param {Request} request
  */
 function text({ kind, tenant, query, dashboard, user_agent: agent }) {
+  const address = new URL(addressOf("explore", { q: query, view: "explain" }), document.baseURI);
+  // The query may be that of another tenant than the chosen one.
+  if (hasTenants()) address.hash = address.hash.replace(/(&tenant=.*)?$/, `&tenant=${encodeURIComponent(tenant)}`);
   const isQuery = kind === "range" || kind === "instant";
   return [
-    isQuery ? h("a.mono", { href: addressOf("explore", { q: query, view: "explain" }) }, query) : h("code", {}, query),
+    isQuery ? h("a.mono", { href: address.href }, query) : h("code", {}, query),
     h("small", {}, [hasTenants() && tenant, dashboard, nameOf(agent), isQuery ? "" : kind].filter(Boolean).join(" · ")),
   ];
 }

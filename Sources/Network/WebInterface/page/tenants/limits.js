@@ -1,22 +1,26 @@
 import { ask } from "../data/client.js";
-import { copyButton } from "../frame/copy.js";
 import { fill, h } from "../frame/elements.js";
-import { facts } from "../frame/facts.js";
 import { zone } from "../frame/settings.js";
-import { currentTenant } from "../frame/tenant.js";
 import { isoText } from "../text/times.js";
+import { limitCommand } from "./command.js";
 import { limitForm } from "./limit-form.js";
 
-/** @typedef {[string, {value: unknown, source: string, changeable?: boolean}]} Limit */
+/** @typedef {[string, {value: unknown, source: string, changeable?: boolean, key?: string, help?: string}]} Limit */
 
 /** Where a limit comes from, in words. */
 /** @type {Record<string, string>} */
-const sources = { default: "default", file: "overrides file", api: "set here", hard_limit: "hard limit" };
+const sources = { default: "default", file: "overrides file", api: "API or command", hard_limit: "hard limit" };
+
+/** Up to so many limits that are found have their whole help. */
+const fewLimits = 3;
+
+/** @type {(text: string, words: string[]) => boolean} */
+const hasAll = (text, words) => words.every((word) => text.toLowerCase().includes(word));
 
 /** The limits that are in force, and who changed them. */
 export function limitsTable() {
   const find = h("input", { type: "search", placeholder: "Find a limit", "aria-label": "Find a limit", input: list });
-  const table = h("table");
+  const table = h("table.limits");
   const command = h("div");
   const changes = h("div");
   const title = h("div.title", {}, h("h2", {}, "Limits"), find);
@@ -30,7 +34,8 @@ export function limitsTable() {
 
   function list() {
     const words = find.value.toLowerCase().split(/\s+/).filter(Boolean);
-    const found = limits.filter(([name]) => words.every((word) => name.includes(word)))
+    const named = limits.filter(([name, { key }]) => hasAll(`${name} ${key}`, words));
+    const found = (named.length > 0 ? named : limits.filter(([, { help = "" }]) => hasAll(help, words)))
       // Those that somebody has set come first.
       .sort((a, b) => Number(a[1].source === "default") - Number(b[1].source === "default"));
     const fixed = found.find(([, { changeable }]) => !changeable);
@@ -38,12 +43,17 @@ export function limitsTable() {
     fill(
       table,
       h("thead", {}, h("tr", {}, ["Limit", "Value", "From"].map((title) => h("th", { scope: "col" }, title)))),
-      h("tbody", {}, found.map(row)),
+      h("tbody", {}, found.map((limit) => row(limit, found.length <= fewLimits))),
     );
   }
 
-  /** @param {Limit} limit */
-  function row([name, { value, source, changeable }]) {
+  /**
+   * @param {Limit} limit
+   * @param {boolean} isExplained Whether there is room for more than the first sentence of its help.
+   */
+  function row([name, { value, source, changeable, help = "" }], isExplained) {
+    // The help is Markdown, and names other limits by their keys.
+    const plain = withNames(help).replace(/\[([^\]]*)\]\([^)]*\)/g, "$1").replaceAll("`", "");
     const text = valueText(value);
     const close = (/** @type {boolean} */ isChanged) => {
       open = "";
@@ -53,7 +63,7 @@ export function limitsTable() {
     return h(
       "tr",
       {},
-      h("td", {}, h("code.name", {}, name)),
+      h("td", {}, h("code.name", {}, name), h("small", {}, isExplained ? plain : plain.split(/(?<=\.)\s/)[0])),
       h(
         "td",
         { colSpan: open === name ? 2 : 1 },
@@ -73,7 +83,7 @@ export function limitsTable() {
   }
 
   async function load() {
-    limits = Object.entries(await ask("api/v1/user_limits", { sources: "1", changeable: "1" }));
+    limits = Object.entries(await ask("api/v1/user_limits", { sources: "1", changeable: "1", help: "1" }));
     /** @type {{data: any[]} | undefined} */
     const history = await ask("api/v1/user-overrides/history", { limit: 20 }).catch(() => undefined);
     isOperator = history !== undefined;
@@ -81,7 +91,23 @@ export function limitsTable() {
     fill(changes, history && history.data.length > 0 && h("h2", {}, "Changes of limits"), history?.data.map(change));
   }
 
-  return { element, load };
+  /**
+   * A text in which limits have the names of this table, and not their keys such as `limits.lateWindow`.
+   * @param {string} text
+   */
+  function withNames(text) {
+    return text.replace(/limits\.\w+/g, (word) => limits.find(([, { key }]) => key === word)?.[0] ?? word);
+  }
+
+  /** @param {string} name The limit to bring into sight. */
+  function reveal(name) {
+    find.value = name;
+    list();
+    find.focus();
+    element.scrollIntoView({ block: "nearest" });
+  }
+
+  return { element, load, withNames, reveal };
 }
 
 /**
@@ -89,20 +115,15 @@ export function limitsTable() {
  * @param {Limit} limit
  */
 function howToChange([name, { value }]) {
-  const word = (/** @type {string} */ text) => /^[\w.-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
-  const store = facts.takesWrites ? "" : " --store-url URL";
-  const text = `engram tenants overrides set ${word(currentTenant() || "anonymous")} ` +
-    word(JSON.stringify({ [name]: value })) + store;
   return [
     h(
       "p.grey",
       {},
       "Only limits in ",
       h("code", {}, "api_allowed_limits"),
-      " of the overrides file can be changed here. Change the others in a terminal",
-      facts.takesWrites ? ", with the --data-directory or --store-url of the server:" : ":",
+      " of the overrides file can be changed here. Change the others in a terminal:",
     ),
-    h("div.code", {}, h("pre", { textContent: text }), copyButton("Copy", () => text)),
+    ...limitCommand(name, value),
   ];
 }
 

@@ -30,8 +30,8 @@ export function tenantsPage() {
     "aria-label": "Find a tenant",
     input: filter,
   });
-  const refused = refusals();
   const limits = limitsTable();
+  const refused = refusals(limits);
   const deleted = deletions();
   /** @type {Tenant[]} */
   let tenants = [];
@@ -86,7 +86,7 @@ export function tenantsPage() {
     })).sort((a, b) => b.refused - a.refused || b.usage.series - a.usage.series || (a.name < b.name ? -1 : 1));
     fill(
       title,
-      hasTenants() ? `${count(tenants.length)} ${tenants.length === 1 ? "tenant" : "tenants"}` : "Use and limits",
+      hasTenants() ? `${count(tenants.length)} ${tenants.length === 1 ? "tenant" : "tenants"}` : "Usage and limits",
     );
     find.hidden = tenants.length < fewTenants;
     filter();

@@ -1,0 +1,41 @@
+import { data } from "../data/client.js";
+import { h } from "../frame/elements.js";
+
+/** @typedef {{name: string, value: number}[]} Ranking */
+
+/**
+ * The counts of series, the largest first.
+ * @typedef {object} Counts
+ * @property {{numSeries: number}} headStats
+ * @property {Ranking} seriesCountByMetricName
+ * @property {Ranking} labelValueCountByLabelName
+ * @property {Ranking} seriesCountByLabelValuePair Names are like `job=api`.
+ */
+
+/** The most entries of a ranking. */
+export const mostRanked = 10_000;
+
+/**
+ * A field for matchers such as `namespace="shop"`.
+ * @param {() => void} change Called when the text is complete.
+ */
+export function labelFilter(change) {
+  const placeholder = 'Labels: namespace="shop"';
+  return h("input", { type: "search", placeholder, "aria-label": "Filter by labels", size: 24, change });
+}
+
+/**
+ * The text of that field as a selector; empty if there is none.
+ * @param {string} text
+ */
+export const filterSelector = (text) => text.trim().replace(/^[^{].*/s, "{$&}");
+
+/**
+ * Counts the series that match the text of that field.
+ * @param {string} text
+ * @param {{start?: number, end?: number}} [range] The last 24 hours without it.
+ * @returns {Promise<Counts>}
+ */
+export function filteredCounts(text, { start, end } = {}) {
+  return data("status/tsdb", { selector: filterSelector(text), start, end, limit: mostRanked });
+}
