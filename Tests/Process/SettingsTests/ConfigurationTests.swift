@@ -179,7 +179,8 @@ import Testing
         ("--rules-external-url=https://a.example", "https://a.example"),
     ])
     func `alerts link to the server itself by default`(argument: String, url: String) throws {
-        #expect(try load(.engram, [argument]).settings.ruling.externalURL == url)
+        let key = try #require(ConfigurationKey.all.first { $0.name == "rules.externalURL" })
+        #expect(key.property.text(try load(.engram, [argument]).settings) == url)
     }
 
     @Test func `some defaults depend on other keys`() throws {

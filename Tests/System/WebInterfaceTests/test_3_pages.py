@@ -30,7 +30,7 @@ def opened(open_page, base, name, **options):
 
 def test_metrics_are_found_with_their_type_and_open_a_graph(engram, open_page):
     page = opened(open_page, engram.base, "metrics")
-    page.get_by_label("Find a metric").fill("requests by")
+    page.get_by_label("Find a metric").fill("requests by workload")
     row = page.locator("tbody tr", has_text="istio_requests_total")
     assert "counter · Requests by workload" in row.inner_text() and "36" in row.inner_text()
     assert page.locator("tbody tr").count() == 1

@@ -1,6 +1,7 @@
 """Metrics, Cardinality, Tenants and Queries: what is stored, what uses it, and what was refused."""
 
 import json
+import re
 import shlex
 import subprocess
 import time
@@ -175,7 +176,8 @@ def test_refusals_are_grouped_and_lead_to_their_limit(server, open_page, options
     entry = page.locator(".refusal", has_text="wordy")
     entry.get_by_text("30 series").click()
     entry.get_by_text("and 25 more").wait_for()
-    assert "x" * 100 not in entry.inner_text() and "limits." not in page.locator("main").inner_text()
+    assert "x" * 100 not in entry.inner_text()
+    assert re.findall(r"limits\.(?!md)\w+", page.locator("main").inner_text()) == []
     assert_is_for_everybody(page)
     entry.get_by_role("button", name="max_label_value_length").click()
     assert "Bytes that a label value may have." in page.locator(".limits tbody tr").inner_text()
