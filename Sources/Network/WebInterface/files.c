@@ -92,6 +92,18 @@ static const engram_web_file files[] = {
     {"cardinality/users.js", (const unsigned char[]){
 #embed "page/cardinality/users.js" suffix(, 0)
     }},
+    {"changes/causes.js", (const unsigned char[]){
+#embed "page/changes/causes.js" suffix(, 0)
+    }},
+    {"changes/comparison.js", (const unsigned char[]){
+#embed "page/changes/comparison.js" suffix(, 0)
+    }},
+    {"changes/form.js", (const unsigned char[]){
+#embed "page/changes/form.js" suffix(, 0)
+    }},
+    {"changes/panel.js", (const unsigned char[]){
+#embed "page/changes/panel.js" suffix(, 0)
+    }},
     {"chart/chart.js", (const unsigned char[]){
 #embed "page/chart/chart.js" suffix(, 0)
     }},
@@ -160,6 +172,9 @@ static const engram_web_file files[] = {
     }},
     {"data/exposition.js", (const unsigned char[]){
 #embed "page/data/exposition.js" suffix(, 0)
+    }},
+    {"data/instant.js", (const unsigned char[]){
+#embed "page/data/instant.js" suffix(, 0)
     }},
     {"data/query.js", (const unsigned char[]){
 #embed "page/data/query.js" suffix(, 0)
@@ -356,6 +371,9 @@ static const engram_web_file files[] = {
     {"promql/label-order.js", (const unsigned char[]){
 #embed "page/promql/label-order.js" suffix(, 0)
     }},
+    {"promql/matchers.js", (const unsigned char[]){
+#embed "page/promql/matchers.js" suffix(, 0)
+    }},
     {"promql/selector.js", (const unsigned char[]){
 #embed "page/promql/selector.js" suffix(, 0)
     }},
@@ -377,6 +395,90 @@ static const engram_web_file files[] = {
     {"runbook.md", (const unsigned char[]){
 #embed "page/runbook.md" suffix(, 0)
     }},
+    {"services/map/drawing.js", (const unsigned char[]){
+#embed "page/services/map/drawing.js" suffix(, 0)
+    }},
+    {"services/map/graph.js", (const unsigned char[]){
+#embed "page/services/map/graph.js" suffix(, 0)
+    }},
+    {"services/map/layout.js", (const unsigned char[]){
+#embed "page/services/map/layout.js" suffix(, 0)
+    }},
+    {"services/map/view.js", (const unsigned char[]){
+#embed "page/services/map/view.js" suffix(, 0)
+    }},
+    {"services/mesh.js", (const unsigned char[]){
+#embed "page/services/mesh.js" suffix(, 0)
+    }},
+    {"services/overview.js", (const unsigned char[]){
+#embed "page/services/overview.js" suffix(, 0)
+    }},
+    {"services/page.js", (const unsigned char[]){
+#embed "page/services/page.js" suffix(, 0)
+    }},
+    {"services/queries.js", (const unsigned char[]){
+#embed "page/services/queries.js" suffix(, 0)
+    }},
+    {"services/reader.js", (const unsigned char[]){
+#embed "page/services/reader.js" suffix(, 0)
+    }},
+    {"services/rows.js", (const unsigned char[]){
+#embed "page/services/rows.js" suffix(, 0)
+    }},
+    {"services/small-graphs.js", (const unsigned char[]){
+#embed "page/services/small-graphs.js" suffix(, 0)
+    }},
+    {"services/sources/find.js", (const unsigned char[]){
+#embed "page/services/sources/find.js" suffix(, 0)
+    }},
+    {"services/sources/istio.js", (const unsigned char[]){
+#embed "page/services/sources/istio.js" suffix(, 0)
+    }},
+    {"services/sources/open-telemetry.js", (const unsigned char[]){
+#embed "page/services/sources/open-telemetry.js" suffix(, 0)
+    }},
+    {"services/sources/responses.js", (const unsigned char[]){
+#embed "page/services/sources/responses.js" suffix(, 0)
+    }},
+    {"services/sources/source.js", (const unsigned char[]){
+#embed "page/services/sources/source.js" suffix(, 0)
+    }},
+    {"services/state.js", (const unsigned char[]){
+#embed "page/services/state.js" suffix(, 0)
+    }},
+    {"services/svg.js", (const unsigned char[]){
+#embed "page/services/svg.js" suffix(, 0)
+    }},
+    {"services/table.js", (const unsigned char[]){
+#embed "page/services/table.js" suffix(, 0)
+    }},
+    {"services/words.js", (const unsigned char[]){
+#embed "page/services/words.js" suffix(, 0)
+    }},
+    {"services/workload/alerts.js", (const unsigned char[]){
+#embed "page/services/workload/alerts.js" suffix(, 0)
+    }},
+    {"services/workload/graphs.js", (const unsigned char[]){
+#embed "page/services/workload/graphs.js" suffix(, 0)
+    }},
+    {"services/workload/jaeger.js", (const unsigned char[]){
+#embed "page/services/workload/jaeger.js" suffix(, 0)
+    }},
+    {"services/workload/neighbours.js", (const unsigned char[]){
+#embed "page/services/workload/neighbours.js" suffix(, 0)
+    }},
+    {"services/workload/responses.js", (const unsigned char[]){
+#embed "page/services/workload/responses.js" suffix(, 0)
+    }},
+    {"services/workload/summary.js", (const unsigned char[]){
+#embed "page/services/workload/summary.js" suffix(, 0)
+    }},
+    {"services/workload/traces.js", (const unsigned char[]){
+#embed "page/services/workload/traces.js" suffix(, 0)
+    }},
+    {"services/workload/view.js", (const unsigned char[]){
+#embed "page/services/workload/view.js" suffix(, 0)
+    }},
     {"style/base.css", (const unsigned char[]){
 #embed "page/style/base.css" suffix(, 0)
     }},
@@ -394,6 +496,9 @@ static const engram_web_file files[] = {
     }},
     {"style/pages.css", (const unsigned char[]){
 #embed "page/style/pages.css" suffix(, 0)
+    }},
+    {"style/services.css", (const unsigned char[]){
+#embed "page/style/services.css" suffix(, 0)
     }},
     {"style/tables.css", (const unsigned char[]){
 #embed "page/style/tables.css" suffix(, 0)

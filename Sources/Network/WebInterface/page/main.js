@@ -1,3 +1,4 @@
+import { problemList } from "./cluster/problems.js";
 import { forgetCatalog } from "./data/catalog.js";
 import { ask, ServerError } from "./data/client.js";
 import { fill, h } from "./frame/elements.js";
@@ -5,11 +6,13 @@ import { facts } from "./frame/facts.js";
 import { startHeader } from "./frame/header.js";
 import { listenForKeys } from "./frame/keys.js";
 import { notices } from "./frame/notices.js";
-import { place } from "./frame/router.js";
+import { go, place } from "./frame/router.js";
 import { applyTheme, onChange } from "./frame/settings.js";
 import { askForTenant, signIn } from "./frame/sign-in.js";
 import { chooseTenant, currentTenant, hasTenants, knownTenants, setOwnTenants } from "./frame/tenant.js";
 import { setToken, token } from "./frame/token.js";
+import { findSources } from "./services/sources/find.js";
+import { stateOf } from "./services/state.js";
 
 /**
  * A page of the interface; it is made when it is first shown.
@@ -22,6 +25,7 @@ import { setToken, token } from "./frame/token.js";
 
 /** @type {Record<string, () => Promise<Page>>} */
 const pages = {
+  services: async () => (await import("./services/page.js")).servicesPage(),
   explore: async () => (await import("./explore/page.js")).explorePage(),
   metrics: async () => (await import("./metrics/page.js")).metricsPage(),
   cardinality: async () => (await import("./cardinality/page.js")).cardinalityPage(),
@@ -38,6 +42,10 @@ let shown;
 let shownTenant = "";
 
 const main = /** @type {HTMLElement} */ (document.querySelector("main"));
+const servicesLink = /** @type {HTMLElement} */ (document.querySelector('nav a[href="services"]'));
+const problems = problemList();
+/** Whether the tenant has metrics for Services. @type {Promise<boolean> | undefined} */
+let services;
 /** @type {ReturnType<typeof startHeader>} */
 let header;
 
@@ -47,6 +55,12 @@ async function show() {
   if (hasTenants() && tenant) chooseTenant(tenant);
   if (currentTenant() !== shownTenant) reset();
   header.update();
+  const hasServices = showServicesLink();
+  if (name === "start") {
+    const first = await hasServices ? "services" : "explore";
+    if (place().page === name) go(first, parameters, { isSameStep: true });
+    return;
+  }
   const making = made.get(name) ?? (pages[name] ?? pages.explore)();
   made.set(name, making);
   const page = await making;
@@ -55,17 +69,48 @@ async function show() {
   if (page !== shown) {
     shown?.leave();
     shown = page;
+    problems.stop();
     main.replaceChildren(page.element);
     scrollTo(0, 0);
   }
+  showProblems(name, parameters);
   document.title = `${page.title} · Engram`;
   page.show(place().parameters);
+}
+
+/** Offers Services if the tenant has metrics for it. */
+async function showServicesLink() {
+  const own = services ??= (async () => {
+    const end = Date.now() / 1000;
+    return (await findSources({ start: end - 86_400, end }).catch(() => [])).length > 0;
+  })();
+  const hasServices = await own;
+  // The first metrics may still come.
+  if (!hasServices) setTimeout(() => services === own && (services = undefined), 30_000);
+  servicesLink.hidden = !hasServices && place().page !== "services";
+  return hasServices;
+}
+
+/**
+ * What is wrong stands above the pages that people see first.
+ * @param {string} name
+ * @param {URLSearchParams} parameters
+ */
+function showProblems(name, parameters) {
+  const isFirst = name === "services"
+    ? !stateOf(parameters).party
+    : name === "explore" && !parameters.has("q") && !parameters.has("g0.expr");
+  if (isFirst === problems.element.isConnected) return;
+  if (isFirst) main.prepend(problems.element);
+  else problems.element.remove();
+  problems[isFirst ? "start" : "stop"]();
 }
 
 /** Nothing of the tenant before may stay on any page. */
 function reset() {
   shownTenant = currentTenant();
   forgetCatalog();
+  services = undefined;
   shown?.leave();
   shown = undefined;
   made.clear();

@@ -1,0 +1,158 @@
+import { healthOf } from "../mesh.js";
+import { svg } from "../svg.js";
+import { explanation, shareText, volumeText } from "../words.js";
+
+/** @typedef {import("./graph.js").Box} Box */
+/** @typedef {import("./graph.js").Edge} Edge */
+/** @typedef {import("../mesh.js").Traffic} Traffic */
+/** @typedef {{x: number, y: number}} Point */
+
+/** Pixels of a box, and from one box to the next. */
+const size = { width: 164, height: 46 };
+const pitch = { x: 256, y: 68 };
+const margin = { x: 48, y: 20 };
+const longestName = 21;
+
+/**
+ * The map as SVG.
+ * @param {import("./graph.js").Graph} graph
+ * @param {import("./layout.js").Places} places
+ * @param {object} options
+ * @param {Box[]} options.gone Boxes that have vanished since the map was arranged.
+ * @param {(box: Box) => string} options.address
+ * @param {boolean} options.hasNumbers Whether all edges show their numbers.
+ */
+export function drawMap({ boxes, edges }, places, { gone, address, hasNumbers }) {
+  const points = new Map([...places].map(([key, { column, row }]) => {
+    return [key, { x: margin.x + column * pitch.x, y: margin.y + row * pitch.y + size.height / 2 }];
+  }));
+  const at = (/** @type {string} */ key) => points.get(key) ?? { x: 0, y: 0 };
+  const width = Math.max(0, ...[...points.values()].map(({ x }) => x)) + size.width + margin.x;
+  const height = Math.max(0, ...[...points.values()].map(({ y }) => y)) + size.height / 2 + margin.y;
+  const names = new Map(boxes.map(({ key, name }) => [key, name]));
+  // The worst edges lie on top.
+  const lines = edges.toReversed().map((edge) => ({ edge, ...line(edge, at(edge.from), at(edge.to), hasNumbers) }));
+  /** @param {string} [key] */
+  function point(key) {
+    element.classList.toggle("pointed", key !== undefined && !hasNumbers);
+    for (const { edge, path, label } of lines) {
+      for (const part of [path, label]) part.classList.toggle("near", edge.from === key || edge.to === key);
+    }
+  }
+  const links = boxes.map((box) => {
+    const own = lines.map(({ edge }) => edge).reverse();
+    const calls = own.filter(({ from }) => from === box.key).map(({ to, traffic }) =>
+      `${names.get(to)}${failedText(traffic)}`
+    );
+    const words = [
+      box.name,
+      box.note,
+      box.kind === "node" && trafficText(box.traffic),
+      calls.length > 0 && `calls ${calls.join(", ")}`,
+    ];
+    const link = svg("a", {
+      href: address(box),
+      class: `box ${box.kind} ${healthOf(box.traffic)}`,
+      "data-key": box.key,
+      "aria-label": words.filter(Boolean).join("; "),
+    }, face(box, at(box.key)));
+    for (const name of ["pointerenter", "focus"]) link.addEventListener(name, () => point(box.key));
+    for (const name of ["pointerleave", "blur"]) link.addEventListener(name, () => point());
+    return { link, ...at(box.key) };
+  }).sort((a, b) => a.x - b.x || a.y - b.y);
+  const element = svg(
+    "svg",
+    { viewBox: `0 0 ${width} ${height}`, role: "group", "aria-label": "Map of who calls whom" },
+    svg("g", { "aria-hidden": "true" }, lines.map(({ path }) => path)),
+    gone.map((box) => svg("g", { class: "box gone" }, face({ ...box, note: "gone", kind: "rest" }, at(box.key)))),
+    links.map(({ link }) => link),
+    svg("g", { "aria-hidden": "true" }, lines.map(({ label }) => label)),
+  );
+  element.addEventListener("keydown", (event) => move(event, links));
+  return { element, width };
+}
+
+/** @param {Traffic} traffic */
+const failedText = (traffic) => healthOf(traffic) ? ` (${shareText(traffic.failed)} fail)` : "";
+
+/** @param {Traffic} traffic */
+const trafficText = (traffic) => volumeText(traffic) + failedText(traffic);
+
+/**
+ * @param {Box} box
+ * @param {Point} point The middle of its left side.
+ */
+function face({ name, note, traffic, kind, members, own }, { x, y }) {
+  const short = (/** @type {string} */ text, /** @type {number} */ length) => {
+    const letters = [...text];
+    return letters.length <= length ? text : `${letters.slice(0, length - 8).join("")}…${letters.slice(-7).join("")}`;
+  };
+  const isNode = kind === "node";
+  const number = !isNode ? "" : healthOf(traffic) ? `${shareText(traffic.failed)} fail` : volumeText(traffic);
+  const title = [name, note, isNode && explanation(members[0]), own && `Calls itself: ${trafficText(own)}`];
+  return [
+    svg("title", {}, title.filter(Boolean).join(" · ")),
+    svg("rect", { x, y: y - size.height / 2, ...size, rx: 8 }),
+    svg("text", { x: x + 10, y: y - 3 }, short(name, longestName - (own ? 2 : 0))),
+    svg("text", { x: x + 10, y: y + 14, class: "note" }, short(note, 27 - number.length - (number ? 2 : 0))),
+    svg("text", { x: x + size.width - 10, y: y + 14, class: "note amount" }, number),
+    own && svg("text", { x: x + size.width - 8, y: y - 3, class: `amount self ${healthOf(own)}` }, "↻"),
+  ];
+}
+
+/**
+ * An edge; one that skips columns or returns runs between the rows, so that it never seems to enter a third box.
+ * @param {Edge} edge
+ * @param {Point} from
+ * @param {Point} to
+ * @param {boolean} hasNumber
+ */
+function line({ traffic, isMinor }, from, to, hasNumber) {
+  const start = { x: from.x + size.width, y: from.y };
+  const end = { x: to.x - 7, y: to.y };
+  const gap = pitch.x - size.width;
+  /** @type {(a: Point, b: Point) => string} */
+  const curve = (a, b) => `C${(a.x + b.x) / 2} ${a.y} ${(a.x + b.x) / 2} ${b.y} ${b.x} ${b.y}`;
+  const lane = to.y + (from.y > to.y ? 1 : -1) * pitch.y / 2;
+  let [d, middle] = [curve(start, end), { x: (start.x + end.x) / 2, y: (start.y + end.y) / 2 }];
+  if (to.x <= from.x) {
+    const [right, left] = [start.x + gap / 2, end.x - gap / 2];
+    d =
+      `C${right} ${start.y} ${right} ${lane} ${start.x} ${lane}H${end.x}C${left} ${lane} ${left} ${end.y} ${end.x} ${end.y}`;
+    middle = { x: middle.x, y: lane };
+  } else if (to.x - from.x >= 2 * pitch.x) {
+    const [first, last] = [{ x: start.x + gap, y: lane }, { x: to.x - gap, y: lane }];
+    d = `${curve(start, first)}H${last.x}${curve(last, end)}`;
+    middle = { x: middle.x, y: lane };
+  }
+  const health = healthOf(traffic);
+  const classes = `${health} ${isMinor ? "minor" : ""} ${traffic.requests === 0 ? "tcp" : ""}`;
+  const thickness = Math.min(5, 1 + Math.log10(1 + traffic.requests)).toFixed(1);
+  const failed = health ? shareText(traffic.failed) : "";
+  const text = hasNumber ? trafficText(traffic) : health === "failing" ? `${failed} fail` : volumeText(traffic);
+  return {
+    path: svg(
+      "g",
+      { class: `edge ${classes}` },
+      svg("path", { d: `M${start.x} ${start.y}${d}`, "stroke-width": thickness }),
+      svg("polygon", { points: `${end.x - 1},${end.y - 5} ${end.x + 7},${end.y} ${end.x - 1},${end.y + 5}` }),
+    ),
+    label: svg("text", { ...middle, class: `label ${classes} ${hasNumber ? "always" : ""}` }, text),
+  };
+}
+
+/**
+ * Arrow keys go to the nearest box in their direction.
+ * @param {KeyboardEvent} event
+ * @param {(Point & {link: SVGElement})[]} links
+ */
+function move(event, links) {
+  const from = links.find(({ link }) => link === document.activeElement);
+  const direction = { ArrowLeft: [-1, 0], ArrowRight: [1, 0], ArrowUp: [0, -1], ArrowDown: [0, 1] }[event.key];
+  if (!from || !direction) return;
+  event.preventDefault();
+  const [dx, dy] = direction;
+  const distance = (/** @type {Point} */ { x, y }) => Math.abs(x - from.x) * 10 + Math.abs(y - from.y);
+  links.filter(({ x, y }) => (x - from.x) * dx + (y - from.y) * dy > 0)
+    .sort((a, b) => distance(a) - distance(b))[0]?.link.focus();
+}

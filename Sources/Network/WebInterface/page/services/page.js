@@ -1,0 +1,209 @@
+import { Unreachable } from "../data/client.js";
+import { progress } from "../explore/progress.js";
+import { rangeMenu } from "../explore/range-menu.js";
+import { span } from "../explore/state.js";
+import { switches } from "../explore/switches.js";
+import { fill, h } from "../frame/elements.js";
+import { go } from "../frame/router.js";
+import { zone } from "../frame/settings.js";
+import { clockText, parseDuration, spokenDuration } from "../text/times.js";
+import { overview } from "./overview.js";
+import { readerOf, shortestWindow } from "./reader.js";
+import { findSources } from "./sources/find.js";
+import { parametersOf, stateOf } from "./state.js";
+import { workloadView } from "./workload/view.js";
+
+/** @typedef {import("./state.js").State} State */
+/** @typedef {import("./table.js").View} View */
+
+/** Milliseconds between two refreshes of a live page. */
+const pause = 10_000;
+
+/** Requests, failures and durations of all workloads, their map, and a page for each. */
+export function servicesPage() {
+  let state = stateOf(new URLSearchParams());
+  /** The answers for the shown time; tabs, search and sorting need no new ones. */
+  /** @type {{key: string, controller: AbortController, view?: Omit<View, "state">} | undefined} */
+  let current;
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  let timer;
+
+  /** @param {Partial<State["time"]>} time */
+  const changeTime = (time) => change({ time: { ...state.time, ...time }, change: undefined });
+  const menu = rangeMenu(() => state.time, changeTime);
+  const live = switches(changeTime);
+  const waiting = progress(() => cancel("Cancelled: some numbers may be missing."));
+  const kinds = h("select", {
+    "aria-label": "Metrics",
+    change: () => change({ source: kinds.value, party: undefined }),
+  });
+  const message = h("p.message", { role: "alert", hidden: true });
+  const footnote = h("p.grey.footnote");
+  const [all, one] = [overview(change), workloadView(change)];
+  const [heading, tools, body] = [h("div"), h("div"), h("div.view")];
+  const controls = h("div.tab-notes", {}, waiting.text, kinds, live.element, menu.element);
+  const element = h(
+    "div.services",
+    {},
+    heading,
+    h("div.tabs", {}, tools, controls),
+    waiting.bar,
+    message,
+    body,
+    footnote,
+  );
+
+  /**
+   * @param {Partial<State>} next
+   * @param {boolean} [isSameStep]
+   */
+  function change(next, isSameStep = false) {
+    go("services", parametersOf({ ...state, ...next }), { isSameStep });
+  }
+
+  /** @param {string} text */
+  function say(text) {
+    fill(message, text);
+    message.hidden = text === "";
+  }
+
+  /** @param {string} [reason] */
+  function cancel(reason) {
+    clearTimeout(timer);
+    current?.controller.abort();
+    current = undefined;
+    waiting.stop();
+    element.removeAttribute("aria-busy");
+    if (reason) say(reason);
+  }
+
+  function paint() {
+    if (!current?.view) return;
+    const part = state.party && !state.isMap ? one : all;
+    if (part.element.parentNode !== body) {
+      fill(heading, part.heading);
+      fill(tools, part.tools);
+      fill(body, part.element);
+      scrollTo(0, 0);
+    }
+    element.classList.remove("stale");
+    part.show({ ...current.view, state });
+  }
+
+  /**
+   * Counts the work of one refresh, says what went wrong with it, and starts the next one.
+   * @param {AbortSignal} signal
+   * @param {Set<string>} warnings
+   * @returns {View["awaits"]}
+   */
+  function watcher(signal, warnings) {
+    let open = 0;
+    return async (work) => {
+      if (open++ === 0) waiting.start();
+      clearTimeout(timer);
+      element.setAttribute("aria-busy", "true");
+      await work.catch((error) => {
+        if (signal.aborted) return;
+        warnings.add(error instanceof Unreachable ? "These numbers may be old or incomplete." : error.message);
+        if (error instanceof Unreachable) addEventListener("reachable", load, { once: true, signal });
+      });
+      if (signal.aborted) return;
+      if (--open === 0 || warnings.size > 0) say([...warnings].join(" "));
+      if (open > 0) return;
+      waiting.stop();
+      element.removeAttribute("aria-busy");
+      if (state.time.isLive) timer = setTimeout(refresh, pause);
+    };
+  }
+
+  function refresh() {
+    if (document.hidden) timer = setTimeout(refresh, 1000);
+    else load();
+  }
+
+  function load() {
+    cancel();
+    const own = current = { key: keyOf(state), controller: new AbortController() };
+    const options = { signal: own.controller.signal, warnings: new Set() };
+    const awaits = watcher(options.signal, options.warnings);
+    const times = { ...span(state.time, Math.floor(Date.now() / 1000)), isFixed: state.time.range === "" };
+    const back = parseDuration(state.time.before) ?? 0;
+    awaits((async () => {
+      const found = await read(times, state.source, options);
+      if (current !== own) return;
+      fill(kinds, found?.sources.map(({ id, title }) => h("option", { value: id }, title)));
+      kinds.hidden = (found?.sources.length ?? 0) < 2;
+      fill(footnote, found && explained(found, back));
+      if (!found) return showNothing();
+      kinds.value = found.reader.source.id;
+      /** @type {ReturnType<View["earlier"]> | undefined} */
+      let past;
+      const earlier = async () => {
+        const moved = { ...times, start: times.start - back, end: times.end - back };
+        const before = back > 0 ? await read(moved, kinds.value, options) : undefined;
+        return before?.reader.source.id === found.reader.source.id ? before : undefined;
+      };
+      current.view = { ...found, awaits, earlier: () => past ??= earlier() };
+      paint();
+    })());
+  }
+
+  function showNothing() {
+    element.classList.remove("stale");
+    fill(heading, h("h1.sentence", {}, "No metrics of requests in this time range."));
+    fill(tools);
+    fill(body, h("p", {}, "This page needs the metrics of Istio, or span metrics or HTTP metrics of OpenTelemetry."));
+  }
+
+  kinds.hidden = true;
+  return {
+    title: "Services",
+    element,
+    leave: () => cancel(),
+    /** @param {URLSearchParams} parameters */
+    show(parameters) {
+      state = stateOf(parameters);
+      if (state.party) document.title = `${state.party.name} · ${document.title}`;
+      menu.update();
+      live.update(state.time, "table");
+      if (current?.key === keyOf(state)) return paint();
+      element.classList.add("stale");
+      load();
+    },
+  };
+}
+
+/**
+ * What the answers depend on. Going to the page of a workload reads them again, so that they are not old there.
+ * @param {State} state
+ */
+const keyOf = ({ time, source, party, isMap }) => JSON.stringify([time, source, !isMap && party]);
+
+/**
+ * Reads who calls whom; undefined if the tenant has no such metrics at that time.
+ * @param {Parameters<typeof readerOf>[1]} times
+ * @param {string} wanted The ID of a source.
+ * @param {Parameters<typeof readerOf>[2]} options
+ */
+async function read(times, wanted, options) {
+  const sources = await findSources({ start: times.start - shortestWindow, end: times.end }, options.signal);
+  if (sources.length === 0) return undefined;
+  const reader = readerOf(sources.find(({ id }) => id === wanted) ?? sources[0], times, options);
+  return { sources, reader, mesh: await reader.mesh() };
+}
+
+/**
+ * Says what the numbers are.
+ * @param {Pick<View, "reader" | "mesh">} view
+ * @param {number} back Seconds to the time to compare with.
+ */
+function explained({ reader: { source, seconds, span }, mesh }, back) {
+  const isOneSided = mesh.calls.length > 0 && mesh.calls.every(({ labels }) => labels.reporter === "destination");
+  return [
+    `Numbers are of the ${spokenDuration(seconds)} up to ${clockText(span.end, Date.now() / 1000, zone())}`,
+    back > 0 ? `; grey numbers below them are from ${spokenDuration(back)} earlier, where there are any. ` : ". ",
+    "Each request counts once, and client errors count as successes. ",
+    isOneSided && "These are the requests seen by receivers: those that never arrived are missing. ",
+    source.note,
+  ];
+}

@@ -1,0 +1,65 @@
+import { number } from "../text/numbers.js";
+
+/** @typedef {import("./sources/source.js").Party} Party */
+
+/** What those parties are that are no workloads. @type {Record<string, string>} */
+const explanations = {
+  service: "Requests to this host reached no known workload: it is outside the mesh, has no healthy pod, or a proxy " +
+    "answered in its place.",
+  PassthroughCluster: "Requests to hosts that the mesh does not know, which the proxies let through.",
+  BlackHoleCluster: "Requests to hosts that the mesh does not know, which the proxies blocked.",
+  unknown: "Callers that do not say who they are, such as pods without a proxy, or clients outside the mesh.",
+};
+
+/**
+ * A sentence about a party that is no workload; empty for a workload.
+ * @param {Party} party
+ */
+export function explanation({ type, name }) {
+  const key = type === "passthrough" ? name : type;
+  return Object.hasOwn(explanations, key) ? explanations[key] : "";
+}
+
+/**
+ * Where a party is.
+ * @param {Party} party
+ */
+export function placeOf({ type, namespace, cluster }) {
+  if (type === "workload") return [namespace, cluster].filter(Boolean).join(" · ");
+  return { service: "no known workload", passthrough: "unlisted hosts", unknown: "outside the mesh" }[type];
+}
+
+/**
+ * A share that is only written as 0 % or 100 % if it is that.
+ * @param {number} share
+ */
+export function shareText(share) {
+  if (!Number.isFinite(share)) return "–";
+  if (share > 0.9999 && share < 1 - 1e-12) return "> 99.99 %";
+  if (share < 0.0001 && share > 1e-12) return "< 0.01 %";
+  return number(Math.abs(share) < 1e-12 ? 0 : share, "ratio", share > 0.99 ? 4 : 3);
+}
+
+/**
+ * Requests per second, or else bytes.
+ * @param {{requests: number, bytes: number}} traffic
+ */
+export function volumeText({ requests, bytes }) {
+  return requests > 0 ? `${number(requests, "", 3)}/s` : bytes > 0 ? `${number(bytes, "bytes", 3)}/s` : "–";
+}
+
+/**
+ * @param {number} value
+ * @param {import("./sources/source.js").Source} source
+ */
+export const durationOf = (value, { durations }) => Number.isFinite(value) ? number(value, durations?.unit, 3) : "–";
+
+/**
+ * Whether a party has all the words that somebody looks for.
+ * @param {Party} party
+ * @param {string} find
+ */
+export function isFound({ name, namespace, cluster }, find) {
+  const text = `${name} ${namespace} ${cluster}`.toLowerCase();
+  return find.toLowerCase().split(/\s+/).every((word) => text.includes(word));
+}
