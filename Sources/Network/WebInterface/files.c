@@ -47,6 +47,9 @@ static const engram_web_file files[] = {
     {"alerts/page.js", (const unsigned char[]){
 #embed "page/alerts/page.js" suffix(, 0)
     }},
+    {"alerts/prose.js", (const unsigned char[]){
+#embed "page/alerts/prose.js" suffix(, 0)
+    }},
     {"alerts/recordings.js", (const unsigned char[]){
 #embed "page/alerts/recordings.js" suffix(, 0)
     }},

@@ -14,6 +14,8 @@ from remote_write import send, series
 from servers import Engram, wait_for
 from test_2_explore import drawn
 
+expect.set_options(timeout=20_000)
+
 SHARES = {"ratings": 0.35, "reviews": 0.08, "basket": 0.002}
 FAILS = "workload:errors:ratio > 0.01"
 RULES = [
@@ -24,7 +26,7 @@ RULES = [
         "expr": FAILS,
         "labels": {"severity": "critical"},
         "annotations": {
-            "summary": "{{ $value | humanizePercentage }} of the requests to {{ $labels.workload }} fail",
+            "summary": "{{ $value | humanizePercentage }} of the requests\nto {{ $labels.workload }} fail\n",
             "runbook_url": "https://wiki.example/fail",
         },
     },
@@ -35,7 +37,7 @@ RULES = [
         "labels": {"text": HOSTILE[1]},
         "annotations": {"summary": HOSTILE[0], "runbook_url": HOSTILE[2]},
     },
-    {"alert": "Broken", "expr": '-{__name__=~"twin_.+"}'},
+    {"alert": "Broken", "expr": "vector(1) or label_replace(vector(1), 'a', '1', '', '')", "labels": {"a": "same"}},
     {"alert": "Hot", "expr": "heat > 4 * 20", "for": "10m", "keep_firing_for": "5m"},
     *({"alert": f"Idle{number}", "expr": f"nothing > {number}"} for number in range(30)),
 ]
@@ -71,7 +73,6 @@ def night(folder):
         alert = {"alertname": "RequestsFail", "alertstate": "firing", "severity": "critical", "workload": "basket"}
         parts.append(series({"__name__": "ALERTS", **alert}, [(hour + 60 * minute, 1.0) for minute in range(1, 20)]))
         parts.append(series({"__name__": "up", "job": "gone"}, [(now - 900, 1.0)]))
-        parts += [series({"__name__": f"twin_{name}"}, [(now, 1.0), (now + 240, 1.0)]) for name in "ab"]
         assert send(engram.base, parts) == 204
         assert send(engram.base, [series({"__name__": "wordy", "text": "x" * 9000}, [(now, 1.0)])]) == 400
         wait_for(lambda: len(ask(engram, "query?query=ALERTS")["result"]) == 5, "five alerts")
@@ -99,7 +100,7 @@ def test_what_is_wrong_stands_on_the_first_page_and_in_the_navigation(night, ope
     page = open_page(night.base)
     wrong = page.get_by_role("region", name="What is wrong")
     lines = wrong.get_by_role("listitem")
-    expect(lines).to_have_count(4, timeout=20_000)
+    expect(lines).to_have_count(4)
     wrong.get_by_role("button", name="3 more").click()
     expect(lines).to_contain_text(
         [
@@ -185,6 +186,23 @@ def test_an_alert_that_has_ended_has_its_history(night, open_page):
     assert int(parameters(page)["start"]) == night.hour - 1800
 
 
+def test_an_impossible_range_gives_the_usual_one(night, open_page):
+    for asked in ({"range": "99999999y"}, {"start": "1", "end": "9" * 30}):
+        page = open_page(night.base + "/ui/alerts", {"rule": "Ours", **asked})
+        expect(page.get_by_role("button", name="1 h", exact=True)).to_have_attribute("aria-pressed", "true")
+
+
+def test_a_tab_in_the_background_loads_as_soon_as_it_is_looked_at(night, open_page):
+    page = open_page(night.base + "/live")
+    page.add_init_script("Object.defineProperty(document, 'hidden', {get: () => !window.isSeen})")
+    page.goto(night.base + "/ui/alerts")
+    page.locator(".alerts").wait_for(state="attached")
+    assert page.locator("tbody a, nav .mark").count() == 0
+    with page.expect_request("**/api/v1/discarded", timeout=10_000):
+        page.evaluate("window.isSeen = true; document.dispatchEvent(new Event('visibilitychange'))")
+    page.locator("tbody a").first.wait_for()
+
+
 def test_our_runbook_is_in_the_executable(night, open_page):
     runbook = open_page(night.base + "/ui/alerts", {"rule": "Ours"}).get_by_role("region", name="Runbook")
     expect(runbook).to_contain_text("The log of the ingester says why its flushes fail. Do not delete its disk")
@@ -205,9 +223,9 @@ def test_an_expression_opens_its_rule_or_else_a_table(night, open_page):
     page = open_page(night.base + "/ui/alerts", {"expr": FAILS.replace(" ", "")})
     page.get_by_text("2 firing").wait_for()
     expect(page.get_by_role("region", name="History")).to_contain_text("it fired 3 times")
-    other = open_page(night.base + "/ui/alerts", {"expr": "twin_a"})
+    other = open_page(night.base + "/ui/alerts", {"expr": "heat"})
     other.wait_for_url("**/ui/explore#*")
-    expect(other.locator("textarea")).to_have_value("twin_a")
+    expect(other.locator("textarea")).to_have_value("heat")
 
 
 def test_a_rule_is_replayed_with_its_times(night, open_page):

@@ -9,6 +9,7 @@ import { deliveryOf } from "./delivery.js";
 import { ruleGraph } from "./graph.js";
 import { firingHistory } from "./history.js";
 import { rowAddress, valueText } from "./list.js";
+import { prose } from "./prose.js";
 import { sourcesOf } from "./recordings.js";
 import { replay } from "./replay.js";
 import { timing } from "./rows.js";
@@ -111,7 +112,7 @@ function stateLine({ rule, labels, alert, alerts }) {
  * What the author says about an alert, and its labels.
  * @param {Choice} choice
  */
-function description({ rule: { rule }, labels, alert }) {
+function description({ rule: { rule, group }, labels, alert }) {
   const { summary, runbook_url: _, ...others } = alert?.annotations ?? {};
   const pairs = Object.entries(labels ?? rule.labels ?? {}).map(([name, value]) => `${name}=${value}`);
   return [
@@ -120,15 +121,11 @@ function description({ rule: { rule }, labels, alert }) {
     ...Object.entries(others).map(([name, text]) =>
       h("p.prose", {}, h("span.grey", {}, `${name}: `), linked(prose(text)))
     ),
+    group.sourceTenants &&
+    h("p", {}, `The rule reads ${group.sourceTenants.join(", ")}; the graph and the replay read only this tenant.`),
     pairs.length > 0 && h("p.grey", {}, pairs.join(", ")),
   ];
 }
-
-/**
- * Annotations often have the line breaks of their YAML file.
- * @param {string} text
- */
-const prose = (text) => text.replace(/[\n\r\t]+/g, " ").trim();
 
 /** @param {Choice} choice */
 function wayToRule({ rule, alerts }) {
@@ -143,7 +140,7 @@ function alertLinks({ rule, alerts }) {
     "ul",
     {},
     alerts.slice(0, fewAlerts).map((row) => {
-      const link = h("a", { href: rowAddress(row) }, prose(row.summary) || row.labelText || row.name);
+      const link = h("a", { href: rowAddress(row) }, row.summary || row.labelText || row.name);
       return h("li", {}, h("span", { className: `state ${row.state}` }, row.state), " ", link);
     }),
     more > 0 && h("li", {}, h("a", { href: addressOf("alerts", { find: rule.name }) }, `${count(more)} more`)),

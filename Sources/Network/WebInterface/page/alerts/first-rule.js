@@ -1,6 +1,7 @@
 import { copyButton } from "../frame/copy.js";
 import { h } from "../frame/elements.js";
 import { facts, root } from "../frame/facts.js";
+import { addressOf } from "../frame/router.js";
 import { currentTenant } from "../frame/tenant.js";
 
 /** What to do while there are no rules. */
@@ -14,5 +15,6 @@ export function firstRule() {
     {},
     h("h2", {}, "There are no rules yet. Send a rule file of Prometheus:"),
     h("div.code", {}, h("pre", { textContent: text }), copyButton("Copy", () => text)),
+    h("p", {}, h("a", { href: addressOf("alerts", { view: "try" }) }, "Try a rule"), " on the last month first."),
   );
 }

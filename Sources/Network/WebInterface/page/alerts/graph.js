@@ -99,8 +99,10 @@ export function ruleGraph(change) {
      */
     show(choice, parameters) {
       const now = Date.now() / 1000;
-      const state = readState(parameters);
-      if (state.range && !parameters.has("range")) {
+      const asked = span(readState(parameters), now);
+      const isPossible = asked.start > 0 && asked.end < 2 * now;
+      const state = readState(isPossible ? parameters : new URLSearchParams());
+      if (state.range && state.range !== parameters.get("range")) {
         // The beginning of the alert is in sight, and some time before it.
         const age = choice.alert ? now - choice.alert.since : 0;
         state.range = ranges.find((range) => seconds(range) > 1.5 * age) ?? "30d";

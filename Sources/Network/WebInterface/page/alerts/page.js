@@ -43,7 +43,7 @@ export function alertsPage() {
     const isList = !isTrial && !name && !expression;
     const choice = isList || isTrial ? undefined : chosen(rows ?? [], address);
     // Links to a table of Prometheus look like those of alerts.
-    if (rows && !isTrial && expression && !choice) {
+    if (rows && !problem && !isTrial && expression && !choice) {
       return go("explore", { "g0.expr": expression, "g0.tab": "1" }, { isSameStep: true });
     }
     way.hidden = isList;

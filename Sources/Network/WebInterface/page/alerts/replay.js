@@ -62,6 +62,7 @@ export function replay(cancel) {
     const slower = (trial.interval ?? step) < step
       ? ` The rule itself runs every ${spokenDuration(trial.interval ?? 0)}.`
       : "";
+    const until = found.end < end ? clock(found.end) : "now";
     const q = conditionOf(trial.query).query;
     running.hidden = true;
     fill(
@@ -72,7 +73,7 @@ export function replay(cancel) {
         h(
           "p.grey",
           {},
-          `Evaluated every ${spokenDuration(step)} from ${clock(start)} to ${clock(found.end)}.${slower}`,
+          `Evaluated every ${spokenDuration(step)} from ${clock(start)} until ${until}.${slower}`,
         ),
       ],
       [...gaps, ...found.warnings].map((text) => h("p.grey", {}, text)),

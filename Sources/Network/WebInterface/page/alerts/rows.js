@@ -1,4 +1,5 @@
 import { ago } from "../text/times.js";
+import { prose } from "./prose.js";
 import { urgency } from "./severity.js";
 
 /**
@@ -11,7 +12,7 @@ import { urgency } from "./severity.js";
  * @property {string} labelText
  * @property {string} query
  * @property {any} rule As in Prometheus' API.
- * @property {{name: string, interval?: number, deliveryError?: string}} group
+ * @property {{name: string, interval?: number, deliveryError?: string, sourceTenants?: string[]}} group
  * @property {string} problem
  * @property {string} summary What its author says about an alert; empty for a rule without alerts.
  * @property {number} since When its condition became true, in seconds since 1970; 0 if it is not active.
@@ -73,7 +74,7 @@ function rowsOf(rule, group, place) {
         rule,
         group,
         problem: activeAt ? "" : rule.lastError ?? "",
-        summary: annotations?.summary ?? "",
+        summary: prose(annotations?.summary),
         since: activeAt ? Date.parse(activeAt) / 1000 : 0,
         pendingSeconds: rule.duration ?? 0,
         isKept: keepFiringSince !== undefined,

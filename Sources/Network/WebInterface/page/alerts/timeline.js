@@ -52,7 +52,7 @@ export function timeline(lanes, whole, address) {
       "div.lanes",
       {},
       sorted.slice(0, fewLanes).flatMap((lane, index) => [!isOne && h("span", {}, name(index)), bar(lane, whole)]),
-      h("small.ends", {}, h("span", {}, clock(whole.start)), h("span", {}, clock(whole.end))),
+      h("small.ends", {}, h("span", {}, "30 days ago"), h("span", {}, "now")),
     ),
     lanes.length > fewLanes && h("p.grey", {}, `The bars are the newest ${fewLanes} of ${count(lanes.length)} alerts.`),
     all.length > fewSpans && h("p.grey", {}, `The newest ${fewSpans}:`),

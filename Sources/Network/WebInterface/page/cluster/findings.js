@@ -1,3 +1,4 @@
+import { prose } from "../alerts/prose.js";
 import { urgency } from "../alerts/severity.js";
 import { count } from "../text/numbers.js";
 import { ago } from "../text/times.js";
@@ -85,7 +86,7 @@ function ofAlerts(alerts) {
   const firing = alerts.filter(({ state }) => state === "firing").sort((a, b) => urgency(a.labels) - urgency(b.labels));
   return [...Map.groupBy(firing, ({ labels }) => labels.alertname).values()].map(([first, ...others]) => {
     const { alertname: name, ...labels } = first.labels;
-    const summary = first.annotations?.summary;
+    const summary = prose(first.annotations?.summary);
     const amount = others.length > 0 ? ` ${count(others.length + 1)} times` : "";
     return {
       text: `${name} fires${amount}${summary ? `${amount ? ", among them" : ""}: ${summary}` : "."}`,

@@ -9,7 +9,11 @@ export function refreshed(seconds, load) {
 
   /** @param {AbortController} own */
   async function turn(own) {
-    if (!document.hidden) await load(own.signal).catch(() => {});
+    // A tab in the background asks for nothing, and is up to date as soon as it is looked at.
+    if (document.hidden) {
+      return document.addEventListener("visibilitychange", () => turn(own), { once: true, signal: own.signal });
+    }
+    await load(own.signal).catch(() => {});
     if (!own.signal.aborted) setTimeout(() => own.signal.aborted || turn(own), seconds * 1000);
   }
 
