@@ -185,6 +185,9 @@ static const engram_web_file files[] = {
     {"data/range.js", (const unsigned char[]){
 #embed "page/data/range.js" suffix(, 0)
     }},
+    {"data/scrapes.js", (const unsigned char[]){
+#embed "page/data/scrapes.js" suffix(, 0)
+    }},
     {"data/stack.js", (const unsigned char[]){
 #embed "page/data/stack.js" suffix(, 0)
     }},
@@ -206,6 +209,12 @@ static const engram_web_file files[] = {
     {"editor/suggestions.js", (const unsigned char[]){
 #embed "page/editor/suggestions.js" suffix(, 0)
     }},
+    {"explore/buckets-view.js", (const unsigned char[]){
+#embed "page/explore/buckets-view.js" suffix(, 0)
+    }},
+    {"explore/cost.js", (const unsigned char[]){
+#embed "page/explore/cost.js" suffix(, 0)
+    }},
     {"explore/details.js", (const unsigned char[]){
 #embed "page/explore/details.js" suffix(, 0)
     }},
@@ -220,6 +229,9 @@ static const engram_web_file files[] = {
     }},
     {"explore/hints.js", (const unsigned char[]){
 #embed "page/explore/hints.js" suffix(, 0)
+    }},
+    {"explore/histogram-buttons.js", (const unsigned char[]){
+#embed "page/explore/histogram-buttons.js" suffix(, 0)
     }},
     {"explore/history.js", (const unsigned char[]){
 #embed "page/explore/history.js" suffix(, 0)
@@ -265,6 +277,9 @@ static const engram_web_file files[] = {
     }},
     {"explore/switches.js", (const unsigned char[]){
 #embed "page/explore/switches.js" suffix(, 0)
+    }},
+    {"explore/table-rows.js", (const unsigned char[]){
+#embed "page/explore/table-rows.js" suffix(, 0)
     }},
     {"explore/table.js", (const unsigned char[]){
 #embed "page/explore/table.js" suffix(, 0)
@@ -371,11 +386,20 @@ static const engram_web_file files[] = {
     {"promql/grouping.js", (const unsigned char[]){
 #embed "page/promql/grouping.js" suffix(, 0)
     }},
+    {"promql/histogram.js", (const unsigned char[]){
+#embed "page/promql/histogram.js" suffix(, 0)
+    }},
     {"promql/label-order.js", (const unsigned char[]){
 #embed "page/promql/label-order.js" suffix(, 0)
     }},
     {"promql/matchers.js", (const unsigned char[]){
 #embed "page/promql/matchers.js" suffix(, 0)
+    }},
+    {"promql/matching.js", (const unsigned char[]){
+#embed "page/promql/matching.js" suffix(, 0)
+    }},
+    {"promql/operations.js", (const unsigned char[]){
+#embed "page/promql/operations.js" suffix(, 0)
     }},
     {"promql/selector.js", (const unsigned char[]){
 #embed "page/promql/selector.js" suffix(, 0)

@@ -36,7 +36,7 @@ import { createTooltip } from "./tooltip.js";
 
 /**
  * @typedef {object} Handlers
- * @property {(start: number, end: number) => void} zoom
+ * @property {import("./pointer.js").Zoom} zoom
  * @property {(series: number | undefined) => void} hover
  * @property {(time: number, series: number, place?: {x: number, y: number}) => void} pin
  */
@@ -243,7 +243,7 @@ export function createChart(handlers, id = "chart-summary") {
       paintSelection(surface.clean(3), area, from, to);
       tooltip.hide();
     },
-    zoom: (start, end) => handlers.zoom?.(start, end),
+    zoom: (...range) => handlers.zoom?.(...range),
     open: points.open,
     pin: (time, series, place) => handlers.pin?.(time, series, place),
   });

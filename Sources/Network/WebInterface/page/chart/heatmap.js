@@ -1,20 +1,25 @@
-import { rowOf } from "../data/buckets.js";
+import { heightOf } from "../data/buckets.js";
 import { fill, h } from "../frame/elements.js";
 import { number, rough } from "../text/numbers.js";
 import { endOf } from "./chart.js";
-import { colour } from "./colours.js";
+import { colour, linePalette } from "./colours.js";
+import { trace } from "./lines.js";
 import { pointer } from "./pointer.js";
 import { exemplarPoints } from "./points.js";
 import { createSurface, labelWidth, paintAxes, paintSelection } from "./surface.js";
+import { swatch } from "./swatch.js";
 import { createTooltip } from "./tooltip.js";
 
 /** @typedef {import("../data/range.js").Frame} Frame */
 /** @typedef {import("../data/range.js").Buckets} Buckets */
 /** @typedef {import("../data/exemplars.js").Exemplar} Exemplar */
 
+/** The colours of the palette that stand out from the cells. */
+const lineColours = [0, 1, 4];
+
 /**
  * Observations by time and bucket, deeper in colour where there are more.
- * @param {{zoom: (start: number, end: number) => void}} handlers
+ * @param {{zoom: import("./pointer.js").Zoom}} handlers
  */
 export function createHeatmap({ zoom }) {
   const surface = createSurface(["axes", "lines", "points", "top"]);
@@ -24,6 +29,8 @@ export function createHeatmap({ zoom }) {
   const element = h("div.chart-host", {}, chart, scale);
   /** @type {{frame: Frame, buckets: Buckets, unit: import("../text/numbers.js").Unit} | undefined} */
   let drawing;
+  /** @type {{name: string, values: Float64Array}[]} */
+  let lines = [];
   let area = { left: 0, top: 0, width: 1, height: 1 };
   const points = exemplarPoints(chart, { area: () => area, placeOf, unit: () => drawing?.unit ?? "", tooltip });
 
@@ -39,7 +46,9 @@ export function createHeatmap({ zoom }) {
     const left = labelWidth(axes, rows.length > 0 ? rows : [{ text: "" }]);
     area = { left, top: 10, width: surface.width - left - 4, height: surface.height - 42 };
     paintAxes(axes, area, { start: frame.start, end: endOf(frame), rows });
-    paintCells(surface.clean(1), frame, buckets);
+    const cells = surface.clean(1);
+    paintCells(cells, frame, buckets);
+    paintLines(cells, buckets);
     points.paint(surface.clean(2));
   }
 
@@ -71,20 +80,38 @@ export function createHeatmap({ zoom }) {
       h("span.grey", {}, "none"),
       h("i.heat"),
       h("span.grey", {}, number(most)),
+      lines.map(({ name }, index) => h("span.grey", {}, swatch(lineColours[index]), ` ${name}`)),
       points.note,
     );
+  }
+
+  /**
+   * @param {CanvasRenderingContext2D} context
+   * @param {Buckets} buckets
+   */
+  function paintLines(context, buckets) {
+    const heights = { min: 0, max: 1, ticks: [], part: (/** @type {number} */ value) => heightOf(buckets, value) };
+    context.lineJoin = "round";
+    lines.forEach(({ values }, index) => {
+      context.beginPath();
+      trace(context, values, heights, area);
+      // A rim keeps the line apart from the cells.
+      context.strokeStyle = colour("--ground");
+      context.lineWidth = 4;
+      context.stroke();
+      context.strokeStyle = linePalette()[lineColours[index]];
+      context.lineWidth = 2;
+      context.stroke();
+    });
   }
 
   /** @param {Exemplar} exemplar */
   function placeOf({ time, value }) {
     if (!drawing) return { x: 0, y: 0 };
     const { frame, buckets } = drawing;
-    const row = rowOf(buckets, value);
-    const [lower, upper] = [buckets.lower[row], buckets.upper[row]];
-    const within = Number.isFinite(upper) && upper > lower ? (value - lower) / (upper - lower) : 0.5;
     return {
       x: area.left + (time - frame.start) / (endOf(frame) - frame.start) * area.width,
-      y: area.top + area.height * (1 - (row + Math.min(1, Math.max(0, within))) / buckets.upper.length),
+      y: area.top + area.height * (1 - heightOf(buckets, value)),
     };
   }
 
@@ -139,9 +166,18 @@ export function createHeatmap({ zoom }) {
      */
     draw(frame, buckets, unit) {
       drawing = { frame, buckets, unit };
+      lines = [];
       points.set({ shown: [], all: 0 });
       const amount = rough(buckets.upper.length);
       chart.setAttribute("aria-label", `Heatmap of ${amount} buckets`);
+      paint();
+    },
+    /**
+     * Draws up to three lines, such as quantiles, over the cells until the next `draw`.
+     * @param {typeof lines} next With a value for each column.
+     */
+    overlay(next) {
+      lines = next;
       paint();
     },
     /** @param {{shown: Exemplar[], all: number}} exemplars */

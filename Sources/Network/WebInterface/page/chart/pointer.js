@@ -1,6 +1,15 @@
 /** @typedef {import("../data/range.js").Frame} Frame */
 
 /**
+ * Asks for another time range.
+ * @callback Zoom
+ * @param {number} start
+ * @param {number} end
+ * @param {boolean} [isSelected] Whether a drag has marked it; otherwise the range was moved, or a key was pressed.
+ * @returns {void}
+ */
+
+/**
  * What the chart can do when the pointer moves.
  * @typedef {object} Target
  * @property {() => import("./lines.js").Area} area
@@ -9,7 +18,7 @@
  * @property {(column: number, y: number) => number | undefined} nearest
  * @property {(row: number | undefined, column?: number, place?: {x: number, y: number}) => void} point
  * @property {(from: number, to: number) => void} select
- * @property {(start: number, end: number) => void} zoom
+ * @property {Zoom} zoom
  * @property {() => boolean} open Opens the trace at the pointer; false if there is none.
  * @property {(time: number, row: number, place?: {x: number, y: number}) => void} [pin]
  */
@@ -86,7 +95,7 @@ export function pointer(element, target) {
       const by = timeAt(from.x) - timeAt(x);
       target.zoom(frame.start + by, frame.start + frame.step * (frame.count - 1) + by);
     } else {
-      target.zoom(timeAt(Math.min(from.x, x)), timeAt(Math.max(from.x, x)));
+      target.zoom(timeAt(Math.min(from.x, x)), timeAt(Math.max(from.x, x)), true);
     }
   });
   element.addEventListener("pointercancel", () => begun = undefined);

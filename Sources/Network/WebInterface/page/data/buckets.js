@@ -48,11 +48,14 @@ export function trimmed({ lower, upper, counts }, count) {
 }
 
 /**
- * The row of a value.
+ * The place of a value among buckets of equal height, from 0 at the bottom to 1 at the top.
  * @param {Buckets} buckets
  * @param {number} value
  */
-export function rowOf({ upper }, value) {
+export function heightOf({ lower, upper }, value) {
   const row = upper.findIndex((limit) => value <= limit);
-  return row < 0 ? upper.length - 1 : row;
+  if (row < 0) return 1;
+  const size = upper[row] - lower[row];
+  const within = value <= lower[row] ? 0 : size < Infinity ? (value - lower[row]) / size : 0.5;
+  return (row + within) / upper.length;
 }

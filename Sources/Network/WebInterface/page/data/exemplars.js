@@ -9,17 +9,15 @@ import { data } from "./client.js";
  * @property {string} trace The trace's ID; empty if there is none.
  */
 
-/** Most exemplars of a graph. */
-const maximum = 200;
-
 /**
  * The exemplars of a query, the largest of each part of the range.
  * @param {string} query
  * @param {{start: number, end: number}} span
  * @param {AbortSignal} signal
+ * @param {number} [maximum] Parts of the range.
  * @returns {Promise<{shown: Exemplar[], all: number}>}
  */
-export async function exemplars(query, { start, end }, signal) {
+export async function exemplars(query, { start, end }, signal, maximum = 200) {
   /** @type {{seriesLabels: Record<string, string>, exemplars: any[]}[]} */
   const answer = await data("query_exemplars", { query, start, end }, { method: "POST", signal });
   /** @type {Map<number, Exemplar>} */

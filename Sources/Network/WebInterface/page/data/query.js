@@ -23,7 +23,7 @@ worker.addEventListener("message", ({ data }) => {
 });
 
 /** Most series that one graph shows. */
-const maximumSeries = 5000;
+export const maximumSeries = 5000;
 
 /**
  * Evaluates an expression over a range; the answer is parsed outside of the page's thread.

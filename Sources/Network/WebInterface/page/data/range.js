@@ -99,6 +99,9 @@ export function joined(frames) {
   };
 }
 
+/** @param {string} text */
+const bound = (text) => Number(text.replace("Inf", "Infinity"));
+
 /**
  * Adds up the histograms of all series.
  * @param {{result: {histograms?: [number, {buckets?: [number, string, string, string][]}][]}[]}} data
@@ -114,7 +117,7 @@ function buckets(data, { start, step, count }) {
       for (const [, lower, upper, amount] of histogram.buckets ?? []) {
         const key = lower + "," + upper;
         const row = rows.get(key) ??
-          { lower: Number(lower), upper: Number(upper), counts: new Float64Array(count) };
+          { lower: bound(lower), upper: bound(upper), counts: new Float64Array(count) };
         rows.set(key, row);
         row.counts[column] += Number(amount);
       }

@@ -1,6 +1,6 @@
-import { data } from "../data/client.js";
 import { fill, h } from "../frame/elements.js";
 import { number, rough } from "../text/numbers.js";
+import { costOf, costText, planOf } from "./cost.js";
 
 /**
  * @typedef {object} Part
@@ -13,10 +13,12 @@ import { number, rough } from "../text/numbers.js";
 
 /**
  * How a query was evaluated, part by part.
- * @param {(query: string) => void} graph Shows a part alone.
+ * @param {(query: string, part: string) => void} graph Shows a part alone.
  */
 export function explainView(graph) {
   const element = h("section", { "aria-label": "Explanation" });
+
+  let shownQuery = "";
 
   /**
    * @param {Part} part
@@ -32,7 +34,8 @@ export function explainView(graph) {
     } else if (part.actual) {
       facts.push(`${rough(part.actual.elements)} series`, number(part.actual.time, "seconds"));
     }
-    const canGraph = part.type === "vector" || part.type === "scalar";
+    // The server cuts long texts.
+    const canGraph = (part.type === "vector" || part.type === "scalar") && !part.text.endsWith("…");
     return h(
       "li",
       {},
@@ -42,11 +45,11 @@ export function explainView(graph) {
         canGraph
           ? h(
             "button.plain",
-            { type: "button", title: "Show this part alone", click: () => graph(part.text) },
+            { type: "button", title: "Show this part alone", click: () => graph(shownQuery, part.text) },
             h("code", {}, part.text),
           )
           : h("code", {}, part.text),
-        h("span.grey", {}, facts.join(", ")),
+        h("span.grey", {}, facts.join(", "), fetch && h("small", {}, `estimated: ${costText(costOf([fetch]))}`)),
       ),
       part.children && part.children.length > 0 && h("ul", {}, part.children.map((child) => item(child, fetches))),
     );
@@ -58,17 +61,15 @@ export function explainView(graph) {
      * @param {string} query
      * @param {{start: number, step: number, count: number}} grid
      * @param {AbortSignal} signal
+     * @param {boolean} isRun Otherwise there are only estimates.
      */
-    async load(query, { start, step, count }, signal) {
-      const end = start + step * (count - 1);
-      const answer = await data("query_range", { query, start, end, step, trace: "1", limit: 1 }, {
-        method: "POST",
-        signal,
-      });
-      const { plan, fetches } = answer.trace;
+    async load(query, grid, signal, isRun) {
+      const { plan, fetches } = await planOf(query, grid, signal, isRun);
+      shownQuery = query;
+      const shown = isRun ? "what it gave and how long it took" : "what it will read";
       fill(
         element,
-        h("p.grey", {}, "Each part with what it gave and how long it took; a click shows a part alone."),
+        h("p.grey", {}, `Each part with ${shown}; a click shows a part alone.`),
         h("ul.plan", {}, item(plan, fetches)),
       );
     },

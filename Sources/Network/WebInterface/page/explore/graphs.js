@@ -1,9 +1,12 @@
-import { createChart } from "../chart/chart.js";
+import { createChart, endOf } from "../chart/chart.js";
 import { swatch } from "../chart/swatch.js";
+import { exemplars } from "../data/exemplars.js";
 import { joined } from "../data/range.js";
 import { canStack, stacked } from "../data/stack.js";
 import { fill, h } from "../frame/elements.js";
 import { zone } from "../frame/settings.js";
+import { histogramOf } from "../promql/histogram.js";
+import { selectors, selectorText } from "../promql/selector.js";
 import { unitOf } from "../promql/unit.js";
 import { measure } from "../text/numbers.js";
 import { timeText } from "../text/times.js";
@@ -11,16 +14,20 @@ import { createLegend } from "./legend.js";
 import { colourKeeper } from "./line-colours.js";
 import { namesOf } from "./names.js";
 import { pinnedLabels } from "./pinned.js";
+import { activeQueries } from "./state.js";
 
 /** @typedef {import("../data/range.js").Frame} Frame */
 
 /** With a longer step, in seconds, the last value of a graph is too old to be called *Now*. */
 const longestCurrentStep = 60;
 
+/** Exemplars of one graph; more would hide the lines. */
+const maximumPoints = 60;
+
 /**
  * The lines of all queries: a graph for each unit, and one legend.
  * @param {object} handlers
- * @param {(start: number, end: number) => void} handlers.zoom
+ * @param {import("../chart/pointer.js").Zoom} handlers.zoom
  * @param {(time: number) => void} handlers.pin
  * @param {(edit: (query: string) => string) => void} handlers.edit Changes all queries.
  */
@@ -29,10 +36,11 @@ export function lineGraphs({ zoom, pin, edit }) {
   const pinned = pinnedLabels(edit);
   const legend = createLegend({ highlight, change: edit });
   const stack = h("div.graphs");
+  const note = h("p.gaps", { hidden: true });
   /** @type {ReturnType<typeof createChart>[]} */
   const charts = [];
   /** What each chart shows, and the numbers that its series have in the legend. */
-  /** @type {{drawing: import("../chart/chart.js").Drawing, series: number[]}[]} */
+  /** @type {{drawing: import("../chart/chart.js").Drawing, series: number[], queries: string[]}[]} */
   let graphs = [];
   let shownQueries = "";
 
@@ -65,19 +73,23 @@ export function lineGraphs({ zoom, pin, edit }) {
   }
 
   return {
-    element: h("div", {}, stack, pinned.element, legend.element),
+    element: h("div", {}, stack, note, pinned.element, legend.element),
     /**
      * @param {import("./state.js").State} state
-     * @param {Frame[]} frames The answer of each query.
+     * @param {Frame[]} frames The answer of each query that is not muted.
      * @param {Frame} [before] The answer of the first query at an earlier time.
      */
-    draw({ queries, range, isLog, isStacked }, frames, before) {
+    draw(state, frames, before) {
+      const { range, isLog, isStacked } = state;
+      const queries = activeQueries(state);
       if (queries.join("\n") !== shownQueries) pinned.hide();
       shownQueries = queries.join("\n");
       const all = joined(frames);
       const owners = frames.flatMap(({ labels }, query) => labels.map(() => query));
       const names = namesOf(all.labels, owners.map((query) => queries[query]));
-      const colour = colours(all, shownQueries, owners);
+      // A line keeps its colour when another query is muted.
+      const places = [...state.queries.keys()].filter((index) => !state.muted.includes(index));
+      const colour = colours(all, state.queries.join("\n"), owners.map((query) => places[query]));
       const meanings = queries.map(unitOf);
       const byUnit = Map.groupBy(new Set(owners), (query) => JSON.stringify(meanings[query]));
       graphs = [...byUnit.values()].map((own) => {
@@ -92,10 +104,16 @@ export function lineGraphs({ zoom, pin, edit }) {
           name: (/** @type {number} */ index) => names.of(series[index]),
           colour: (/** @type {number} */ index) => colour(series[index]),
         };
-        return { drawing, series };
+        return { drawing, series, queries: own.map((query) => queries[query]) };
       });
       if (stack.children.length !== graphs.length) fill(stack, graphs.map((_, index) => chartAt(index).element));
       graphs.forEach(({ drawing }, index) => charts[index].draw(drawing));
+      note.textContent = isStacked && graphs.some(({ drawing }) => !drawing.heights)
+        ? "Lines with values on both sides of zero are not stacked."
+        : isLog && all.summaries.some(({ lowest }) => lowest <= 0)
+        ? "A logarithmic axis has no place for values of zero and below."
+        : "";
+      note.hidden = note.textContent === "";
       legend.draw({
         frame: all,
         names,
@@ -104,6 +122,21 @@ export function lineGraphs({ zoom, pin, edit }) {
         endsNow: range !== "",
         isCurrent: range !== "" && all.step <= longestCurrentStep,
       });
+    },
+    /**
+     * Adds the exemplars of quantiles to what was drawn last.
+     * @param {AbortSignal} signal
+     */
+    mark(signal) {
+      return Promise.all(graphs.map(async ({ drawing: { frame, heights }, queries }, index) => {
+        // Stacked lines are not at the height of their values.
+        const quantiles = heights ? [] : queries.filter((query) => histogramOf(query)?.isObserved);
+        const texts = new Set(quantiles.flatMap(selectors).map(({ name, matchers }) => selectorText(name, matchers)));
+        if (texts.size === 0) return;
+        const span = { start: frame.start, end: endOf(frame) };
+        const points = await exemplars([...texts].join(" or "), span, signal, maximumPoints);
+        if (!signal.aborted) charts[index].mark(points);
+      }));
     },
   };
 }

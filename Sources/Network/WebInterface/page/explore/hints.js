@@ -1,13 +1,15 @@
 import { metadata } from "../data/catalog.js";
-import { ask, data } from "../data/client.js";
+import { ask } from "../data/client.js";
+import { tooShortWindow } from "../data/scrapes.js";
 import { fill, h } from "../frame/elements.js";
 import { adviceOn } from "../promql/advice.js";
 import { canSplitBy, isSplitBy, toggleLabel } from "../promql/grouping.js";
+import { labelRank } from "../promql/label-order.js";
 import { selectors, selectorText } from "../promql/selector.js";
+import { widened } from "../promql/windows.js";
 import { rough } from "../text/numbers.js";
-
-/** Samples of a series that may be in memory, whose number the server does not count. */
-const inMemory = 3 * 3600 / 15;
+import { durationText } from "../text/times.js";
+import { costText } from "./cost.js";
 
 /** Labels that are shown before *more*. */
 const shortList = 6;
@@ -15,39 +17,19 @@ const shortList = 6;
 /** Selectors of a query whose labels are asked for. */
 const maximumSelectors = 4;
 
-/**
- * What a query will read.
- * @typedef {{series: number, samples: number, isExact: boolean}} Cost
- */
-
-/**
- * @param {string} query
- * @param {{start: number, step: number, count: number}} grid
- * @param {AbortSignal} [signal]
- * @returns {Promise<Cost>}
- */
-export async function costOf(query, { start, step, count }, signal) {
-  const end = start + step * (count - 1);
-  const answer = await data("query_range", { query, start, end, step, explain: "1" }, { method: "POST", signal });
-  const cost = { series: 0, samples: 0, isExact: true };
-  for (const { estimate, from, through } of answer.explain.fetches) {
-    cost.series += estimate.series;
-    if (estimate.samples === null) cost.isExact = false;
-    const recent = Math.min(inMemory, (through - from) / 15);
-    cost.samples += estimate.samples ?? estimate.storedSamples + Math.round(estimate.seriesInMemory * recent);
-  }
-  return cost;
-}
+/** Windows of so many seconds hold two scrapes at every usual interval, and are not examined. */
+const safeWindow = 300;
 
 /**
  * The line below the query: what it reads, and how it could be split.
  * @param {(query: string) => void} change
+ * @param {HTMLElement} buttons They stand before the labels.
  */
-export function hints(change) {
-  const reads = h("span.grey");
+export function hints(change, buttons) {
+  const reads = h("span.grey.reads");
   const advice = h("button.plain", { type: "button", hidden: true });
   const splits = h("span.splits");
-  const element = h("div.hints", {}, reads, advice, splits);
+  const element = h("div.hints", {}, reads, advice, buttons, splits);
   /** @type {AbortController | undefined} */
   let asking;
   let isLong = false;
@@ -58,8 +40,9 @@ export function hints(change) {
    */
   function showLabels(query, labels) {
     const useful = labels.filter((label) => label.label_name !== "__name__" && label.label_values_count > 1)
-      .filter((label) => canSplitBy(query, label.label_name));
-    const shown = isLong ? useful : useful.slice(0, shortList);
+      .filter((label) => canSplitBy(query, label.label_name))
+      .sort((a, b) => labelRank(a.label_name) - labelRank(b.label_name) || a.label_values_count - b.label_values_count);
+    const shown = useful.filter((label, index) => isLong || index < shortList || isSplitBy(query, label.label_name));
     fill(
       splits,
       useful.length > 0 && h("span.grey", {}, "Split by"),
@@ -85,11 +68,31 @@ export function hints(change) {
     );
   }
 
+  /** @param {{text: string, query: string} | undefined} offer */
+  function advise(offer) {
+    advice.hidden = !offer;
+    advice.textContent = offer?.text ?? "";
+    advice.onclick = () => offer && change(offer.query);
+  }
+
+  /**
+   * @param {string} query
+   * @param {{start: number, end: number}} span
+   * @param {AbortSignal} signal
+   */
+  async function examineWindows(query, span, signal) {
+    const { interval } = await tooShortWindow(query, span, signal, safeWindow) ?? {};
+    if (!interval || signal.aborted) return;
+    const wider = widened(query, 4 * interval);
+    const text = `The window is shorter than two scrapes: use [${durationText(4 * interval)}]`;
+    if (wider !== query) advise({ text, query: wider });
+  }
+
   return {
     element,
-    /** @param {Cost} cost */
-    showCost({ series, samples, isExact }) {
-      reads.textContent = `Reads ${rough(series)} series, ${isExact ? "" : "up to "}${rough(samples)} samples`;
+    /** @param {import("./cost.js").Cost} cost */
+    showCost(cost) {
+      reads.textContent = `Reads ${costText(cost)}`;
     },
     clearCost() {
       reads.textContent = "";
@@ -101,17 +104,16 @@ export function hints(change) {
      */
     async show(query, span) {
       asking?.abort();
-      asking = new AbortController();
+      const { signal } = asking = new AbortController();
       const offer = adviceOn(query, await metadata().catch(() => ({})));
-      advice.hidden = !offer;
-      advice.textContent = offer?.text ?? "";
-      advice.onclick = () => offer && change(offer.query);
-      const { signal } = asking;
+      if (signal.aborted) return;
+      advise(offer);
+      if (!offer) examineWindows(query, span, signal).catch(() => {});
       const texts = [...new Set(selectors(query).map(({ name, matchers }) => selectorText(name, matchers)))];
-      if (texts.length === 0 || signal.aborted) return fill(splits);
+      if (texts.length === 0) return fill(splits);
       const answers = await Promise.all(
         texts.slice(0, maximumSelectors).map((selector) =>
-          ask("prometheus/api/v1/cardinality/label_names", { selector, ...span, limit: 40 }, { signal })
+          ask("prometheus/api/v1/cardinality/label_names", { selector, ...span, limit: 200 }, { signal })
         ),
       ).catch(() => undefined);
       if (!answers) return;

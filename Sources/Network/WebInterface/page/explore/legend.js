@@ -37,7 +37,7 @@ export function createLegend(handlers) {
   const element = h("section", { "aria-label": "Series" }, h("div.legend-head", {}, tools, shared), table);
   /** @type {Listing | undefined} */
   let listing;
-  /** @type {number | undefined} */
+  /** @type {string | undefined} The name of the series whose labels are shown; they stay while new samples arrive. */
   let open;
 
   function list() {
@@ -90,8 +90,8 @@ export function createLegend(handlers) {
                   "button.series",
                   {
                     type: "button",
-                    "aria-expanded": String(open === series),
-                    click: () => toggle(series),
+                    "aria-expanded": String(open === name),
+                    click: () => toggle(name),
                     focus: () => handlers.highlight(series),
                   },
                   swatch(colour(series)),
@@ -101,7 +101,7 @@ export function createLegend(handlers) {
               h("td.number.last", {}, last(series)),
               [mean, highest].map((value) => h("td.number", {}, Number.isNaN(value) ? "–" : text(series, value))),
             ),
-            open === series &&
+            open === name &&
             h("tr.details", {}, h("td", { colSpan: 4 }, seriesDetails(frame.labels[series], handlers.change))),
           ].filter((row) => row !== false)
         ),
@@ -119,9 +119,9 @@ export function createLegend(handlers) {
     );
   }
 
-  /** @param {number} series */
-  function toggle(series) {
-    open = open === series ? undefined : series;
+  /** @param {string} name */
+  function toggle(name) {
+    open = open === name ? undefined : name;
     list();
   }
 
@@ -130,7 +130,6 @@ export function createLegend(handlers) {
     /** @param {Listing} next */
     draw(next) {
       listing = next;
-      open = undefined;
       element.hidden = next.frame.labels.length === 0;
       const texts = next.names.differing.length > 0
         ? next.names.shared.filter(([name]) => name !== "__name__").map(([name, value]) => `${name}: ${value}`)

@@ -3,15 +3,18 @@ import { ServerError, Unreachable } from "../data/client.js";
 import { copyButton } from "../frame/copy.js";
 import { fill, h } from "../frame/elements.js";
 import { addressOf, go } from "../frame/router.js";
+import { histogramOf } from "../promql/histogram.js";
 import { rough } from "../text/numbers.js";
-import { costOf, hints } from "./hints.js";
+import { costOf, planOf } from "./cost.js";
+import { hints } from "./hints.js";
+import { histogramButtons } from "./histogram-buttons.js";
 import { remember } from "./history.js";
 import { progress } from "./progress.js";
 import { queryFields } from "./queries.js";
 import { rangeMenu } from "./range-menu.js";
 import { resultView } from "./result.js";
 import { startView } from "./start.js";
-import { gridOf, readState, span, writeState } from "./state.js";
+import { activeQueries, gridOf, readState, span, writeState } from "./state.js";
 import { switches } from "./switches.js";
 
 /** @typedef {import("./state.js").State} State */
@@ -19,6 +22,9 @@ import { switches } from "./switches.js";
 
 /** A link to a query that reads more samples waits for somebody to press *Run*. */
 const maximumUnasked = 20_000_000;
+
+/** Characters of a query in the title of the tab. */
+const maximumTitle = 120;
 
 /** @type {[View, string][]} */
 const tabs = [["graph", "Graph"], ["table", "Table"], ["heatmap", "Heatmap"], ["explain", "Explain"]];
@@ -34,10 +40,16 @@ export function explorePage() {
   let answered = "";
   /** Queries that somebody typed or chose here; others come from links. */
   let wanted = "";
+  /** The last query that gave native histograms. */
+  let native = "";
 
   const shownSpan = () => span(state, Date.now() / 1000);
-  const fields = queryFields({ run, cancel, range: shownSpan, changed: preview });
-  const hint = hints((query) => change({ queries: [query, ...state.queries.slice(1)] }));
+  const fields = queryFields({ run, cancel, formatted, range: shownSpan, changed: preview });
+  const quantiles = histogramButtons({
+    graph: (query) => changeFirst(query, { view: "" }),
+    heatmap: () => change({ queries: fields.values, muted: fields.muted, view: "heatmap" }),
+  });
+  const hint = hints(changeFirst, quantiles.element);
   const waiting = progress(cancel);
   const message = h("p.message", { role: "alert", hidden: true });
   const status = h("span.grey", { id: "status", role: "status" });
@@ -73,6 +85,7 @@ export function explorePage() {
       "p.tools",
       {},
       h("button.plain", { type: "button", click: fields.addField }, "Add a query"),
+      fields.formatButton,
       copyButton("Copy link", link),
     ),
   );
@@ -93,6 +106,35 @@ export function explorePage() {
     wanted = changed.queries.join("\n");
     remember(changed.queries);
     go("explore", writeState(changed));
+  }
+
+  /** The index of the first field that is not muted; hints and buttons are for its query. */
+  const first = () => Math.max(0, fields.values.findIndex((_, index) => !fields.muted.includes(index)));
+
+  /**
+   * @param {string} query
+   * @param {Partial<State>} [more]
+   */
+  function changeFirst(query, more) {
+    change({ queries: fields.values.toSpliced(first(), 1, query), muted: fields.muted, ...more });
+  }
+
+  /**
+   * Puts the formatted queries into the address, if they are the ones that have run.
+   * @param {string[]} before
+   */
+  function formatted(before) {
+    if (before.join("\n") !== state.queries.join("\n")) return;
+    if (wanted === before.join("\n")) wanted = fields.values.join("\n");
+    go("explore", writeState({ ...state, queries: fields.values }), { isSameStep: true });
+  }
+
+  /** Brings tabs, switches and buttons in line with what is shown. */
+  function showControls() {
+    const query = fields.values[first()] ?? "";
+    tabButtons.forEach((tab, index) => tab.setAttribute("aria-selected", String(tabs[index][0] === shownView)));
+    boxes.update(state, shownView);
+    quantiles.update(histogramOf(query, query === native), shownView === "heatmap");
   }
 
   /** @param {(query: string) => string} how */
@@ -130,10 +172,10 @@ export function explorePage() {
   }
 
   function run() {
-    const queries = fields.values;
+    const { values: queries, muted } = fields;
     if (queries.length === 0) return;
-    if (queries.join("\n") === state.queries.join("\n")) update(true);
-    else change({ queries });
+    if (queries.join("\n") === state.queries.join("\n") && muted.join() === state.muted.join()) update(true);
+    else change({ queries, muted });
   }
 
   function cancel() {
@@ -144,11 +186,12 @@ export function explorePage() {
 
   /** Says what the text in the fields would read, before it runs. */
   async function preview() {
-    const [query] = fields.values;
+    const query = fields.values[first()];
+    showControls();
     if (!query) return hint.clear();
     hint.show(query, shownSpan());
-    const cost = await costOf(query, gridOf(shownSpan(), stepOf())).catch(() => undefined);
-    if (cost && query === fields.values[0]) hint.showCost(cost);
+    const plan = await planOf(query, gridOf(shownSpan(), stepOf())).catch(() => undefined);
+    if (plan && query === fields.values[first()]) hint.showCost(costOf(plan.fetches));
   }
 
   function stepOf() {
@@ -176,6 +219,11 @@ export function explorePage() {
       // An error of the query itself comes with its answer.
       samples.catch(() => {});
       if (!isWanted && (await samples) > maximumUnasked) {
+        if (state.view === "explain") {
+          await view.explain(state, grid, signal, false);
+          [isAnswered, shownView, status.textContent] = [true, "explain", ""];
+          showControls();
+        }
         return say(`This reads about ${rough(await samples)} samples. Press Run to start it.`);
       }
       waiting.start();
@@ -184,11 +232,11 @@ export function explorePage() {
       answered = shown;
       isAnswered = true;
       fields.accept();
-      say(outcome.message ?? "");
+      say(outcome.message?.trim() ?? "");
       status.textContent = outcome.status ?? "";
       shownView = outcome.view;
-      boxes.update(state, shownView);
-      tabButtons.forEach((tab, index) => tab.setAttribute("aria-selected", String(tabs[index][0] === outcome.view)));
+      if (outcome.isNative) native = activeQueries(state)[0];
+      showControls();
     } catch (error) {
       if (signal.aborted) return;
       if (error instanceof Unreachable) {
@@ -216,7 +264,8 @@ export function explorePage() {
    * @param {AbortSignal} signal
    */
   async function estimate(grid, signal) {
-    const costs = await Promise.all(state.queries.map((query) => costOf(query, grid, signal)));
+    const plans = await Promise.all(activeQueries(state).map((query) => planOf(query, grid, signal)));
+    const costs = plans.map(({ fetches }) => costOf(fetches));
     hint.showCost(costs[0]);
     return costs.reduce((sum, cost) => sum + cost.samples, 0);
   }
@@ -248,8 +297,9 @@ export function explorePage() {
       arrival.hidden = text === "" || text !== firstQuery;
       start.element.hidden = text !== "";
       menu.update();
-      boxes.update(state, shownView);
       if (fields.values.join("\n") !== text) fields.values = state.queries;
+      fields.muted = state.muted;
+      showControls();
       if (text === "") {
         leave();
         hint.clear();
@@ -257,9 +307,11 @@ export function explorePage() {
         return start.show();
       }
       start.hide();
+      const [query] = activeQueries(state);
+      document.title = `${query.replace(/\s+/g, " ").slice(0, maximumTitle)} · Explore · Engram`;
       if (answered === writtenState()) return;
       say("");
-      hint.show(state.queries[0], shownSpan());
+      hint.show(query, shownSpan());
       update(wanted === text);
     },
   };

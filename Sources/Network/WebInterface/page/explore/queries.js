@@ -1,7 +1,8 @@
-import { ask, ServerError } from "../data/client.js";
+import { ask, data, ServerError } from "../data/client.js";
 import { createEditor } from "../editor/editor.js";
 import { fill, h } from "../frame/elements.js";
 import { located } from "../promql/errors.js";
+import { tokens } from "../promql/tokens.js";
 import { recentQueries } from "./history.js";
 
 /** How long somebody pauses before the text is checked, in milliseconds. */
@@ -11,7 +12,12 @@ const pause = 300;
 
 /**
  * The fields for queries, one below the other.
- * @param {{run: () => void, cancel: () => void, changed: () => void, range: () => {start: number, end: number}}} handlers
+ * @param {object} handlers
+ * @param {() => void} handlers.run
+ * @param {() => void} handlers.cancel
+ * @param {() => void} handlers.changed
+ * @param {(before: string[]) => void} handlers.formatted
+ * @param {() => {start: number, end: number}} handlers.range
  */
 export function queryFields(handlers) {
   const fields = h("div.fields");
@@ -19,11 +25,18 @@ export function queryFields(handlers) {
   const element = h("div.queries", {}, fields, problem);
   /** @type {Editor[]} */
   let editors = [];
+  /** @type {Set<Editor>} */
+  let muted = new Set();
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   let timer;
   let checks = 0;
   /** Whether the problem that is shown came from running the queries, not from typing. */
   let isRefused = false;
+
+  /** @type {Map<Editor, HTMLButtonElement>} */
+  const muteButtons = new Map();
+  const formatButton = h("button.plain", { type: "button", click: format }, "Format");
+  const filled = () => editors.filter((editor) => editor.value.trim());
 
   function add() {
     let recalled = 0;
@@ -34,6 +47,7 @@ export function queryFields(handlers) {
       older: () => recentQueries()[recalled++],
       input: () => {
         clear();
+        offer();
         timer = setTimeout(() => check(editor), pause);
       },
     });
@@ -41,7 +55,51 @@ export function queryFields(handlers) {
     return editor;
   }
 
+  /** Brings the buttons in line with the fields. */
+  function offer() {
+    // The server would drop comments.
+    formatButton.hidden = editors.some(({ value }) => tokens(value).some(({ kind }) => kind === "comment"));
+    for (const [editor, button] of muteButtons) {
+      const isMuted = muted.has(editor);
+      button.ariaPressed = String(isMuted);
+      button.disabled = !isMuted && (!editor.value.trim() || filled().every((one) => one === editor || muted.has(one)));
+      editor.element.classList.toggle("muted", isMuted);
+    }
+  }
+
+  async function format() {
+    const own = filled();
+    const before = own.map(({ value }) => value);
+    const texts = await Promise.all(
+      own.map((editor) =>
+        data("format_query", { query: editor.value }, { method: "POST" }).catch((error) => {
+          if (error instanceof ServerError) show(editor, error.message);
+        })
+      ),
+    );
+    // Somebody may have typed on.
+    if (texts.includes(undefined) || own.some(({ value }, index) => value !== before[index])) return;
+    own.forEach((editor, index) => editor.value = texts[index]);
+    handlers.formatted(before.map((text) => text.trim()));
+  }
+
+  /**
+   * @param {Editor} editor
+   * @param {number} index
+   */
+  function muteButton(editor, index) {
+    const click = () => {
+      if (!muted.delete(editor)) muted.add(editor);
+      offer();
+      handlers.run();
+    };
+    const button = h("button.split", { type: "button", "aria-label": `Mute query ${index + 1}`, click }, "Mute");
+    muteButtons.set(editor, button);
+    return button;
+  }
+
   function layOut() {
+    muteButtons.clear();
     fill(
       fields,
       editors.map((editor, index) =>
@@ -49,6 +107,7 @@ export function queryFields(handlers) {
           "div.field",
           {},
           editor.element,
+          editors.length > 1 && muteButton(editor, index),
           editors.length > 1 && h("button.plain", {
             type: "button",
             "aria-label": `Remove query ${index + 1}`,
@@ -61,6 +120,7 @@ export function queryFields(handlers) {
         )
       ),
     );
+    offer();
   }
 
   function clear() {
@@ -95,9 +155,19 @@ export function queryFields(handlers) {
   layOut();
   return {
     element,
+    formatButton,
+    /** The indices of the muted ones among `values`. */
+    get muted() {
+      return filled().flatMap((editor, index) => muted.has(editor) ? [index] : []);
+    },
+    /** @param {number[]} indices */
+    set muted(indices) {
+      muted = new Set(filled().filter((_, index) => indices.includes(index)));
+      offer();
+    },
     /** The texts that are not empty. */
     get values() {
-      return editors.map((editor) => editor.value.trim()).filter(Boolean);
+      return filled().map((editor) => editor.value.trim());
     },
     /** @param {string[]} queries */
     set values(queries) {
@@ -121,12 +191,13 @@ export function queryFields(handlers) {
      */
     async refuse(message) {
       const own = ++checks;
-      let editor = editors[0];
+      const active = filled().filter((one) => !muted.has(one));
+      let editor = active[0] ?? editors[0];
       // With several fields, a message with a place belongs to the first that the parser refuses.
-      if (editors.length > 1 && located(message, "").index !== undefined) {
-        const errors = await Promise.all(editors.map((one) => parseError(one.value)));
+      if (active.length > 1 && located(message, "").index !== undefined) {
+        const errors = await Promise.all(active.map((one) => parseError(one.value)));
         const index = errors.findIndex(Boolean);
-        if (index >= 0) [editor, message] = [editors[index], errors[index]];
+        if (index >= 0) [editor, message] = [active[index], errors[index]];
       }
       if (own !== checks) return;
       show(editor, message);

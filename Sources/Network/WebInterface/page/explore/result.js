@@ -1,17 +1,17 @@
-import { createHeatmap } from "../chart/heatmap.js";
-import { bucketsOf, trimmed } from "../data/buckets.js";
-import { exemplars } from "../data/exemplars.js";
+import { bucketsOf } from "../data/buckets.js";
+import { ServerError } from "../data/client.js";
 import { queryRange } from "../data/query.js";
 import { joined } from "../data/range.js";
 import { fill, h } from "../frame/elements.js";
-import { selectors } from "../promql/selector.js";
-import { unitOfName } from "../promql/unit.js";
-import { shortWindows, widened } from "../promql/windows.js";
+import { histogramOf } from "../promql/histogram.js";
+import { isRangeVector, shortWindows, widened } from "../promql/windows.js";
 import { count, number } from "../text/numbers.js";
 import { parseDuration, spokenDuration } from "../text/times.js";
+import { bucketsView } from "./buckets-view.js";
 import { explainView } from "./explain.js";
 import { lineGraphs } from "./graphs.js";
 import { nothingFound } from "./nothing.js";
+import { activeQueries, span } from "./state.js";
 import { tableView } from "./table.js";
 
 /** @typedef {import("./state.js").State} State */
@@ -23,21 +23,23 @@ import { tableView } from "./table.js";
  * @property {import("./state.js").View} view What the answer is shown as.
  * @property {string} [status]
  * @property {string} [message]
+ * @property {boolean} [isNative] Whether the first query gave native histograms.
  */
 
 /**
  * The answer as graph, table, heatmap or explanation.
  * @param {object} handlers
- * @param {(start: number, end: number) => void} handlers.zoom
+ * @param {import("../chart/pointer.js").Zoom} handlers.zoom
  * @param {(time: number) => void} handlers.pin
  * @param {(edit: (query: string) => string) => void} handlers.edit Changes all queries.
  */
 export function resultView({ zoom, pin, edit }) {
   const lines = lineGraphs({ zoom, pin, edit });
-  const heatmap = createHeatmap({ zoom });
+  const heatmap = bucketsView({ zoom });
+  const missing = h("p.gaps", { hidden: true, role: "status" });
   const gaps = h("p.gaps", { hidden: true });
   const table = tableView();
-  const explanation = explainView((part) => edit(() => part));
+  const explanation = explainView((query, part) => edit((one) => one === query ? part : one));
   const nothing = nothingFound(edit);
   const element = h("div.view");
 
@@ -54,49 +56,96 @@ export function resultView({ zoom, pin, edit }) {
    * @returns {Promise<Outcome>}
    */
   async function draw(state, grid, signal) {
-    const { queries, view } = state;
+    const queries = activeQueries(state);
+    missing.hidden = true;
+    if (state.view === "explain") {
+      await explain(state, grid, signal, true);
+      return { view: "explain" };
+    }
+    const isRaw = queries.some(isRangeVector);
+    if (state.view !== "table" && !isRaw) return drawRange(state, grid, signal);
+    const time = state.time || grid.start + grid.step * (grid.count - 1);
+    const { isEmpty, warnings } = await table.load(queries, time, signal);
+    if (state.view !== "" && state.view !== "table") {
+      warnings.push("A window such as [5m] gives raw samples, which have no graph.");
+    }
+    show(table.element, ...isEmpty && !isRaw ? [nothing.element] : []);
+    if (isEmpty && !isRaw) {
+      nothing.explain(queries[0], span(state, Date.now() / 1000), grid, signal, "No series at this time.").catch(
+        () => {},
+      );
+    }
+    return { view: "table", message: warnings.join(" ") };
+  }
+
+  /**
+   * @param {State} state
+   * @param {Grid} grid
+   * @param {AbortSignal} signal
+   * @param {boolean} isRun Otherwise there are only estimates.
+   */
+  async function explain(state, grid, signal, isRun) {
+    await explanation.load(activeQueries(state)[0], grid, signal, isRun);
+    show(explanation.element);
+  }
+
+  /**
+   * Draws lines or a heatmap.
+   * @param {State} state
+   * @param {Grid} grid
+   * @param {AbortSignal} signal
+   * @returns {Promise<Outcome>}
+   */
+  async function drawRange(state, grid, signal) {
+    const { view, hasQuantiles } = state;
+    const typed = activeQueries(state);
+    const histogram = view === "heatmap" ? histogramOf(typed[0]) : undefined;
+    // A window that nobody typed grows with the step.
+    const least = typed[0].includes("[") ? 0 : grid.step;
+    const queries = histogram ? [widened(histogram.buckets, least)] : typed;
     const [query] = queries;
-    const end = grid.start + grid.step * (grid.count - 1);
-    if (view === "table") {
-      await table.load(queries, state.time || end, signal);
-      show(table.element);
-      return { view };
-    }
-    if (view === "explain") {
-      await explanation.load(query, grid, signal);
-      show(explanation.element);
-      return { view };
-    }
     const frames = await Promise.all(queries.map((query) => queryRange(query, grid, signal)));
     const frame = joined(frames);
     showGaps(queries, grid.step);
+    /** @type {Outcome} */
     const outcome = {
-      view: /** @type {"graph"} */ ("graph"),
-      status: `${count(frame.labels.length)} series in ${number(frame.seconds, "seconds", 2)}, every ` +
+      view: histogram ? "heatmap" : "graph",
+      status: `${count(frame.labels.length)} series in ${number(frame.seconds, "seconds", 2)}, step ` +
         spokenDuration(grid.step),
       message: frame.warnings.join(" "),
+      isNative: frames[0].buckets !== undefined,
     };
     if (frame.labels.length === 0) {
       show(gaps, nothing.element);
-      nothing.explain(query, { start: grid.start, end: state.range ? Date.now() / 1000 : state.end }, end, signal)
-        .catch(() => {});
+      nothing.explain(typed[0], { ...span(state, Date.now() / 1000), start: grid.start }, grid, signal).catch(() => {});
       return outcome;
     }
-    const buckets = bucketsOf(frame);
-    if (buckets && view !== "graph") {
-      show(gaps, heatmap.element);
-      heatmap.draw(frame, trimmed(buckets, frame.count), unitOfName(selectors(query)[0]?.name ?? ""));
-      exemplars(query, { start: grid.start, end }, signal).then(heatmap.mark, () => {});
+    const index = frames.findIndex((one) => one.buckets);
+    const buckets = index < 0 ? bucketsOf(frames[0]) : frames[index].buckets;
+    if (buckets && (view === "heatmap" || view === "" && (index >= 0 || queries.length === 1))) {
+      show(gaps, heatmap.element, missing);
+      const answer = { query: queries[index] ?? query, frame: frames[index] ?? frames[0], buckets };
+      heatmap.draw(answer, { hasQuantiles, isNamed: typed.length > 1 || query !== typed[0] }, signal).catch(sayMissing);
       return { ...outcome, view: "heatmap" };
     }
     if (view === "heatmap") {
       outcome.message = "A heatmap needs a native histogram, or buckets such as sum by (le) (rate(…_bucket[5m])).";
+    } else if (index >= 0) {
+      outcome.message += " Native histograms have no line: choose a quantile or the heatmap.";
     }
     const earlier = parseDuration(state.before) ?? 0;
     const past = earlier > 0 ? await queryRange(query, { ...grid, start: grid.start - earlier }, signal) : undefined;
-    show(gaps, lines.element);
-    lines.draw(state, frames, past);
-    return outcome;
+    show(gaps, lines.element, missing);
+    lines.draw(histogram ? { ...state, queries, muted: [] } : state, frames, past);
+    lines.mark(signal).catch(sayMissing);
+    return { ...outcome, view: "graph" };
+  }
+
+  /** @param {unknown} error */
+  function sayMissing(error) {
+    if (!(error instanceof ServerError)) return;
+    fill(missing, `Exemplars or quantiles are missing: ${error.message}`);
+    missing.hidden = false;
   }
 
   /**
@@ -116,5 +165,5 @@ export function resultView({ zoom, pin, edit }) {
     );
   }
 
-  return { element, draw };
+  return { element, draw, explain };
 }

@@ -6,6 +6,7 @@ import { parseDuration } from "../text/times.js";
  * What Explore shows; all of it is in the address.
  * @typedef {object} State
  * @property {string[]} queries
+ * @property {number[]} muted The indices of the queries that do not run; never all of them.
  * @property {string} range Up to now, such as `3h`; empty if there are a start and an end.
  * @property {number} start Seconds since 1970.
  * @property {number} end
@@ -13,6 +14,7 @@ import { parseDuration } from "../text/times.js";
  * @property {View} view Empty chooses what fits the answer.
  * @property {boolean} isLog
  * @property {boolean} isStacked
+ * @property {boolean} hasQuantiles Whether the heatmap has lines for quantiles.
  * @property {string} before How much earlier the pale lines are; empty for none.
  * @property {number} time The moment of the table; 0 is the last one.
  * @property {boolean} isLive
@@ -31,8 +33,11 @@ export function readState(parameters) {
   const end = readTime(get("end"));
   const isFixed = start > 0 && end > start;
   const range = get("range");
+  const queries = parameters.getAll("q");
+  const muted = [...queries.keys()].filter((index) => parameters.getAll("mute").includes(String(index + 1)));
   const state = {
-    queries: parameters.getAll("q"),
+    queries,
+    muted: muted.length < queries.length ? muted : [],
     range: isFixed ? "" : parseDuration(range) ? range : "1h",
     start: isFixed ? start : 0,
     end: isFixed ? end : 0,
@@ -40,6 +45,7 @@ export function readState(parameters) {
     view: /** @type {View} */ (views.includes(get("view")) ? get("view") : ""),
     isLog: get("scale") === "log",
     isStacked: get("scale") === "stacked",
+    hasQuantiles: get("quantiles") === "1",
     before: parseDuration(get("before")) ? get("before") : "",
     time: readTime(get("time")),
     isLive: get("live") === "1" && !isFixed,
@@ -62,6 +68,7 @@ function ofPrometheus(parameters) {
   const isTable = parameters.get("g0.tab") === "1" || parameters.get("g0.tab") === "table";
   return {
     queries,
+    muted: [],
     view: isTable ? "table" : "",
     ...(end > 0 ? { range: "", start: end - seconds, end } : { range }),
   };
@@ -75,17 +82,25 @@ function ofPrometheus(parameters) {
 export function writeState(state) {
   return {
     q: state.queries,
+    mute: state.muted.map((index) => String(index + 1)),
     range: state.range,
     start: state.range ? "" : writeTime(state.start),
     end: state.range ? "" : writeTime(state.end),
     step: state.step ? `${state.step}s` : "",
     view: state.view,
     scale: state.isLog ? "log" : state.isStacked ? "stacked" : "",
+    quantiles: state.hasQuantiles ? "1" : "",
     before: state.before,
     time: state.time ? writeTime(state.time) : "",
     live: state.isLive ? "1" : "",
   };
 }
+
+/**
+ * The queries that are not muted.
+ * @param {State} state
+ */
+export const activeQueries = ({ queries, muted }) => queries.filter((_, index) => !muted.includes(index));
 
 /** @param {string} text */
 function readTime(text) {

@@ -11,16 +11,18 @@ export function switches(change) {
   const live = toggle("Live", false, (isLive) => change({ isLive }));
   const stacked = toggle("Stacked", false, (isStacked) => change({ isStacked, isLog: false }));
   const log = toggle("Logarithmic", false, (isLog) => change({ isLog, isStacked: false }));
+  const quantiles = toggle("Quantiles", false, (hasQuantiles) => change({ hasQuantiles }));
   return {
-    element: h("div.switches", {}, stacked, log, live),
+    element: h("div.switches", {}, stacked, log, quantiles, live),
     /**
      * Shows those that have an effect on a view.
      * @param {State} state
      * @param {import("./state.js").View} view
      */
-    update({ range, isLive, isStacked, isLog }, view) {
+    update({ range, isLive, isStacked, isLog, hasQuantiles }, view) {
       set(live, isLive, range !== "");
       set(stacked, isStacked, view === "graph");
+      set(quantiles, hasQuantiles, view === "heatmap");
       set(log, isLog, view === "graph");
     },
   };

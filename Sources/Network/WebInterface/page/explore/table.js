@@ -1,53 +1,50 @@
-import { data } from "../data/client.js";
+import { api, ask } from "../data/client.js";
 import { fill, h } from "../frame/elements.js";
-import { longTable } from "../frame/long-table.js";
 import { save } from "../frame/save.js";
 import { current, zone } from "../frame/settings.js";
-import { seriesText } from "../promql/selector.js";
 import { unitOf } from "../promql/unit.js";
 import { csv } from "../text/csv.js";
 import { count, measure } from "../text/numbers.js";
-import { timeText } from "../text/times.js";
+import { isoText, timeText } from "../text/times.js";
+import { labelLayout, rowsOf, sortedRows } from "./table-rows.js";
+
+/** @typedef {import("./table-rows.js").Row} Row */
 
 /**
- * @typedef {object} Row
- * @property {Record<string, string>} labels
- * @property {string} text The labels as a selector.
- * @property {string} value
- * @property {import("../promql/unit.js").Meaning} meaning That of its query.
+ * @typedef {object} Column
+ * @property {string} title
+ * @property {(row: Row) => string | number} key What it is sorted by.
+ * @property {(row: Row) => string | HTMLElement[]} [cell] The key without it.
+ * @property {boolean} [isNumber]
  */
 
-/** Columns of labels, before the labels are shown as text. */
-const maximumColumns = 6;
+/** Series that are asked for, rows that are kept, and rows that are shown at once. */
+const maximum = { series: 10_000, rows: 100_000, page: 100 };
 
-/** The values of one moment. */
+/** Pixels that a column of a label needs; the labels without one share the last column. */
+const columnWidth = 190;
+
+/** The values of one moment, or the raw samples before it. */
 export function tableView() {
   /** @type {Row[]} */
   let rows = [];
-  /** @type {string[]} */
+  /** @type {Column[]} */
   let columns = [];
-  const filter = h("input", { type: "search", placeholder: "Filter", "aria-label": "Filter rows", input: show });
-  const note = h("span.grey");
-  const table = longTable({
-    name: "Values",
-    head: () => [
-      ...columns.map((name) => h("th", { scope: "col" }, name)),
-      columns.length === 0 && h("th", { scope: "col" }, "Series"),
-      h("th.number", { scope: "col" }, "Value"),
-    ],
-    row: (/** @type {Row} */ row) =>
-      h(
-        "tr",
-        {},
-        columns.map((name) => h("td", {}, row.labels[name] ?? "")),
-        columns.length === 0 && h("td", {}, h("code", {}, row.text)),
-        h(
-          "td.number",
-          {},
-          current().raw ? row.value : measure(Number(row.value.replace("Inf", "Infinity")), row.meaning),
-        ),
-      ),
+  let order = { title: "", isDescending: false };
+  let first = 0;
+  let shownQueries = "";
+  const filter = h("input", {
+    type: "search",
+    placeholder: "Filter",
+    "aria-label": "Filter rows",
+    input: () => show(0),
   });
+  const note = h("span.grey");
+  const shared = h("p.pairs.grey");
+  const [head, body] = [h("tr"), h("tbody")];
+  const position = h("span.grey", { role: "status" });
+  const previous = h("button.plain", { type: "button", click: () => turn(-1) }, "Previous");
+  const next = h("button.plain", { type: "button", click: () => turn(1) }, "Next");
   const element = h(
     "section",
     { "aria-label": "Table" },
@@ -57,26 +54,64 @@ export function tableView() {
       filter,
       note,
       h("button.plain", { type: "button", click: () => save("values.csv", asCSV(), "text/csv") }, "CSV"),
-      h("button.plain", {
-        type: "button",
-        click: () =>
-          save("values.json", JSON.stringify(rows.map(({ labels, value }) => ({ labels, value }))), "application/json"),
-      }, "JSON"),
+      h("button.plain", { type: "button", click: () => save("values.json", asJSON(), "application/json") }, "JSON"),
     ),
-    table.element,
+    shared,
+    h("table.values", { "aria-label": "Values" }, h("thead", {}, head), body),
+    h("p.tools", {}, position, previous, next),
   );
+
+  /** @param {number} pages */
+  function turn(pages) {
+    show(first + pages * maximum.page);
+    element.scrollIntoView();
+  }
 
   function asCSV() {
     const names = [...new Set(rows.flatMap(({ labels }) => Object.keys(labels)))];
+    const hasTime = rows.some(({ time }) => time !== undefined);
     return csv([
-      [...names, "value"],
-      ...rows.map(({ labels, value }) => [...names.map((name) => labels[name] ?? ""), value]),
+      [...names, ...hasTime ? ["time"] : [], "value"],
+      ...rows.map(({ labels, time, value }) => {
+        return [...names.map((name) => labels[name] ?? ""), ...hasTime ? [time ?? ""] : [], value];
+      }),
     ]);
   }
 
-  function show() {
+  const asJSON = () => JSON.stringify(rows.map(({ labels, time, value }) => ({ labels, time, value })));
+
+  /** @param {Column} column */
+  function heading({ title, isNumber = false }) {
+    const click = () => {
+      order = { title, isDescending: order.title === title ? !order.isDescending : isNumber };
+      show(0);
+    };
+    const button = h("button.sort", { type: "button", click }, title);
+    return h("th", { scope: "col", className: isNumber ? "number" : "" }, button);
+  }
+
+  /** @param {number} from The first row that is shown. */
+  function show(from) {
     const words = filter.value.toLowerCase().split(/\s+/).filter(Boolean);
-    table.show(rows.filter(({ text }) => words.every((word) => text.toLowerCase().includes(word))));
+    const matching = rows.filter(({ text }) => words.every((word) => text.toLowerCase().includes(word)));
+    const sorted = columns.findLastIndex(({ title }) => title === order.title);
+    const found = sorted < 0 ? matching : sortedRows(matching, columns[sorted].key, order.isDescending);
+    [...head.children].forEach((cell, index) => {
+      cell.ariaSort = index !== sorted ? null : order.isDescending ? "descending" : "ascending";
+    });
+    first = from < found.length ? from : 0;
+    const page = found.slice(first, first + maximum.page);
+    fill(
+      body,
+      page.map((row) =>
+        h("tr", {}, columns.map(({ key, cell = key, isNumber }) => h(isNumber ? "td.number" : "td", {}, cell(row))))
+      ),
+    );
+    position.textContent = found.length > page.length
+      ? `Rows ${count(first + 1)} to ${count(first + page.length)} of ${count(found.length)}`
+      : "";
+    previous.hidden = first === 0;
+    next.hidden = first + page.length >= found.length;
   }
 
   return {
@@ -85,36 +120,83 @@ export function tableView() {
      * @param {string[]} queries
      * @param {number} time
      * @param {AbortSignal} signal
+     * @returns {Promise<{isEmpty: boolean, warnings: string[]}>}
      */
     async load(queries, time, signal) {
       const answers = await Promise.all(
-        queries.map((query) => data("query", { query, time, limit: 10_000 }, { method: "POST", signal })),
+        queries.map((query) => ask(api + "query", { query, time, limit: maximum.series }, { method: "POST", signal })),
       );
-      rows = answers.flatMap((answer, index) => rowsOf(answer, unitOf(queries[index])))
-        .sort((a, b) => Number(b.value) - Number(a.value));
-      const names = [...new Set(rows.flatMap(({ labels }) => Object.keys(labels)))];
-      const differing = names.filter((name) => new Set(rows.map(({ labels }) => labels[name])).size > 1);
-      const wanted = differing.length > 0 ? differing : names;
-      columns = wanted.length <= maximumColumns ? wanted : [];
-      fill(note, `${count(rows.length)} series at ${timeText(time, zone())}`);
-      show();
+      const warnings = answers.flatMap(({ warnings = [], infos = [] }) => [...warnings, ...infos]);
+      rows = [];
+      let all = 0;
+      for (const [query, answer] of answers.entries()) {
+        for (const row of rowsOf(answer.data, query)) if (++all <= maximum.rows) rows.push(row);
+      }
+      if (all > rows.length) warnings.push(`The table has only the first ${count(rows.length)} of ${count(all)} rows.`);
+      const series = [...new Set(rows.map(({ labels }) => labels))];
+      const layout = labelLayout(series);
+      const isRaw = rows.some(({ time }) => time !== undefined);
+      columns = columnsOf(layout.differing, queries, isRaw);
+      if (shownQueries !== queries.join("\n")) {
+        [order, first] = [{ title: isRaw ? "" : "Value", isDescending: true }, 0];
+      }
+      shownQueries = queries.join("\n");
+      const samples = rows.length === 1 ? "1 sample" : `${count(rows.length)} samples`;
+      const amount = `${count(series.length)} series`;
+      fill(note, `${isRaw ? `${samples} of ${amount} up to` : `${amount} at`} ${timeText(time, zone())}`);
+      fill(shared, pairs(series[0], layout.shared));
+      // A new heading would lose the focus at each refresh.
+      if (head.textContent !== columns.map(({ title }) => title).join("")) fill(head, columns.map(heading));
+      show(first);
+      return { isEmpty: rows.length === 0, warnings };
     },
   };
 }
 
 /**
- * @param {{resultType: string, result: any}} answer
- * @param {Row["meaning"]} meaning
- * @returns {Row[]}
+ * @param {Record<string, string>} labels
+ * @param {string[]} names
  */
-function rowsOf({ resultType, result }, meaning) {
-  if (resultType === "scalar" || resultType === "string") {
-    return [{ labels: {}, text: resultType, value: result[1], meaning }];
+function pairs(labels, names) {
+  return names.filter((name) => labels[name]).map((name) =>
+    h("span.pair", {}, name !== "__name__" && h("span.grey", {}, `${name}: `), labels[name], " ")
+  );
+}
+
+/**
+ * @param {string[]} names The labels in which the series differ.
+ * @param {string[]} queries
+ * @param {boolean} isRaw
+ * @returns {Column[]}
+ */
+function columnsOf(names, queries, isRaw) {
+  const room = Math.max(1, Math.floor(Math.min(innerWidth, 1280) / columnWidth) - 1 - Number(isRaw));
+  const own = names.length <= room ? names : names.slice(0, Math.max(0, room - 2));
+  const others = names.slice(own.length);
+  const meanings = queries.map(unitOf);
+  /** @type {Column[]} */
+  const columns = own.map((name) => ({ title: name, key: ({ labels }) => labels[name] ?? "" }));
+  if (queries.length > 1) columns.unshift({ title: "Query", key: ({ query }) => queries[query] });
+  if (others.length > 0) {
+    columns.push({
+      title: own.length > 0 ? "Other labels" : "Labels",
+      key: ({ labels }) => others.map((name) => labels[name]).join(" "),
+      cell: ({ labels }) => pairs(labels, others),
+    });
   }
-  return result.map((/** @type {any} */ { metric, value, values, histogram }) => ({
-    labels: metric,
-    meaning,
-    text: seriesText(metric),
-    value: value?.[1] ?? values?.at(-1)[1] ?? `${histogram?.[1]?.count ?? ""}`,
-  }));
+  if (isRaw) columns.push({ title: "Time", key: ({ time }) => time ?? NaN, cell: sampleTime });
+  columns.push({
+    title: "Value",
+    isNumber: true,
+    key: ({ number }) => number,
+    // Rounded samples of a counter would look alike.
+    cell: ({ query, value, number, time }) =>
+      current().raw || time !== undefined || Number.isNaN(number) ? value : measure(number, meanings[query]),
+  });
+  return columns;
+}
+
+/** @param {Row} row */
+function sampleTime({ time }) {
+  return time === undefined ? "" : isoText(time, zone()) + time.toFixed(3).slice(-4);
 }

@@ -67,10 +67,11 @@ function list(words, index) {
 }
 
 /**
+ * The index of the parenthesis that closes one; that of the last word if there is none.
  * @param {Token[]} words
  * @param {number} open
  */
-function closing(words, open) {
+export function closing(words, open) {
   let depth = 0;
   for (let index = open; index < words.length; index++) {
     if (words[index].text === "(") depth += 1;

@@ -62,3 +62,11 @@ export function unquoted(quoted) {
 export function quoted(text) {
   return JSON.stringify(text);
 }
+
+/**
+ * The expression as it can become a part of another one.
+ * @param {string} text
+ */
+export function withoutComments(text) {
+  return tokens(text).filter(({ kind }) => kind !== "comment").map(({ text }) => text).join("").trim();
+}

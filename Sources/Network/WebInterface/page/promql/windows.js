@@ -1,4 +1,5 @@
 import { durationText, parseDuration } from "../text/times.js";
+import { selectors } from "./selector.js";
 import { meaningful } from "./tokens.js";
 
 /**
@@ -29,4 +30,33 @@ export function shortWindows(query, step) {
 export function widened(query, step) {
   return shortWindows(query, step)
     .reduceRight((text, { from, to }) => text.slice(0, from) + durationText(step) + text.slice(to), query);
+}
+
+/**
+ * The selectors whose window must hold two samples, such as that of `rate`.
+ * @param {string} query
+ * @returns {{selector: string, call: string, seconds: number}[]}
+ */
+export function rateWindows(query) {
+  return selectors(query).flatMap(({ from, to }) => {
+    const call = query.slice(0, from).match(/\b(i?rate|increase|i?delta|deriv|predict_linear)\s*\(\s*$/)?.[1];
+    const seconds = parseDuration(query.slice(to).match(/^\s*\[\s*(\w+)\s*\]/)?.[1] ?? "");
+    return call && seconds ? [{ selector: query.slice(from, to), call, seconds }] : [];
+  });
+}
+
+/**
+ * Whether an expression gives the samples of a window, such as `up[1m]`, and so has no graph.
+ * @param {string} query
+ */
+export function isRangeVector(query) {
+  const words = meaningful(query);
+  const leading = words.findIndex(({ text }) => text !== "(");
+  let [depth, grouping] = [leading, leading];
+  for (const { text } of words.slice(leading)) {
+    if (text === "(") depth += 1;
+    if (text === ")") grouping = Math.min(grouping, --depth);
+    if (text === "[" && depth === grouping) return true;
+  }
+  return false;
 }
