@@ -149,7 +149,7 @@ def test_a_graph_is_read_by_keyboard(engram, open_page):
     page.keyboard.press("ArrowDown")
     assert page.locator(".view .tooltip").inner_text() != first
     page.keyboard.press("+")
-    drawn(page, "every 5 s")
+    drawn(page, "step 5 s")
     page.get_by_role("tab", name="Table").focus()
     page.keyboard.press("Enter")
     page.locator("main td", has_text="delivery").wait_for()
