@@ -212,6 +212,9 @@ static const engram_web_file files[] = {
     {"explore/buckets-view.js", (const unsigned char[]){
 #embed "page/explore/buckets-view.js" suffix(, 0)
     }},
+    {"explore/changes-view.js", (const unsigned char[]){
+#embed "page/explore/changes-view.js" suffix(, 0)
+    }},
     {"explore/cost.js", (const unsigned char[]){
 #embed "page/explore/cost.js" suffix(, 0)
     }},

@@ -9,6 +9,8 @@ import { histogramOf } from "../../../Sources/Network/WebInterface/page/promql/h
 import { labelRank } from "../../../Sources/Network/WebInterface/page/promql/label-order.js";
 import { mismatch } from "../../../Sources/Network/WebInterface/page/promql/matching.js";
 import { operations } from "../../../Sources/Network/WebInterface/page/promql/operations.js";
+import { metadataOf } from "../../../Sources/Network/WebInterface/page/promql/suggested.js";
+import { unitOf } from "../../../Sources/Network/WebInterface/page/promql/unit.js";
 import { isRangeVector, rateWindows } from "../../../Sources/Network/WebInterface/page/promql/windows.js";
 
 test("buckets become a quantile, with the rate and the sum that they lack", () => {
@@ -81,6 +83,46 @@ test("an expression is split at its operators as the server binds them", () => {
     'a{b!="c"} offset -1h|/ on (x) group_left (y)|(b)',
   ]);
   assert.deepEqual(parts("a > bool (b) or c"), ["a|> bool|(b)", "a > bool (b)|or|c"]);
+});
+
+test("several selectors keep the unit that they share, and a part of its whole is a ratio", () => {
+  const [part, whole] = ['sum(rate(a{b="c"}[5m]) and (rate(a[5m]) or rate(a[5m])))', "sum by (d) (rate(a[5m]))"];
+  for (
+    const [query, meaning] of [
+      ["sum(rate(a_bytes_total[5m]) or on (b, c) rate(a_bytes_total[5m]))", "bytes/s"],
+      ["sum(rate(a_bytes_total[5m]) or a_bytes)", ""],
+      ["histogram_quantile(0.9, a_seconds) or histogram_quantile(0.9, a_seconds_bucket)", "seconds"],
+      ["histogram_quantile(0.9, a_seconds) or rate(b_seconds_total[5m])", ""],
+      ["a_bytes and b_seconds", "bytes"],
+      ["a_bytes - b_bytes", "bytes"],
+      ["a_bytes + b_seconds", ""],
+      ["time() - a_time_seconds", "seconds"],
+      ["a_time_seconds - b_time_seconds", ""],
+      [`(${part}\nor 0 * ${whole})\n/ ${whole}`, "ratio"],
+      [`1 - ${part} / ${whole}`, "ratio"],
+      [`(${part} / ${whole}) > 0.05`, "ratio"],
+      [`100 * ${part} / ${whole}`, ""],
+      ["sum(a) / count(a)", ""],
+      ["rate(a[5m]) / a", ""],
+      ["rate(a_sum[5m]) / rate(a_count[5m])", ""],
+    ]
+  ) {
+    const { unit, isRate } = unitOf(query);
+    assert.equal(unit + (isRate ? "/s" : ""), meaning, query);
+  }
+});
+
+test("the same quantile of a native and of a classic histogram is one histogram", () => {
+  /** @param {number} q */
+  const both = (q) => `histogram_quantile(${q}, sum(a))\nor histogram_quantile(${q}, sum by (le) (a_bucket))`;
+  assert.equal(histogramOf(both(0.99))?.withQuantile(0.5), both(0.5));
+  assert.equal(histogramOf(both(0.99))?.buckets, "sum(a) or sum by (le) (a_bucket)");
+  assert.equal(histogramOf("histogram_quantile(0.5, a) or histogram_quantile(0.9, a)"), undefined);
+});
+
+test("a counter of OpenMetrics has the help of its name without the suffix", () => {
+  const all = { a: [{ type: "counter", help: "A" }], b: [{ type: "gauge", help: "B" }] };
+  assert.deepEqual(["a_total", "b_total", "b"].map((name) => metadataOf(name, all)?.help), ["A", undefined, "B"]);
 });
 
 test("two sides say why they do not match", () => {

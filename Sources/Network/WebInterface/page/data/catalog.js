@@ -68,13 +68,11 @@ export function labelWords(label, selector, { start, end }, signal) {
 }
 
 /**
- * The number of series of each metric, the largest first.
- * @param {number} [seconds] Series count that have a sample within so long; the last day without it.
+ * The number of series of each metric in the last day, the largest first.
  * @returns {Promise<{headStats: {numSeries: number}, seriesCountByMetricName: {name: string, value: number}[]}>}
  */
-export function seriesCounts(seconds) {
-  const start = seconds && Math.floor(Date.now() / 1000) - seconds;
-  return once(`series ${seconds}`, () => data("status/tsdb", { start, limit: maximumNames }));
+export function seriesCounts() {
+  return once("series", () => data("status/tsdb", { limit: maximumNames }));
 }
 
 /** Names of tenants in one answer, and the most answers that are read. */

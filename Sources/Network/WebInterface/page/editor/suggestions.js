@@ -2,7 +2,7 @@ import { functionNames, labelWords, metadata, metricNames } from "../data/catalo
 import { aggregations, functionNotes } from "../promql/functions.js";
 import { labelName } from "../promql/selector.js";
 import { quoted } from "../promql/tokens.js";
-import { typeOf } from "../promql/suggested.js";
+import { metadataOf, typeOf } from "../promql/suggested.js";
 import { best } from "./ranking.js";
 
 /** @typedef {import("../promql/context.js").Context} Context */
@@ -64,7 +64,7 @@ async function words(typed) {
       note: aggregations[name] ?? functionNotes[name],
     })),
     ...best(names, typed).map((name) => {
-      const known = /** @type {Record<string, {type: string, help: string}[]>} */ (help)[name]?.[0];
+      const known = metadataOf(name, help);
       return {
         name,
         text: /^[a-zA-Z_:][\w:]*$/.test(name) ? name : `{${quoted(name)}}`,

@@ -28,7 +28,7 @@ export function bucketsView(handlers) {
       heatmap.draw(frame, trimmed(buckets, count), unitOfName(selectors(query)[0]?.name ?? ""));
       source.hidden = !isNamed;
       fill(source, "Buckets of ", h("code", {}, query));
-      const all = frame.buckets ? `sum(${withoutComments(query)})` : withoutComments(query);
+      const all = frame.buckets ? `sum by (le) (${withoutComments(query)})` : withoutComments(query);
       const lines = (hasQuantiles ? usualQuantiles : []).map(async (quantile) => {
         const { values } = await queryRange(`histogram_quantile(${quantile}, ${all})`, { start, step, count }, signal);
         return { name: quantileName(quantile), values };

@@ -73,7 +73,8 @@ export function lineGraphs({ zoom, pin, edit }) {
   }
 
   return {
-    element: h("div", {}, stack, note, pinned.element, legend.element),
+    element: h("div", {}, stack, note, pinned.element),
+    legend: legend.element,
     /**
      * @param {import("./state.js").State} state
      * @param {Frame[]} frames The answer of each query that is not muted.

@@ -4,6 +4,7 @@ import { copyButton } from "../frame/copy.js";
 import { fill, h } from "../frame/elements.js";
 import { addressOf, go } from "../frame/router.js";
 import { histogramOf } from "../promql/histogram.js";
+import { isRangeVector } from "../promql/windows.js";
 import { rough } from "../text/numbers.js";
 import { costOf, planOf } from "./cost.js";
 import { hints } from "./hints.js";
@@ -57,7 +58,7 @@ export function explorePage() {
   const boxes = switches(change);
   /** @type {View} */
   let shownView = "graph";
-  const view = resultView({ zoom, pin, edit });
+  const view = resultView({ zoom, pin, edit, compare: (hasChanges) => change({ hasChanges }) });
   const arrival = h("h1.sentence.arrival", { role: "status", hidden: true });
   /** The query that shows the first samples; the sentence about them stays as long as it does. */
   let firstQuery = "";
@@ -142,11 +143,8 @@ export function explorePage() {
     change({ queries: state.queries.map(how), view: state.view === "explain" ? "" : state.view });
   }
 
-  /**
-   * @param {number} start
-   * @param {number} end
-   */
-  function zoom(start, end) {
+  /** @type {import("../chart/pointer.js").Zoom} */
+  function zoom(start, end, isSelected = false) {
     if (end - start < 5) return;
     // There is nothing to see in the future.
     const back = Math.max(0, end - Date.now() / 1000);
@@ -157,6 +155,7 @@ export function explorePage() {
       time: 0,
       step: 0,
       isLive: false,
+      hasChanges: isSelected || state.hasChanges,
     });
   }
 
@@ -226,11 +225,13 @@ export function explorePage() {
         }
         return say(`This reads about ${rough(await samples)} samples. Press Run to start it.`);
       }
+      if (shown !== answered) view.hideChanges();
       waiting.start();
       result.classList.add("stale");
       const outcome = await view.draw(state, grid, signal);
       answered = shown;
       isAnswered = true;
+      view.showChanges(state);
       fields.accept();
       say(outcome.message?.trim() ?? "");
       status.textContent = outcome.status ?? "";
@@ -276,12 +277,16 @@ export function explorePage() {
   }
 
   /** What the answer depends on; only a table has a moment. */
-  const writtenState = () => JSON.stringify(writeState({ ...state, time: state.view === "table" ? state.time : 0 }));
+  function writtenState() {
+    const isTable = state.view === "table" || state.queries.some(isRangeVector);
+    return JSON.stringify(writeState({ ...state, hasChanges: false, time: isTable ? state.time : 0 }));
+  }
 
   function leave() {
     cancel();
     clearTimeout(timer);
     start.hide();
+    view.hideChanges();
     answered = "";
   }
 
@@ -309,7 +314,7 @@ export function explorePage() {
       start.hide();
       const [query] = activeQueries(state);
       document.title = `${query.replace(/\s+/g, " ").slice(0, maximumTitle)} · Explore · Engram`;
-      if (answered === writtenState()) return;
+      if (answered === writtenState()) return view.showChanges(state);
       say("");
       hint.show(query, shownSpan());
       update(wanted === text);

@@ -8,6 +8,7 @@ import { isRangeVector, shortWindows, widened } from "../promql/windows.js";
 import { count, number } from "../text/numbers.js";
 import { parseDuration, spokenDuration } from "../text/times.js";
 import { bucketsView } from "./buckets-view.js";
+import { changesView } from "./changes-view.js";
 import { explainView } from "./explain.js";
 import { lineGraphs } from "./graphs.js";
 import { nothingFound } from "./nothing.js";
@@ -32,8 +33,10 @@ import { tableView } from "./table.js";
  * @param {import("../chart/pointer.js").Zoom} handlers.zoom
  * @param {(time: number) => void} handlers.pin
  * @param {(edit: (query: string) => string) => void} handlers.edit Changes all queries.
+ * @param {(hasChanges: boolean) => void} handlers.compare Opens or closes *What changed?*.
  */
-export function resultView({ zoom, pin, edit }) {
+export function resultView({ zoom, pin, edit, compare }) {
+  const changes = changesView(compare);
   const lines = lineGraphs({ zoom, pin, edit });
   const heatmap = bucketsView({ zoom });
   const missing = h("p.gaps", { hidden: true, role: "status" });
@@ -42,11 +45,22 @@ export function resultView({ zoom, pin, edit }) {
   const explanation = explainView((query, part) => edit((one) => one === query ? part : one));
   const nothing = nothingFound(edit);
   const element = h("div.view");
+  /** The query whose changes are explained. */
+  let compared = "";
 
   /** @param {...HTMLElement} nodes */
   function show(...nodes) {
     const isShown = nodes.length === element.children.length && nodes.every((node) => node.parentNode === element);
     if (!isShown) fill(element, nodes);
+  }
+
+  /**
+   * Opens or closes *What changed?* below the graph or heatmap that is shown.
+   * @param {State} state
+   */
+  function showChanges(state) {
+    if (changes.element.parentNode === element) changes.update(state, compared);
+    else changes.hide();
   }
 
   /**
@@ -104,6 +118,7 @@ export function resultView({ zoom, pin, edit }) {
     const least = typed[0].includes("[") ? 0 : grid.step;
     const queries = histogram ? [widened(histogram.buckets, least)] : typed;
     const [query] = queries;
+    compared = histogram?.quantile === undefined ? query : typed[0];
     const frames = await Promise.all(queries.map((query) => queryRange(query, grid, signal)));
     const frame = joined(frames);
     showGaps(queries, grid.step);
@@ -121,9 +136,12 @@ export function resultView({ zoom, pin, edit }) {
       return outcome;
     }
     const index = frames.findIndex((one) => one.buckets);
+    if (frames[index]?.labels.some(({ le }) => le)) {
+      outcome.message += " Native and classic histograms cannot be drawn together; these are the native ones.";
+    }
     const buckets = index < 0 ? bucketsOf(frames[0]) : frames[index].buckets;
     if (buckets && (view === "heatmap" || view === "" && (index >= 0 || queries.length === 1))) {
-      show(gaps, heatmap.element, missing);
+      show(gaps, heatmap.element, missing, changes.element);
       const answer = { query: queries[index] ?? query, frame: frames[index] ?? frames[0], buckets };
       heatmap.draw(answer, { hasQuantiles, isNamed: typed.length > 1 || query !== typed[0] }, signal).catch(sayMissing);
       return { ...outcome, view: "heatmap" };
@@ -135,7 +153,7 @@ export function resultView({ zoom, pin, edit }) {
     }
     const earlier = parseDuration(state.before) ?? 0;
     const past = earlier > 0 ? await queryRange(query, { ...grid, start: grid.start - earlier }, signal) : undefined;
-    show(gaps, lines.element, missing);
+    show(gaps, lines.element, missing, changes.element, lines.legend);
     lines.draw(histogram ? { ...state, queries, muted: [] } : state, frames, past);
     lines.mark(signal).catch(sayMissing);
     return { ...outcome, view: "graph" };
@@ -165,5 +183,5 @@ export function resultView({ zoom, pin, edit }) {
     );
   }
 
-  return { element, draw, explain };
+  return { element, draw, explain, showChanges, hideChanges: changes.hide };
 }

@@ -15,6 +15,7 @@ import { parseDuration } from "../text/times.js";
  * @property {boolean} isLog
  * @property {boolean} isStacked
  * @property {boolean} hasQuantiles Whether the heatmap has lines for quantiles.
+ * @property {boolean} hasChanges Whether a fixed range is compared with the time before it.
  * @property {string} before How much earlier the pale lines are; empty for none.
  * @property {number} time The moment of the table; 0 is the last one.
  * @property {boolean} isLive
@@ -46,6 +47,7 @@ export function readState(parameters) {
     isLog: get("scale") === "log",
     isStacked: get("scale") === "stacked",
     hasQuantiles: get("quantiles") === "1",
+    hasChanges: get("changes") === "1" && isFixed,
     before: parseDuration(get("before")) ? get("before") : "",
     time: readTime(get("time")),
     isLive: get("live") === "1" && !isFixed,
@@ -90,6 +92,7 @@ export function writeState(state) {
     view: state.view,
     scale: state.isLog ? "log" : state.isStacked ? "stacked" : "",
     quantiles: state.hasQuantiles ? "1" : "",
+    changes: state.hasChanges && !state.range ? "1" : "",
     before: state.before,
     time: state.time ? writeTime(state.time) : "",
     live: state.isLive ? "1" : "",

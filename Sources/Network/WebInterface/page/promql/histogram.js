@@ -1,4 +1,5 @@
 import { closing, groupings, keeps, toggleLabel } from "./grouping.js";
+import { lastOperation } from "./operations.js";
 import { selectors } from "./selector.js";
 import { isRecordedBuckets } from "./suggested.js";
 import { meaningful, withoutComments } from "./tokens.js";
@@ -22,12 +23,26 @@ export const quantileName = (quantile) => `p${Math.round(quantile * 100)}`;
 const isBuckets = (name) => name.endsWith("_bucket") || isRecordedBuckets(name);
 
 /**
- * The histogram of an expression that is one quantile, or buckets with at most rates and sums.
+ * The histogram of a quantile, or of buckets with at most rates and sums.
+ *
+ * The same quantile of several histograms, joined by `or`, counts as one.
  * @param {string} query
  * @param {boolean} [isNative] Whether its answer has native histograms, which the text does not tell.
  * @returns {Histogram | undefined}
  */
 export function histogramOf(query, isNative = false) {
+  const last = lastOperation(query);
+  if (last?.operator.toLowerCase() === "or") {
+    const [one, other] = [histogramOf(last.left), histogramOf(last.right)];
+    if (one?.quantile !== undefined && one.quantile === other?.quantile) {
+      return {
+        quantile: one.quantile,
+        isObserved: one.isObserved && other.isObserved,
+        buckets: `${one.buckets} or ${other.buckets}`,
+        withQuantile: (quantile) => `${one.withQuantile(quantile)}\nor ${other.withQuantile(quantile)}`,
+      };
+    }
+  }
   const words = meaningful(query);
   const calls = [...words.keys()].filter((index) => words[index].text === "histogram_quantile");
   if (calls.length === 0) return ofBuckets(withoutComments(query), isNative);

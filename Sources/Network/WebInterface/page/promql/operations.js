@@ -4,6 +4,9 @@ import { meaningful } from "./tokens.js";
 /** @typedef {import("./tokens.js").Token} Token */
 /** @typedef {{left: string, operator: string, right: string}} Operation The operator includes its modifiers. */
 
+/** A longer expression is not split, as the work grows with the square of its words. */
+const maximumWords = 1500;
+
 /** Binary operators, those that bind the least first. */
 const levels = [/^or$/i, /^(and|unless)$/i, /^([=!<>]=|[<>])$/, /^[+-]$/, /^([*/%]|atan2)$/i, /^\^$/];
 
@@ -12,9 +15,6 @@ const levels = [/^or$/i, /^(and|unless)$/i, /^([=!<>]=|[<>])$/, /^[+-]$/, /^([*/
  * @param {string} query
  */
 export function operations(query) {
-  /** @param {Token[]} words */
-  const textOf = (words) => words.length > 0 ? query.slice(words[0].from, words[words.length - 1].to) : "";
-
   /**
    * @param {Token[]} words
    * @returns {Operation[]}
@@ -23,24 +23,56 @@ export function operations(query) {
     const outer = outermost(words);
     const comma = outer.find((index) => words[index].text === ",");
     if (comma !== undefined) return [...within(words.slice(0, comma)), ...within(words.slice(comma + 1))];
-    for (const level of levels) {
-      const found = outer.filter((index) => level.test(words[index].text) && endsOperand(words[index - 1]));
-      const at = found.at(level.test("^") ? 0 : -1);
-      if (at === undefined) continue;
-      let end = at + 1;
-      while (/^(bool|on|ignoring|group_left|group_right)$/i.test(words[end]?.text ?? "")) {
-        const hasList = words[end].text.toLowerCase() !== "bool" && words[end + 1]?.text === "(";
-        end = 1 + (hasList ? closing(words, end + 1) : end);
-      }
-      const [left, right] = [words.slice(0, at), words.slice(end)];
-      const own = { left: textOf(left), operator: textOf(words.slice(at, end)), right: textOf(right) };
-      return [...within(left), ...within(right), own];
-    }
+    const parts = split(words);
+    if (parts) return [...within(parts[0]), ...within(parts[2]), asText(query, parts)];
     return outer.filter((index) => words[index].text === "(")
       .flatMap((index) => within(words.slice(index + 1, closing(words, index))));
   }
 
-  return within(meaningful(query));
+  const words = meaningful(query);
+  return words.length > maximumWords ? [] : within(words);
+}
+
+/**
+ * The operation that gives the result of an expression; undefined if a function or a selector does.
+ * @param {string} query
+ */
+export function lastOperation(query) {
+  let words = meaningful(query);
+  if (words.length > maximumWords) return undefined;
+  while (words[0]?.text === "(" && closing(words, 0) === words.length - 1) words = words.slice(1, -1);
+  const parts = split(words);
+  return parts && asText(query, parts);
+}
+
+/**
+ * @param {string} query
+ * @param {Token[][]} parts
+ * @returns {Operation}
+ */
+function asText(query, parts) {
+  const [left, operator, right] = parts.map((words) => query.slice(words[0]?.from ?? 0, words.at(-1)?.to ?? 0));
+  return { left, operator, right };
+}
+
+/**
+ * The left side, the operator and the right side.
+ * @param {Token[]} words
+ */
+function split(words) {
+  const outer = outermost(words);
+  for (const level of levels) {
+    const found = outer.filter((index) => level.test(words[index].text) && endsOperand(words[index - 1]));
+    const at = found.at(level.test("^") ? 0 : -1);
+    if (at === undefined) continue;
+    let end = at + 1;
+    while (/^(bool|on|ignoring|group_left|group_right)$/i.test(words[end]?.text ?? "")) {
+      const hasList = words[end].text.toLowerCase() !== "bool" && words[end + 1]?.text === "(";
+      end = 1 + (hasList ? closing(words, end + 1) : end);
+    }
+    return [words.slice(0, at), words.slice(at, end), words.slice(end)];
+  }
+  return undefined;
 }
 
 /**

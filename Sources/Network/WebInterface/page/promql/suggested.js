@@ -4,6 +4,18 @@ import { recorded } from "./unit.js";
 /** @typedef {{type: string, help: string}} Metadata */
 
 /**
+ * What its program says about a metric; OpenMetrics says it of a counter or an info without the suffix.
+ * @param {string} name
+ * @param {Record<string, Metadata[]>} all
+ * @returns {Metadata | undefined}
+ */
+export function metadataOf(name, all) {
+  const [, stem = "", suffix] = name.match(/(.+)_(total|info)$/) ?? [];
+  const ofStem = all[stem]?.[0];
+  return all[name]?.[0] ?? (ofStem?.type === (suffix === "total" ? "counter" : "info") ? ofStem : undefined);
+}
+
+/**
  * The type of a metric: as its program says, otherwise as its name suggests.
  * @param {string} name
  * @param {Metadata | undefined} metadata

@@ -1,3 +1,4 @@
+import { lastOperation } from "./operations.js";
 import { selectors } from "./selector.js";
 import { meaningful } from "./tokens.js";
 
@@ -6,6 +7,12 @@ import { meaningful } from "./tokens.js";
 
 /** @type {Meaning} */
 const plain = { unit: "", isRate: false };
+
+/** @type {Meaning} That of `time() - …_time_seconds`. */
+const age = { unit: "seconds", isRate: false };
+
+/** A product, a quotient or a truth value has another unit. */
+const scaling = /^([*/^%]|bool|atan2)$/i;
 
 const rates = ["rate", "irate", "deriv"];
 /** These turn a histogram into a value like its observations. */
@@ -54,19 +61,69 @@ export const unitOfName = (name) => unitAtEnd(recorded(name).metric);
  * @returns {Meaning}
  */
 export function unitOf(query) {
-  const found = selectors(query);
-  if (found.length !== 1) return plain;
+  const last = lastOperation(query);
+  if (!last) return unitWithin(query);
+  const { left, operator, right } = last;
+  if (operator.startsWith("/")) return isShare(left, right) ? { unit: "ratio", isRate: false } : plain;
+  if (/^[*^%]|^atan2|\bbool\b/i.test(operator)) return plain;
+  const [one, other] = [unitOf(left), unitOf(right)];
+  // These only choose among the series on the left.
+  if (/^(and|unless)\b/i.test(operator)) return one;
+  if (selectors(left).length === 0) return other.unit === "time" && operator === "-" ? age : other;
+  if (selectors(right).length === 0 || /^[<>=!]/.test(operator)) return one;
+  // The difference of two dates is not a date.
+  return isSame(one, other) && (one.unit !== "time" || /^or\b/i.test(operator)) ? one : plain;
+}
+
+/** @type {(one: Meaning, other: Meaning) => boolean} */
+const isSame = (one, other) => one.unit === other.unit && one.isRate === other.isRate;
+
+/**
+ * The functions and aggregations of an expression, and other words before a parenthesis.
+ * @param {string} query
+ */
+function callsOf(query) {
   const words = meaningful(query);
-  // A quotient or a truth value has another unit.
-  if (words.some(({ text }) => /^([*/^%]|bool|atan2)$/i.test(text))) return plain;
-  const calls = words
-    .filter(({ kind }, index) => kind === "name" && /^(\(|by|without)$/i.test(words[index + 1]?.text ?? ""))
-    .map(({ text }) => text.toLowerCase()).filter((call) => !keepers.has(call));
+  return words.filter(({ kind }, index) => kind === "name" && /^(\(|by|without)$/i.test(words[index + 1]?.text ?? ""))
+    .map(({ text }) => text.toLowerCase());
+}
+
+/**
+ * Whether both sides of a quotient add up the same metric in the same way.
+ * @param {string} left
+ * @param {string} right
+ */
+function isShare(left, right) {
+  // `or 0 * …` gives zero where the part has no series.
+  const sides = [left.replace(/\bor\s+0\s*\*/gi, "or"), right];
+  const [one, other] = sides.map((side) => {
+    const calls = callsOf(side).filter((call) => !/^(sum|by|without|on|ignoring|and|or|unless|vector)$/.test(call));
+    const names = selectors(side).map(({ name }) => name);
+    const isSum = names.length > 0 && names.every(Boolean) && !meaningful(side).some(({ text }) =>
+      scaling.test(text)
+    ) &&
+      calls.every((call) => /^(i?rate|increase|avg_over_time|histogram_count)$/.test(call));
+    return isSum && [...new Set([...calls, ...names])].sort().join();
+  });
+  return one !== false && one === other;
+}
+
+/**
+ * The meaning of an expression whose last step is a function or a selector.
+ * @param {string} query
+ * @returns {Meaning}
+ */
+function unitWithin(query) {
+  const found = selectors(query);
+  if (found.length === 0 || meaningful(query).some(({ text }) => scaling.test(text))) return plain;
+  const calls = callsOf(query).filter((call) => !keepers.has(call));
   if (!calls.every((call) => rates.includes(call) || observations.includes(call))) return plain;
-  const { name } = found[0];
-  if (calls.some((call) => observations.includes(call))) return { unit: unitOfName(name), isRate: false };
-  const own = meaningOfName(name);
-  return calls.length === 0 ? own : own.isRate || calls.length > 1 ? plain : perSecond(own.unit);
+  const [first, ...others] = found.map(({ name }) => {
+    if (calls.some((call) => observations.includes(call))) return { unit: unitOfName(name), isRate: false };
+    const own = meaningOfName(name);
+    return calls.length === 0 ? own : own.isRate || calls.length !== found.length ? plain : perSecond(own.unit);
+  });
+  return others.every((other) => isSame(first, other) && first.unit !== "time") ? first : plain;
 }
 
 /**

@@ -1,0 +1,39 @@
+import { changesPanel } from "../changes/panel.js";
+import { h } from "../frame/elements.js";
+
+/**
+ * *What changed?* for a fixed range: its button, or its answer.
+ * @param {(isOpen: boolean) => void} change Writes it into the address.
+ */
+export function changesView(change) {
+  const panel = changesPanel();
+  const open = h("button.plain", { type: "button", hidden: true, click: () => toggle(true) }, "What changed?");
+  const close = h("button.plain", { type: "button", click: () => toggle(false) }, "Close");
+  panel.element.prepend(h("div.actions", {}, close));
+  // The panel hides itself when somebody cancels it.
+  panel.element.addEventListener("click", ({ target }) => target !== close && panel.element.hidden && toggle(false));
+  /** @type {HTMLElement | undefined} The button that takes the focus from the one that was pressed. */
+  let successor;
+
+  /** @param {boolean} isOpen */
+  function toggle(isOpen) {
+    successor = isOpen ? close : open;
+    change(isOpen);
+  }
+
+  return {
+    element: h("div", {}, open, panel.element),
+    hide: panel.hide,
+    /**
+     * @param {import("./state.js").State} state
+     * @param {string} query
+     */
+    update({ range, start, end, hasChanges }, query) {
+      open.hidden = range !== "" || hasChanges;
+      if (hasChanges) panel.show({ query, start, end });
+      else panel.hide();
+      successor?.focus();
+      successor = undefined;
+    },
+  };
+}
