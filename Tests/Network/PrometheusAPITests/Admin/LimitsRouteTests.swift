@@ -1,5 +1,6 @@
 import ClusterInterface
 import HTTPTypes
+import Limits
 import MetricsModel
 import Testing
 

@@ -1,6 +1,6 @@
 import { grouped } from "../promql/grouped.js";
 import { selectorText } from "../promql/selector.js";
-import { suggestedQuery, typeOf } from "../promql/suggested.js";
+import { metadataOf, suggestedQuery, typeOf } from "../promql/suggested.js";
 
 /**
  * A metric with all names that its series have.
@@ -26,10 +26,7 @@ export function families(names, metadata) {
   return grouped(names).flatMap(({ name, members }) => {
     const base = isSummary(name) ? name : name.replace(/_(sum|count)$/, "");
     if (isSummary(base)) return name === `${base}_count` ? summary(base, all.has(base), known(base)?.help) : [];
-    // OpenMetrics names the metadata of counters and infos without their suffix.
-    const [, stem = "", suffix] = name.match(/(.+)_(total|info)$/) ?? [];
-    const ofStem = known(stem)?.type === (suffix === "total" ? "counter" : "info") ? known(stem) : undefined;
-    const own = known(name) ?? known(members[0]) ?? ofStem;
+    const own = metadataOf(name, metadata) ?? known(members[0]);
     const type = members.length > 1 ? "histogram" : typeOf(name, own);
     return { name, members, type, help: own?.help ?? "", query: suggestedQuery(members[0], type) };
   });
