@@ -60,11 +60,14 @@ def night(folder):
         engram.hour = hour = (now // 3600 - 11) * 3600
         times = range(now - 7200, now + 1, 60)
         parts = [
-            series({"__name__": "errors_ratio", "workload": name}, [(at, share * (at > now - 1800)) for at in times])
+            series(
+                {"__name__": "errors_ratio", "workload": name},
+                [(at, share if at > now - 1200 else 0.002) for at in times],
+            )
             for name, share in SHARES.items()
         ]
         for name, share in SHARES.items():
-            recorded = [(at, share * (at > now - 1800)) for at in times[:-5]]
+            recorded = [(at, share if at > now - 1200 else 0.002) for at in times[:-5]]
             parts.append(series({"__name__": "workload:errors:ratio", "workload": name}, recorded))
         # Hot for 30 minutes, for 3 minutes after a short pause, and later for only 5 minutes.
         hot = [*range(30), *range(33, 36), *range(120, 125)]
@@ -174,6 +177,29 @@ def test_an_alert_has_a_page_with_its_line_and_what_is_behind_it(night, open_pag
     sources.first.click()
     expect(page.locator("h1")).to_have_text("workload:errors:ratio")
     expect(page.get_by_role("region", name="History")).to_be_hidden()
+
+
+def test_a_drag_over_the_graph_of_an_alert_says_what_changed(night, open_page):
+    page = alert_page(night, open_page, "ratings")
+    page.get_by_role("button", name="3 h").click()
+    page.get_by_text("Drag over a bump").wait_for()
+    box = page.get_by_role("img", name="Graph").bounding_box()
+    page.mouse.move(box["x"] + 0.7 * box["width"], box["y"] + 100)
+    page.mouse.down()
+    page.mouse.move(box["x"] + 0.98 * box["width"], box["y"] + 100, steps=3)
+    page.mouse.up()
+    expect(page.locator(".changes .answer")).to_contain_text("ratings")
+    dragged = parameters(page)["changed"]
+    page.get_by_role("button", name="Zoom in").click()
+    assert "{start},{end}".format(**parameters(page)) == dragged
+    expect(page.locator(".changes")).to_be_hidden()
+
+
+def test_an_alert_of_a_mesh_leads_to_its_workload(night, open_page):
+    labels = json.dumps({"destination_workload": "ratings", "destination_workload_namespace": "shop"})
+    page = open_page(night.base + "/ui/alerts", {"rule": "RequestsFail", "labels": labels})
+    page.get_by_role("link", name="traces of ratings").click()
+    assert "/ui/services#" in page.url and parameters(page) == {"workload": "ratings", "namespace": "shop"}
 
 
 def test_an_alert_that_has_ended_has_its_history(night, open_page):

@@ -65,7 +65,7 @@ export function ruleDetails() {
       renew(title, row.name);
       fill(state, stateLine(choice));
       renew(about, description(choice));
-      renew(alerts, labels ? wayToRule(choice) : alertLinks(choice));
+      renew(alerts, labels ? waysOn(choice) : alertLinks(choice));
       renew(definition, definitionOf(row));
       fill(evaluation, lastEvaluation(row));
       renew(sources, sourceList(sourcesOf(query, rows)));
@@ -73,7 +73,7 @@ export function ruleDetails() {
       for (const part of ofAlerts) part.hidden = !isAlerting;
       if (!isAlerting) return [history, past].forEach((part) => part.stop());
       const { annotations } = alert ?? (labels ? undefined : choice.alerts[0]) ?? rule;
-      book.show(annotations?.runbook_url ?? annotations?.runbook ?? "");
+      book.show(prose(annotations?.runbook_url), prose(annotations?.runbook));
       const sentences = deliveryOf(choice, own, facts.takesWrites, clock, Date.now() / 1000);
       renew(delivery, sentences.map(({ text, isBad }) => h(isBad ? "p.red" : "p", {}, text)));
       history.show(choice);
@@ -113,7 +113,7 @@ function stateLine({ rule, labels, alert, alerts }) {
  * @param {Choice} choice
  */
 function description({ rule: { rule, group }, labels, alert }) {
-  const { summary, runbook_url: _, ...others } = alert?.annotations ?? {};
+  const { summary, runbook_url: _, runbook: __, ...others } = alert?.annotations ?? {};
   const pairs = Object.entries(labels ?? rule.labels ?? {}).map(([name, value]) => `${name}=${value}`);
   return [
     rule.lastError && h("p.red", {}, `The rule cannot be evaluated: ${rule.lastError}`),
@@ -128,9 +128,16 @@ function description({ rule: { rule, group }, labels, alert }) {
 }
 
 /** @param {Choice} choice */
-function wayToRule({ rule, alerts }) {
+function waysOn({ rule, alerts, labels = {} }) {
   const text = alerts.length > 1 ? `All ${count(alerts.length)} alerts of this rule` : "The page of the rule";
-  return h("p", {}, h("a", { href: addressOf("alerts", ruleParameters(rule)) }, text));
+  const { destination_workload: workload, destination_workload_namespace: namespace } = labels;
+  return h(
+    "p.tools",
+    {},
+    namespace && workload && workload !== "unknown" &&
+      h("a", { href: addressOf("services", { workload, namespace }) }, `Callers, codes and traces of ${workload}`),
+    h("a", { href: addressOf("alerts", ruleParameters(rule)) }, text),
+  );
 }
 
 /** @param {Choice} choice */
@@ -161,7 +168,9 @@ function definitionOf({ query, pendingSeconds, rule: { keepFiringFor } }) {
 function lastEvaluation({ group, rule }) {
   const time = Date.parse(rule.lastEvaluation) / 1000;
   const took = number(rule.evaluationTime, "seconds", 2);
-  const text = time > 0 ? `evaluated ${ago(Date.now() / 1000 - time)} in ${took}` : "not evaluated yet";
+  const text = time > 0
+    ? `evaluated ${ago(Date.now() / 1000 - time).replace("now", "just now")} in ${took}`
+    : "not evaluated yet";
   return h("p.grey", {}, `Group ${group.name}, ${text}.`);
 }
 

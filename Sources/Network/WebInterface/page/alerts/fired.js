@@ -15,7 +15,7 @@ export const mostAlerts = 50;
  * @param {boolean} [isJoined] Whether the alerts of a rule become one lane.
  * @returns {Promise<{lanes: import("./spans.js").Lane[], isCut: boolean}>}
  */
-export async function fired({ rule, labels }, span, step, signal, isJoined) {
+export async function fired({ rule, labels, alerts }, span, step, signal, isJoined) {
   const wanted = { ...(labels ?? fixedLabels(rule.rule)), alertname: rule.name, alertstate: "firing" };
   const selector = selectorText(
     "ALERTS",
@@ -37,5 +37,11 @@ export async function fired({ rule, labels }, span, step, signal, isJoined) {
       spans: extend([], values.map(([time]) => time), step)
         .map((run) => ({ start: run.start - step, end: Math.min(run.end, span.end) })),
     }));
+  // The beginning of an alert that fires now is known exactly.
+  for (const { labels, spans } of lanes) {
+    const alert = alerts.find((row) => row.state === "firing" && isSame(row.labels, labels));
+    const [begun, last] = [alert ? alert.since + alert.pendingSeconds : 0, spans[spans.length - 1]];
+    if (last.start < begun && begun <= Math.min(last.start + step, last.end)) last.start = begun;
+  }
   return { lanes, isCut: result.length > mostAlerts };
 }

@@ -1,3 +1,4 @@
+import { changesPanel } from "../changes/panel.js";
 import { createChart } from "../chart/chart.js";
 import { stepFor } from "../chart/scale.js";
 import { data } from "../data/client.js";
@@ -32,7 +33,17 @@ export const between = (start, end) => ({ range: "", start: String(Math.floor(st
  * @param {(range: Record<string, string>) => void} change
  */
 export function ruleGraph(change) {
-  const chart = createChart({ zoom: (start, end) => change(between(start, end)) }, "alert-graph");
+  const chart = createChart({ zoom: select }, "alert-graph");
+  const changes = changesPanel();
+  /** The times of the graph, and those that somebody has dragged over. */
+  let [drawn, dragged] = [{ start: 0, end: 0 }, { start: 0, end: 0 }];
+  const zoom = () => change({ ...between(dragged.start, dragged.end), changed: "" });
+  changes.element.prepend(h(
+    "div.actions",
+    {},
+    h("button.plain", { type: "button", click: zoom }, "Zoom in"),
+    h("button.plain", { type: "button", click: () => change({ changed: "" }) }, "Close"),
+  ));
   const colours = colourKeeper();
   const buttons = ranges.map((range) => {
     return h(
@@ -51,8 +62,19 @@ export function ruleGraph(change) {
     h("div.tools", {}, choices, fixed, link),
     chart.element,
     note,
+    changes.element,
   );
   const work = latest();
+
+  /**
+   * A part of the graph is explained; a wider range, as the key for zooming out asks for, is shown.
+   * @param {number} start
+   * @param {number} end
+   */
+  function select(start, end) {
+    const isWider = end - start > drawn.end - drawn.start;
+    change(isWider ? between(start, end) : { changed: [start, end].map(Math.round).join() });
+  }
 
   /**
    * @param {Choice} choice
@@ -83,11 +105,13 @@ export function ruleGraph(change) {
       labels && front === undefined && "No line has the labels of the alert in this time range.",
       threshold !== undefined && `Dashed: the threshold, ${measure(threshold, meaning)}.`,
       shaded.length > 0 && "Shaded: when it fired.",
+      "Drag over a bump to see what changed.",
       isPart && "The rule has further conditions.",
       past && limit === undefined && "This is the whole expression: a line is there only while it is true.",
     ];
     fill(note, [...sentences, ...frame.warnings].filter(Boolean).join(" "));
     if (frame.labels.length === 0) return;
+    drawn = shown;
     chart.draw({ frame, ...meaning, isLog: false, threshold, front, shaded, name, colour: colours(frame, query) });
   }
 
@@ -112,6 +136,10 @@ export function ruleGraph(change) {
       const shown = span(state, now);
       fill(fixed, `${clock(shown.start)} – ${clock(shown.end)}`);
       link.href = addressOf("explore", writeState({ ...state, queries: [watched(choice).query] }));
+      const [start, end] = (parameters.get("changed") ?? "").split(",").map(Number);
+      dragged = { start, end };
+      if (0 < start && start < end && end < 2 * now) changes.show({ query: watched(choice).query, start, end });
+      else changes.hide();
       const subject = [choice.rule.name, choice.rule.query, choice.labels, state.range, state.start, state.end];
       work.run(subject, state.range ? Math.max(25, seconds(state.range) / 500) : Infinity, (signal, isNew) => {
         chart.element.classList.toggle("waiting", isNew);
@@ -124,7 +152,10 @@ export function ruleGraph(change) {
         fill(note, h("span.red", {}, `The graph cannot be drawn: ${message}`));
       });
     },
-    stop: work.stop,
+    stop() {
+      work.stop();
+      changes.hide();
+    },
   };
 }
 

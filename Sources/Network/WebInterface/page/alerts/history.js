@@ -22,7 +22,7 @@ export function firingHistory() {
     const whole = { start: end - month, end };
     const { lanes, isCut } = await fired(choice, whole, step, signal);
     if (signal.aborted) return;
-    const rounding = ` Times are rounded outward to ${spokenDuration(step)}.`;
+    const rounding = ` Past times are rounded outward to ${spokenDuration(step)}.`;
     renew(
       element,
       lanes.length === 0

@@ -1,4 +1,4 @@
-import { fill, h } from "../frame/elements.js";
+import { fill, h, renew } from "../frame/elements.js";
 import { latest } from "./latest.js";
 import { sectionOf } from "./markdown.js";
 
@@ -16,7 +16,7 @@ export function linked(text, label = text) {
 
 /** What to do about an alert: a link, or the text of our own runbook. */
 export function runbook() {
-  const body = h("div.prose");
+  const [own, body] = [h("div.prose"), h("div.prose")];
   const work = latest();
 
   /**
@@ -25,7 +25,7 @@ export function runbook() {
    */
   async function load(address, signal) {
     const anchor = address.match(/^docs\/alerts\.md#(.+)$/)?.[1];
-    fill(body, address ? h("p", {}, linked(address)) : h("p.grey", {}, "The rule has no annotation runbook_url."));
+    fill(body, address && h("p", {}, linked(address)));
     if (!anchor) return;
     const response = await fetch(new URL("runbook.md", script.src), { signal });
     if (!response.ok) throw new Error(`status ${response.status}`);
@@ -43,10 +43,17 @@ export function runbook() {
   }
 
   return {
-    element: h("section", { "aria-label": "Runbook" }, h("h2", {}, "Runbook"), body),
-    /** @param {string} address */
-    show(address) {
-      work.run(address, Infinity, (signal) => load(address.trim(), signal), (message) => {
+    element: h("section", { "aria-label": "Runbook" }, h("h2", {}, "Runbook"), own, body),
+    /**
+     * @param {string} address The annotation `runbook_url`.
+     * @param {string} text The annotation `runbook`.
+     */
+    show(address, text) {
+      renew(
+        own,
+        text ? h("p", {}, linked(text)) : !address && h("p.grey", {}, "The rule has no annotation runbook_url."),
+      );
+      work.run(address, Infinity, (signal) => load(address, signal), (message) => {
         body.append(h("p.red", {}, `The runbook cannot be shown: ${message}.`));
       });
     },

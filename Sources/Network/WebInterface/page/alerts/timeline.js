@@ -26,7 +26,8 @@ export function howOften(lanes) {
 }
 
 /** @param {number} seconds */
-const length = (seconds) => spokenDuration(Math.max(1, Math.round(seconds / 60)) * 60);
+const length = (seconds) =>
+  spokenDuration(seconds < 60 ? Math.max(1, Math.round(seconds)) : Math.round(seconds / 60) * 60);
 
 /**
  * A bar for each alert with the times at which it fired, and the newest of them as links.

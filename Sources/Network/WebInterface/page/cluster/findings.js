@@ -66,7 +66,7 @@ function ofServer(seen, brokenRules, now, clock) {
   const own = (seen.own ?? []).filter(({ name, value }) => name !== "engram_rules_failing" || value > brokenRules);
   const hasStore = own.find(({ name }) => name === "engram_store_up")?.value !== 0;
   const state = stateOf({ members, compaction, readiness, hasStore, troubles: troubles(own, clock, now) });
-  const mild = [...state.mild, ...warnings(own, clock, now)];
+  const mild = [...state.mild, ...warnings(own, clock, now), ...failures];
   // The metrics of the process say the same, with the address of the receiver.
   const isSaid = undelivered(own, clock).length + dropped(own, clock, now).length > 0;
   /** @type {(page: Finding["page"]) => (text: string) => Finding} */

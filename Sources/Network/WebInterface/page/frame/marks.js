@@ -17,5 +17,5 @@ export function mark(link, page, { findings, firing }) {
   // Screen readers say the title.
   link.title = visible(worst.text);
   const className = worst.rank < ranks.warning ? "mark grave" : "mark";
-  link.append(h("b", { className }, page === "alerts" && firing > 0 && count(firing)));
+  link.append(h("b", { className }, page === "alerts" && firing > 0 && ` ${count(firing)}`));
 }
