@@ -40,7 +40,9 @@ def test_the_link_of_an_alert_opens_it_without_any_setting(folder, open_page):
         assert link.startswith(engram.base + "/")
         open_page(link).get_by_role("heading", name="AlwaysFires").wait_for()
         # No rule has this expression.
-        open_page(engram.base + "/graph?g0.expr=vector(7)&g0.tab=1").wait_for_url("**/ui/explore#*")
+        page = open_page(engram.base + "/graph?g0.expr=vector(7007)&g0.tab=1")
+        page.locator("main td", has_text="007").wait_for()
+        assert "/ui/explore#" in page.url
     finally:
         engram.stop()
         hook.shutdown()
