@@ -139,14 +139,14 @@ test("what is wrong comes worst first, and each thing once", () => {
   const broken = { type: "recording", name: "r", health: "err", lastError: "no" };
   const rules = [rule("Slow", "warning", ["a"]), rule("Down", "critical", ["a", "b"]), broken];
   const seen = {
-    groups: [{ rules, deliveryError: "an Alertmanager is away" }],
+    groups: [{ rules, deliveryError: "an Alertmanager is away since 1970-01-01T00:01:00.500Z" }],
     refusals: [9990, 9900, 100].map((lastTime) => ({ reason: "label_value_too_long", lastTime })),
     own: [sample("rules_failing", 1), sample("rules_refused_files", 1)],
     members: [{ instance: "one", state: "LEAVING", zone: "", heartbeat_age_ms: 0 }],
     silentJobs: ["node"],
   };
   assert.deepEqual(findings(seen, 10_000, String).map(({ page, text }) => `${page}: ${text}`), [
-    "alerts: This tenant: an Alertmanager is away.",
+    "alerts: This tenant: an Alertmanager is away since 60.5.",
     "alerts: Down fires 2 times, among them: a fails",
     "alerts: The rule r cannot be evaluated: no",
     "tenants: Data of 2 series was refused 10 s ago: label value too long.",

@@ -57,7 +57,7 @@ def test_pages_about_all_tenants_ask_for_none(folder, open_page):
         assert send(engram.base, [series({"__name__": "up"}, [(time.time(), 1.0)])], {"X-Scope-OrgID": "red"}) == 204
         page = open_page(engram.base + "/live")
         # The number of alerts in the header is that of a tenant.
-        with page.expect_response("**/api/v1/rules") as alerts:
+        with page.expect_response(lambda answer: "/api/v1/rules" in answer.url) as alerts:
             page.goto(engram.base + "/ui/cluster")
         assert alerts.value.status == 401
         page.get_by_text("All is well").wait_for()

@@ -1,4 +1,4 @@
-import { dropped, receiver, undelivered } from "../cluster/troubles.js";
+import { deliveryErrors, dropped, receiver, undelivered } from "../cluster/troubles.js";
 import { count } from "../text/numbers.js";
 
 /**
@@ -12,12 +12,11 @@ import { count } from "../text/numbers.js";
  */
 export function deliveryOf({ rule, labels, alert, alerts }, own, isAlone, clock, now) {
   const process = isAlone ? "this server" : "this querier";
-  const { deliveryError } = rule.group;
   const samples = own ?? [];
   const receivers = samples.filter(({ name }) => name === "engram_rules_alerts_sent_total");
   const isFiring = (labels ? [alert] : alerts).some((row) => row?.state === "firing");
   const bad = [
-    deliveryError && `This tenant: ${deliveryError}.`,
+    ...deliveryErrors([rule.group], clock),
     ...undelivered(samples, clock),
     ...dropped(samples, clock, now),
     own && receivers.length === 0 &&

@@ -70,7 +70,7 @@ export function alertsPage() {
     const metrics = ownMetrics(signal, true).catch(() => undefined);
     try {
       const { groups } = await data("rules", {}, { signal });
-      [rows, errors, problem] = [flattened(groups), deliveryErrors(groups), ""];
+      [rows, errors, problem] = [flattened(groups), deliveryErrors(groups, clock), ""];
     } catch (error) {
       if (!(error instanceof ServerError)) throw error;
       [rows, errors, problem] = [[], [], error.status === 404 ? "" : error.message];

@@ -73,7 +73,7 @@ function ofServer(seen, brokenRules, now, clock) {
   const on = (page) => (text) => ({ text, page, rank: mild.includes(text) ? ranks.warning : ranks.server });
   return [
     ...[...state.problems, ...failures].map(on("cluster")),
-    ...(isSaid ? [] : deliveryErrors(groups)).map(on("alerts")),
+    ...(isSaid ? [] : deliveryErrors(groups, clock)).map(on("alerts")),
   ];
 }
 

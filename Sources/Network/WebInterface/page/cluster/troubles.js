@@ -38,10 +38,12 @@ export function dropped(samples, clock, now) {
 /**
  * A sentence for each reason for which alerts of the tenant do not reach a receiver, whichever querier sends them.
  * @param {{deliveryError?: string}[]} groups
+ * @param {Clock} clock
  */
-export function deliveryErrors(groups) {
+export function deliveryErrors(groups, clock) {
   const errors = new Set(groups.flatMap(({ deliveryError }) => deliveryError ? [deliveryError] : []));
-  return [...errors].map((error) => `This tenant: ${error}.`);
+  const time = /\d{4}-\d\d-\d\dT[\d:.]+Z/;
+  return [...errors].map((error) => `This tenant: ${error.replace(time, (text) => clock(Date.parse(text) / 1000))}.`);
 }
 
 /** @param {Record<string, string>} labels */

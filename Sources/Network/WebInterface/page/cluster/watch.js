@@ -1,4 +1,4 @@
-import { api, ask, headers, ServerError } from "../data/client.js";
+import { ask, data, headers, ServerError } from "../data/client.js";
 import { ownMetrics } from "../data/exposition.js";
 import { refreshed } from "../frame/refreshed.js";
 import { zone } from "../frame/settings.js";
@@ -75,24 +75,41 @@ async function look(signal) {
       else failures.push(`Not examined: ${name}. ${error.message}`);
     });
   const wantsSenders = [...listeners.values()].includes(true);
-  const [rules, refusals, own, ring, compaction, silent, readiness] = await Promise.all([
-    part("rules and alerts", () => ask(`${api}rules`, {}, options)),
+  const [groups = [], refusals, own, ring, compaction, silent, readiness] = await Promise.all([
+    part("rules and alerts", () => notableRules(options)),
     part("refused samples", () => ask("api/v1/discarded", {}, options)),
     part("this process", () => ownMetrics(signal, true)),
     part("the ingesters", () => ask("ingester/ring", {}, options)),
     part("compaction", () => ask("compactor/status", {}, options)),
-    wantsSenders && part("senders", () => ask(`${api}query`, { query: silence }, options)),
+    wantsSenders && part("senders", () => data("query", { query: silence }, options)),
     ask("ready", {}, { ...options, isText: true }).then(() => "", (error) => error.status === 503 ? error.message : ""),
   ]);
   if (signal.aborted) return;
-  /** @type {{rules: any[]}[]} */
-  const groups = rules?.data.groups ?? [];
-  const silentJobs = silent?.data?.result.flatMap((/** @type {any} */ { metric }) => metric.job ?? []).sort();
+  const silentJobs = silent?.result?.flatMap((/** @type {any} */ { metric }) => metric.job ?? []).sort();
   const seen = { groups, refusals: refusals?.data, own, members: ring?.members, compaction, readiness, silentJobs };
   const now = Date.now() / 1000;
-  const alerts = groups.flatMap((group) => group.rules).flatMap((rule) => rule.alerts ?? []);
+  const alerts = /** @type {{rules: any[]}[]} */ (groups).flatMap(({ rules }) => rules).flatMap((rule) =>
+    rule.alerts ?? []
+  );
   tell({
     findings: findings({ ...seen, failures: failures.sort() }, now, (time) => clockText(time, now, zone())),
     firing: alerts.filter(({ state }) => state === "firing").length,
   });
+}
+
+/**
+ * The groups with only those rules that fire or are broken; all of a tenant can be megabytes.
+ * @param {Parameters<typeof data>[2]} options
+ */
+async function notableRules(options) {
+  /** @type {{groups: {rules: any[]}[]}[]} */
+  const [firing, broken] = await Promise.all([
+    data("rules", { type: "alert", state: "firing" }, options),
+    data("rules", { health: "err" }, options),
+  ]);
+  const others = broken.groups.map((group) => ({
+    ...group,
+    rules: group.rules.filter(({ state }) => state !== "firing"),
+  }));
+  return [...firing.groups, ...others];
 }
