@@ -9,6 +9,7 @@ import urllib.parse
 import goals
 import mesh
 import pytest
+import traffic
 from playwright.sync_api import sync_playwright
 from servers import Engram, trace_server
 
@@ -51,6 +52,19 @@ def engram(fresh):
     fresh.end = int(time.time())
     mesh.write(fresh.base, fresh.end)
     return fresh
+
+
+@pytest.fixture(scope="session")
+def meshes(folder, traces):
+    """A server with a tenant for each mesh; `incident` has a failure that goes on."""
+    link = f"http://127.0.0.1:{traces.server_port}/trace/{{trace_id}}"
+    engram = Engram(folder / "services", "--auth-mode", "header", "--ui-trace-link", link)
+    engram.end = int(time.time())
+    last_week = [traffic.Flow("reviews", "ratings-v2", 7, milliseconds=8, more={"pod": "last-week"})]
+    traffic.write(engram.base, last_week, engram.end - traffic.WEEK + 1800, "incident", 5400, 60)
+    traffic.write(engram.base, traffic.INCIDENT, engram.end, "incident", 3600)
+    yield engram
+    engram.stop()
 
 
 @pytest.fixture

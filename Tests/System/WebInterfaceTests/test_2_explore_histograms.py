@@ -7,13 +7,14 @@ from test_2_explore import POINTS_CENTRE, drawn
 BUCKETS = "sum by (le) (rate(istio_request_duration_milliseconds_bucket[5m]))"
 
 
-def native(name, end):
-    """A native histogram with as many observations in (1, 2] as in (2, 4]."""
-    text = labels({"__name__": name})
-    for count, time in enumerate(range(end - 900, end + 1, 30), 1):
+def native(name, end, more=None, seconds=900, slow=0):
+    """A native histogram with as many observations in (1, 2] as in (2, 4], which gains in the last `slow` seconds."""
+    text = labels({"__name__": name, **(more or {})})
+    for count, time in enumerate(range(end - seconds, end + 1, 30), 1):
+        extra = max(0, time - end + slow)
         span = field(11, varint(1 << 3) + varint(2) + varint(2 << 3) + varint(2))
-        deltas = field(12, varint(2 * count) + varint(0))
-        sample = varint(1 << 3) + varint(2 * count) + double(3, 4.5 * count) + span + deltas
+        deltas = field(12, varint(2 * count) + varint(2 * extra))
+        sample = varint(1 << 3) + varint(2 * count + extra) + double(3, 4.5 * count) + span + deltas
         text += field(4, sample + varint(15 << 3) + varint(time * 1000))
     return field(1, text)
 

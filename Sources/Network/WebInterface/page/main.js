@@ -82,7 +82,7 @@ async function show() {
 async function showServicesLink() {
   const own = services ??= (async () => {
     const end = Date.now() / 1000;
-    return (await findSources({ start: end - 86_400, end }).catch(() => [])).length > 0;
+    return (await findSources({ start: end - 86_400, end }, { isOptional: true }).catch(() => [])).length > 0;
   })();
   const hasServices = await own;
   // The first metrics may still come.

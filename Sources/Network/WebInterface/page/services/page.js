@@ -87,6 +87,7 @@ export function servicesPage() {
       scrollTo(0, 0);
     }
     element.classList.remove("stale");
+    fill(footnote, explained(current.view, state));
     part.show({ ...current.view, state });
   }
 
@@ -133,7 +134,6 @@ export function servicesPage() {
       if (current !== own) return;
       fill(kinds, found?.sources.map(({ id, title }) => h("option", { value: id }, title)));
       kinds.hidden = (found?.sources.length ?? 0) < 2;
-      fill(footnote, found && explained(found, back));
       if (!found) return showNothing();
       kinds.value = found.reader.source.id;
       /** @type {ReturnType<View["earlier"]> | undefined} */
@@ -152,6 +152,7 @@ export function servicesPage() {
     element.classList.remove("stale");
     fill(heading, h("h1.sentence", {}, "No metrics of requests in this time range."));
     fill(tools);
+    fill(footnote);
     fill(body, h("p", {}, "This page needs the metrics of Istio, or span metrics or HTTP metrics of OpenTelemetry."));
   }
 
@@ -186,7 +187,7 @@ const keyOf = ({ time, source, party, isMap }) => JSON.stringify([time, source, 
  * @param {Parameters<typeof readerOf>[2]} options
  */
 async function read(times, wanted, options) {
-  const sources = await findSources({ start: times.start - shortestWindow, end: times.end }, options.signal);
+  const sources = await findSources({ start: times.start - shortestWindow, end: times.end }, options);
   if (sources.length === 0) return undefined;
   const reader = readerOf(sources.find(({ id }) => id === wanted) ?? sources[0], times, options);
   return { sources, reader, mesh: await reader.mesh() };
@@ -195,13 +196,15 @@ async function read(times, wanted, options) {
 /**
  * Says what the numbers are.
  * @param {Pick<View, "reader" | "mesh">} view
- * @param {number} back Seconds to the time to compare with.
+ * @param {State} state
  */
-function explained({ reader: { source, seconds, span }, mesh }, back) {
+function explained({ reader: { source, seconds, span }, mesh }, { time, isMap }) {
+  const back = isMap ? 0 : parseDuration(time.before) ?? 0;
+  const distance = back === 7 * 86_400 ? "a week" : spokenDuration(back);
   const isOneSided = mesh.calls.length > 0 && mesh.calls.every(({ labels }) => labels.reporter === "destination");
   return [
     `Numbers are of the ${spokenDuration(seconds)} up to ${clockText(span.end, Date.now() / 1000, zone())}`,
-    back > 0 ? `; grey numbers below them are from ${spokenDuration(back)} earlier, where there are any. ` : ". ",
+    back > 0 ? `; grey numbers below them are from ${distance} earlier, if there are any. ` : ". ",
     "Each request counts once, and client errors count as successes. ",
     isOneSided && "These are the requests seen by receivers: those that never arrived are missing. ",
     source.note,

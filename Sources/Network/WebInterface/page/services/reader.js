@@ -43,7 +43,8 @@ export function readerOf(source, span, options) {
    */
   async function frame(query, grid) {
     const answer = await queryRange(query, grid, options.signal);
-    for (const warning of answer.warnings) options.warnings.add(warning);
+    // Infos are for the author of a query.
+    for (const warning of answer.warnings) if (!warning.startsWith("PromQL info")) options.warnings.add(warning);
     return answer;
   }
 

@@ -37,7 +37,7 @@ export function shareText(share) {
   if (!Number.isFinite(share)) return "–";
   if (share > 0.9999 && share < 1 - 1e-12) return "> 99.99 %";
   if (share < 0.0001 && share > 1e-12) return "< 0.01 %";
-  return number(Math.abs(share) < 1e-12 ? 0 : share, "ratio", share > 0.99 ? 4 : 3);
+  return share <= 1e-12 ? "0 %" : number(share, "ratio", share > 0.99 ? 4 : 3);
 }
 
 /**

@@ -8,8 +8,8 @@ import { explanation, shareText, volumeText } from "../words.js";
 /** @typedef {{x: number, y: number}} Point */
 
 /** Pixels of a box, and from one box to the next. */
-const size = { width: 164, height: 46 };
-const pitch = { x: 256, y: 68 };
+const size = { width: 176, height: 46 };
+const pitch = { x: 264, y: 68 };
 const margin = { x: 48, y: 20 };
 const longestName = 21;
 
@@ -94,7 +94,7 @@ function face({ name, note, traffic, kind, members, own }, { x, y }) {
     svg("title", {}, title.filter(Boolean).join(" · ")),
     svg("rect", { x, y: y - size.height / 2, ...size, rx: 8 }),
     svg("text", { x: x + 10, y: y - 3 }, short(name, longestName - (own ? 2 : 0))),
-    svg("text", { x: x + 10, y: y + 14, class: "note" }, short(note, 27 - number.length - (number ? 2 : 0))),
+    svg("text", { x: x + 10, y: y + 14, class: "note" }, short(note, 28 - number.length - (number ? 2 : 0))),
     svg("text", { x: x + size.width - 10, y: y + 14, class: "note amount" }, number),
     own && svg("text", { x: x + size.width - 8, y: y - 3, class: `amount self ${healthOf(own)}` }, "↻"),
   ];

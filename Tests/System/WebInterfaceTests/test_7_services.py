@@ -1,0 +1,326 @@
+"""Services: each request counts once, and the cause of a failure is near."""
+
+import json
+import re
+import time
+import urllib.parse
+
+import mesh
+import pytest
+import traffic
+from remote_write import send, series
+from servers import Engram
+from test_2_explore import drawn
+from test_2_explore_histograms import native
+from test_3_pages_usage import assert_is_for_everybody
+from traffic import FAILED, SLOW, WEEK, Flow
+
+
+def loaded(page):
+    page.locator(".services:not([aria-busy]):not(.stale) h1").wait_for()
+    assert page.locator(".services > .message").is_hidden(), page.locator(".services > .message").inner_text()
+    return page
+
+
+def opened(open_page, meshes, tenant, now=None, width=1280, **parameters):
+    """Services at the time of the last samples, so that a slow machine sees the same numbers."""
+    now = now or meshes.end
+    return loaded(
+        open_page(meshes.base + "/ui/services", {"tenant": tenant, "start": now - 300, "end": now, **parameters}, width)
+    )
+
+
+def table(page, name, columns=("requests", "success")):
+    """The name and some numbers of each row."""
+    rows = page.get_by_role("table", name=name, exact=True).locator("tbody tr").all()
+    return [
+        (
+            row.locator("th").inner_text().split("\n")[0],
+            *(row.locator(f".{one}").inner_text().split("\n")[0] for one in columns),
+        )
+        for row in rows
+    ]
+
+
+def grpc(status):
+    return {"grpc_response_status": status}
+
+
+def unlisted(name):
+    return {"destination_service_name": name}
+
+
+COUNTS = {
+    "both proxies report": ([Flow("web", "cart", 8)], [("cart", "8/s", "100 %")]),
+    "requests never arrive": (
+        [Flow("web", "cart", 8), Flow("web", "?cart.example", 2, "503", "UH", "S")],
+        [("cart.example", "2/s", "0 %"), ("cart", "8/s", "100 %")],
+    ),
+    "retries": ([Flow("web", "cart", 8), Flow("web", "cart", 3, "503", seen_by="D")], [("cart", "8/s", "100 %")]),
+    "a caller has no proxy": (
+        [Flow("web", "cart", 6), Flow("?", "cart", 2, "500", seen_by="D")],
+        [("cart", "8/s", "75 %")],
+    ),
+    "a waypoint": (
+        [Flow("batch", "cart", 2, "503", seen_by="W"), Flow("web", "cart", 6, seen_by="SW")],
+        [("cart", "8/s", "75 %")],
+    ),
+    "gRPC": (
+        [
+            Flow("web", "cart", 5, more=grpc("0")),
+            Flow("web", "cart", 2, more=grpc("13")),
+            Flow("web", "cart", 1, more=grpc("3")),
+        ],
+        [("cart", "8/s", "75 %")],
+    ),
+    "client errors and no response": (
+        [Flow("web", "cart", 6, "429"), Flow("web", "cart", 2, "0", "DC")],
+        [("cart", "8/s", "75 %")],
+    ),
+    "namesakes": (
+        [Flow("web", "cart", 3), Flow("web", "test/cart", 1, "500"), Flow("west/shop/web", "west/shop/cart", 5)],
+        [("cart", "1/s", "0 %"), ("cart", "5/s", "100 %"), ("cart", "3/s", "100 %")],
+    ),
+    "an unknown cluster": (
+        [Flow("web", "cart", 3), Flow("batch", "unknown/shop/cart", 5)],
+        [("cart", "8/s", "100 %")],
+    ),
+    "unlisted hosts": (
+        [
+            Flow("web", "?a.example", 1, seen_by="S", more=unlisted("PassthroughCluster")),
+            Flow("web", "?b.example", 2, seen_by="S", more=unlisted("PassthroughCluster")),
+            Flow("web", "?c.example", 4, "502", seen_by="S", more=unlisted("BlackHoleCluster")),
+        ],
+        [("BlackHoleCluster", "4/s", "0 %"), ("PassthroughCluster", "3/s", "100 %")],
+    ),
+    "TCP": ([Flow("web", "store", 512, metric="istio_tcp_sent_bytes_total")], [("store", "512 B/s", "–")]),
+    "no traffic": ([Flow("web", "cart", 0)], [("cart", "–", "–")]),
+}
+
+
+@pytest.mark.parametrize("case", COUNTS)
+def test_each_request_counts_once(meshes, open_page, case):
+    flows, expected = COUNTS[case]
+    tenant = case.replace(" ", "-")
+    traffic.write(meshes.base, flows, meshes.end, tenant)
+    page = opened(open_page, meshes, tenant)
+    assert [row for row in table(page, "Workload") if row[0] not in ("web", "batch")] == expected
+
+
+def test_the_query_behind_each_number_gives_that_number(meshes, open_page):
+    flows = [
+        Flow("web", "cart", 6, milliseconds=40),
+        Flow("web", "cart", 2, "500", milliseconds=40),
+        Flow("web", "cart", 9, "503", seen_by="D", milliseconds=4000, more={"destination_cluster": "west"}),
+        Flow("batch", "west/shop/cart", 1, milliseconds=400),
+    ]
+    traffic.write(meshes.base, flows, meshes.end, "queries")
+    page = opened(open_page, meshes, "queries")
+    row = page.locator("tbody tr", has_text="shop · east").first
+    shown = {name: row.locator(f".{name} a") for name in ("requests", "success", "p99")}
+    assert [link.inner_text() for link in shown.values()] == ["8/s", "75 %", "49.8 ms"]
+    for address, value in zip(
+        [link.get_attribute("href") for link in shown.values()], ["8/s", "75 %", "49.75 ms"], strict=True
+    ):
+        page.goto(f"{meshes.base}/ui/{address}")
+        drawn(page, "1 series")
+        page.locator(".legend .last", has_text=value).wait_for()
+    page = opened(open_page, meshes, "queries", workload="cart", namespace="shop", cluster="west")
+    assert table(page, "Caller") == [("batch", "1/s", "100 %")]
+
+
+def test_three_clicks_lead_from_the_first_page_to_the_cause_and_a_trace(meshes, open_page):
+    page = open_page(meshes.base + "/ui/start", {"tenant": "incident", "start": meshes.end - 300, "end": meshes.end})
+    assert loaded(page).locator("h1").inner_text().startswith("40 % of the requests to ratings-v2 fail.")
+    assert [row[0] for row in table(page, "Workload")] == ["ratings-v2", "reviews", "gateway", "ratings-v1", "store"]
+    page.locator("h1 a").click()
+    cause = "40 % of its requests fail with 503 UF (service unavailable: the connection to the destination failed)."
+    page.get_by_text(cause).wait_for()
+    with page.context.expect_page() as trace:
+        page.get_by_role("row", name="Failed").get_by_role("link").click()
+    trace.value.wait_for_url(f"**/trace/{FAILED}")
+
+
+def test_a_row_has_small_graphs_and_the_numbers_of_a_week_before(meshes, open_page):
+    row = opened(open_page, meshes, "incident").locator("tbody tr").first
+    assert row.locator("td small").all_inner_texts() == [
+        f"earlier\n{text}" for text in ("7/s", "100 %", "0 %", "7.5 ms", "9.95 ms")
+    ]
+    assert (
+        all("L" in path.get_attribute("d") for path in row.locator("path").all()) and row.locator("path").count() == 3
+    )
+    assert table(opened(open_page, meshes, "incident", meshes.end - WEEK), "Workload")[0] == (
+        "ratings-v2",
+        "7/s",
+        "100 %",
+    )
+    page = opened(open_page, meshes, "incident", meshes.end - 86_400)
+    assert "No " in page.locator("h1").inner_text() and page.locator("tbody tr").count() == 0
+
+
+def test_the_table_is_sorted_and_searched_in_the_address(meshes, open_page):
+    page = opened(open_page, meshes, "incident")
+    page.get_by_role("button", name="p50").click()
+    page.get_by_label("Find a workload").press_sequentially("SHOP rat")
+    page.reload()
+    assert table(loaded(page), "Workload", ["p50"]) == [("ratings-v2", "1.25 s"), ("ratings-v1", "7.5 ms")]
+
+
+def test_the_page_of_a_workload_has_its_neighbours_versions_and_searches(meshes, open_page):
+    page = opened(open_page, meshes, "incident", workload="reviews", namespace="shop")
+    assert "40 % of its calls to ratings-v2 fail with 503 UF" in page.locator(".workload-heading").inner_text()
+    assert table(page, "Caller") == [("gateway", "41/s", "97.6 %")]
+    assert table(page, "Callee") == [("ratings-v2", "10/s", "60 %"), ("ratings-v1", "30/s", "100 %")]
+    assert "No exemplars" in page.locator(".traces").inner_text()
+    address = urllib.parse.urlsplit(page.get_by_role("link", name="failed ↗").get_attribute("href"))
+    search = dict(urllib.parse.parse_qsl(address.query))
+    assert (address.path, search["service"], search["end"]) == ("/search", "reviews.shop", f"{meshes.end}000000")
+    assert json.loads(search["tags"]) == {"error": "true"}
+    assert "minDuration=100ms" in page.get_by_role("link", name="slower than p99").get_attribute("href")
+    page.get_by_role("table", name="Callee").get_by_role("link", name="ratings-v2").click()
+    page.get_by_role("heading", name="ratings-v2").wait_for()
+    assert table(loaded(page), "Version", ["success", "p99"]) == [("v2", "60 %", "2.48 s"), ("v1", "100 %", "9.95 ms")]
+    assert SLOW in page.get_by_role("row", name="Slowest").first.get_by_role("link").get_attribute("href")
+    assert page.get_by_role("img", name="Heatmap").is_visible()
+    assert page.get_by_text("different buckets").is_hidden()
+    for address in [link.get_attribute("href") for link in page.get_by_role("link", name="Query of").all()]:
+        page.goto(f"{meshes.base}/ui/{address}")
+        page.locator(".result:not(.stale) .chart").first.wait_for()
+
+
+def test_a_workload_shows_its_alerts_and_the_failures_of_its_service(folder, open_page):
+    rules = folder / "mesh-rules" / "anonymous" / "mesh.yml"
+    rules.parent.mkdir(parents=True)
+    rule = {
+        "alert": "NoPods",
+        "expr": 'sum by (destination_service, destination_workload) (istio_requests_total{response_flags="UH"})',
+    }
+    other = {
+        "alert": "Elsewhere",
+        "expr": "vector(1)",
+        "labels": {"destination_workload": "cart", "destination_workload_namespace": "test"},
+    }
+    rules.write_text(json.dumps({"groups": [{"name": "mesh", "interval": "1s", "rules": [rule, other]}]}))
+    engram = Engram(folder / "mesh-alerts", "--rules-directory", folder / "mesh-rules")
+    try:
+        flows = [Flow("web", "cart", 8, milliseconds=8), Flow("web", "?cart.example", 2, "503", "UH", "S")]
+        traffic.write(engram.base, flows, time.time(), has_sizes=True)
+        page = open_page(engram.base + "/ui/services", {"workload": "cart", "namespace": "shop", "live": 1})
+        page.get_by_role("link", name="NoPods").wait_for(timeout=60_000)
+        assert page.get_by_role("list", name="Alerts").get_by_role("link").count() == 1
+        assert "before they reach a workload with 503 UH" in page.locator(".workload-heading").inner_text()
+        page.get_by_role("heading", name="Response size").wait_for()
+        assert "set ui.traceLink" in loaded(page).locator(".traces").inner_text()
+    finally:
+        engram.stop()
+
+
+def test_pods_with_different_buckets_get_a_warning(meshes, open_page):
+    flow = Flow("web", "cart", 8, seen_by="S", milliseconds=8)
+    traffic.write(meshes.base, [flow], meshes.end, "buckets")
+    names = {**next(flow.label_sets()), "__name__": traffic.DURATION + "_bucket", "pod": "other"}
+    parts = [series({**names, "le": le}, [(meshes.end - 60, 0), (meshes.end, 60)]) for le in ("7", "+Inf")]
+    assert send(meshes.base, parts, {"X-Scope-OrgID": "buckets"}) == 204
+    assert (
+        opened(open_page, meshes, "buckets", workload="cart", namespace="shop")
+        .get_by_text("different buckets")
+        .is_visible()
+    )
+
+
+def test_recordings_are_enough(meshes, open_page):
+    flows = [Flow("web", "cart", 3, seen_by="D"), Flow("web", "cart", 1, "500", seen_by="D")]
+    parts = [
+        series({**next(flow.label_sets()), "__name__": "workload:istio_requests:rate5m"}, [(meshes.end, flow.rate)])
+        for flow in flows
+    ]
+    bucket = {"__name__": f"workload:{traffic.DURATION}_bucket:rate5m", "destination_workload": "cart"}
+    parts += [
+        series({**bucket, "destination_workload_namespace": "shop", "le": le}, [(meshes.end, 4)])
+        for le in ("10", "+Inf")
+    ]
+    assert send(meshes.base, parts, {"X-Scope-OrgID": "recorded"}) == 204
+    page = opened(open_page, meshes, "recorded")
+    assert table(page, "Workload", ["requests", "success", "p50"])[0] == ("cart", "4/s", "75 %", "5 ms")
+    assert "seen by receivers" in page.locator(".footnote").inner_text()
+
+
+def rising(names, rate, end):
+    return series(names, [(end - 900 + second, rate * second) for second in range(0, 901, 30)])
+
+
+def test_the_kinds_of_opentelemetry_are_offered_and_never_added(meshes, open_page):
+    def spans(kind, status, rate):
+        names = {"service_name": "cart", "span_kind": f"SPAN_KIND_{kind}", "status_code": f"STATUS_CODE_{status}"}
+        return rising({"__name__": "traces_span_metrics_calls_total", **names}, rate, meshes.end)
+
+    def graph(metric, rate):
+        return rising(
+            {"__name__": f"traces_service_graph_request_{metric}", "client": "user", "meshes": "cart"}, rate, meshes.end
+        )
+
+    bucket = {
+        "__name__": "traces_span_metrics_duration_seconds_bucket",
+        "service_name": "cart",
+        "span_kind": "SPAN_KIND_SERVER",
+    }
+    parts = [spans("SERVER", "UNSET", 3), spans("CONSUMER", "ERROR", 1), spans("CLIENT", "ERROR", 9)]
+    parts += [rising({**bucket, "le": le}, 4, meshes.end) for le in ("0.2", "+Inf")]
+    parts += [
+        graph("total", 5),
+        graph("failed_total", 1),
+        native("http.server.request.duration", meshes.end, {"job": "shop/cart"}),
+    ]
+    assert send(meshes.base, parts, {"X-Scope-OrgID": "telemetry"}) == 204
+    page = opened(open_page, meshes, "telemetry")
+    assert table(page, "Workload", ["requests", "success", "p50"]) == [("cart", "4/s", "75 %", "100 ms")]
+    assert "From spans" in page.locator(".footnote").inner_text() and page.get_by_role("tab", name="Map").is_hidden()
+    page.get_by_role("combobox", name="Metrics").select_option("HTTP servers")
+    assert table(loaded(page), "Workload", ["requests", "success", "p50"]) == [("cart", "0.0667/s", "100 %", "2 s")]
+    page.get_by_role("combobox", name="Metrics").select_option("Service graph")
+    assert table(loaded(page), "Workload") == [("cart", "5/s", "80 %")]
+    page.get_by_role("tab", name="Map").click()
+    page.get_by_role("link", name=re.compile(r"^user;.*calls cart \(20 % fail\)")).wait_for()
+
+
+def test_a_tenant_without_requests_begins_with_explore(meshes, open_page):
+    page = loaded(open_page(meshes.base + "/ui/start", {"tenant": "incident"}))
+    assert page.get_by_role("link", name="Services", exact=True).is_visible()
+    page.goto(meshes.base + "/ui/start#tenant=empty")
+    page.wait_for_url("**/explore#tenant=empty")
+    assert page.get_by_role("link", name="Services", exact=True).is_hidden()
+    assert "ratings" not in page.locator("body").inner_text()
+
+
+def test_names_stay_text_in_pages_and_queries(meshes, open_page):
+    names = [*mesh.HOSTILE[::2], mesh.HIDDEN, 'a.*|"\\{}', "__proto__"]
+    traffic.write(
+        meshes.base, [Flow(name, name + "2", 1, "500", milliseconds=8) for name in names], meshes.end, "hostile"
+    )
+    page = opened(open_page, meshes, "hostile")
+    assert [row[1] for row in table(page, "Workload", ["p50"])] == ["7.5 ms"] * 10
+    assert "\u202e" not in page.locator("main").inner_text()
+    for name in names:
+        page = opened(open_page, meshes, "hostile", workload=name + "2", namespace="shop")
+        assert [row[1:] for row in table(page, "Caller", ["requests", "p50"])] == [("1/s", "7.5 ms")]
+    page.get_by_role("link", name="On the map").click()
+    page.get_by_role("link", name="Whole map").click()
+    assert page.locator(".map a").count() == 10
+
+
+def test_a_refused_query_is_said(meshes, open_page):
+    page = opened(open_page, meshes, "incident")
+    page.route("**/api/v1/query_range", lambda route: route.fulfill(status=422, json={"error": "too many samples"}))
+    page.reload()
+    page.get_by_role("alert").get_by_text("too many samples").wait_for()
+    assert table(page, "Workload")[0] == ("ratings-v2", "10/s", "60 %")
+
+
+@pytest.mark.parametrize("view", [{}, {"view": "map"}, {"workload": "ratings-v2", "namespace": "shop"}], ids=str)
+def test_services_are_for_everybody(meshes, open_page, view):
+    changed = f"failures,{meshes.end - 600},{meshes.end}"
+    for scheme, width in (("light", 1280), ("dark", 390)):
+        page = opened(open_page, meshes, "incident", width=width, changed=changed, **view)
+        page.emulate_media(color_scheme=scheme)
+        page.get_by_text("Comparing…").wait_for(state="detached")
+        assert_is_for_everybody(page)
