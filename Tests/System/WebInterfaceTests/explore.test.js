@@ -5,6 +5,7 @@ import { logScale, timeTicks } from "../../../Sources/Network/WebInterface/page/
 import { heightOf } from "../../../Sources/Network/WebInterface/page/data/buckets.js";
 import { activeQueries, readState, writeState } from "../../../Sources/Network/WebInterface/page/explore/state.js";
 import { labelLayout, rowsOf, sortedRows } from "../../../Sources/Network/WebInterface/page/explore/table-rows.js";
+import { canSplitBy } from "../../../Sources/Network/WebInterface/page/promql/grouping.js";
 import { histogramOf } from "../../../Sources/Network/WebInterface/page/promql/histogram.js";
 import { labelRank } from "../../../Sources/Network/WebInterface/page/promql/label-order.js";
 import { mismatch } from "../../../Sources/Network/WebInterface/page/promql/matching.js";
@@ -55,13 +56,13 @@ test("a value has its height within its bucket", () => {
 });
 
 test("outcomes come before workloads, and these before pods", () => {
-  const names = ["response_code", "destination_workload", "destination_version", "source_workload", "other", "pod"];
+  const names = ["response_code", "destination_workload", "source_workload", "destination_version", "other", "pod"];
   assert.deepEqual(names.toReversed().sort((a, b) => labelRank(a) - labelRank(b)), names);
 });
 
 test("raw samples are told from expressions that only contain a window", () => {
   for (const query of ["up[1m]", "((up[1m] offset 1h))", "rate(a[1m])[1h:]", "(a + b)[5m:1m] @ end()"]) {
-    assert.ok(isRangeVector(query), query);
+    assert.ok(isRangeVector(query) && !canSplitBy(query, "job"), query);
   }
   for (const query of ["", "(", "up", "rate(a[1m])", "(a) + (rate(b[1m]))", 'a{b="[1m]"}', "a # [1m]"]) {
     assert.ok(!isRangeVector(query), query);
@@ -151,6 +152,7 @@ test("a table has a row for each raw sample, and sorts what is not a number last
   assert.deepEqual(labelLayout([{ pod: "1", job: "a", code: "200" }, { pod: "2", job: "a" }]), {
     shared: ["job"],
     differing: ["code", "pod"],
+    needed: ["code"],
   });
 });
 

@@ -44,7 +44,7 @@ def test_an_exemplar_above_the_axis_stays_at_its_top(engram, open_page):
     page = chart_page(engram, open_page, {}, [{"time": 50, "value": 700, "series": {"job": "x"}, "trace": "high"}])
     chart = page.get_by_role("img", name="Graph")
     x, y = chart.evaluate(POINTS_CENTRE)
-    assert 5 < y < 15
+    assert 5 < y < 15 and page.get_by_text("above the axis").is_visible()
     chart.hover(position={"x": x, "y": y})
     page.locator(".tooltip", has_text="700").wait_for()
     with page.context.expect_page() as opened:

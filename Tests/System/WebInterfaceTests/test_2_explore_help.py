@@ -1,6 +1,7 @@
 """The table, and the help that Explore gives with a query."""
 
 import pytest
+from axe_core_python.sync_playwright import Axe
 from remote_write import send, series
 from test_2_explore import TOTAL, drawn
 
@@ -32,6 +33,9 @@ def test_the_table_names_shared_labels_once_cuts_nothing_and_sorts(engram, open_
     page = open_page(engram.base + "/ui/explore", {"q": name, "view": "table", "time": engram.end}, width=width)
     page.get_by_text("Rows 1 to 100 of 120").wait_for()
     assert page.locator("main").inner_text().count("same") == 1
+    assert "label_8" not in page.locator(".values").inner_text()
+    page.get_by_role("checkbox", name="All labels").check()
+    assert "label_8" in page.locator(".values").inner_text()
     values = page.locator(".values td.number")
     assert values.first.inner_text() == "49"
     assert page.locator(".values td").evaluate_all("(all) => all.every((one) => one.scrollWidth <= one.clientWidth)")
@@ -168,3 +172,17 @@ def test_labels_in_the_legend_stay_open_while_it_is_live(engram, open_page):
         with page.expect_response(lambda one: "stats=1" in (one.request.post_data or "")):
             pass
     assert page.locator(".legend .details").is_visible()
+
+
+@pytest.mark.parametrize(("width", "scheme"), [(1100, "light"), (390, "dark")])
+def test_the_views_of_explore_are_accessible(engram, open_page, width, scheme):
+    quantile = "histogram_quantile(0.9, sum by (le) (rate(istio_request_duration_milliseconds_bucket[5m])))"
+    address = {"q": [quantile, TOTAL, ALL], "mute": 3, "start": engram.end - 900, "end": engram.end, "changes": 1}
+    page = open_page(engram.base + "/ui/explore", address, width=width, color_scheme=scheme)
+    for tab, ready in [("Graph", ".changes .answer"), ("Table", ".values td"), ("Heatmap", ".heat-scale .points")]:
+        page.get_by_role("tab", name=tab).click()
+        page.locator(f".result:not(.stale) {ready}").first.wait_for()
+        page.wait_for_function("() => document.getAnimations().length === 0")
+        found = Axe().run(page, options={"runOnly": ["wcag2a", "wcag2aa", "wcag21aa", "wcag22aa"]})
+        assert [(one["id"], one["nodes"][0]["html"]) for one in found["violations"]] == [], tab
+        assert page.evaluate("document.documentElement.scrollWidth") <= width, tab

@@ -21,6 +21,7 @@ const reach = 10;
  */
 export function exemplarPoints(element, { area, placeOf, unit, tooltip }) {
   const note = h("span.points", { hidden: true });
+  const above = h("span", { hidden: true }, ", △ above the axis");
   /** @type {Exemplar[]} The largest first. */
   let points = [];
   /** @type {Exemplar | undefined} The one in the tooltip. */
@@ -92,6 +93,7 @@ export function exemplarPoints(element, { area, placeOf, unit, tooltip }) {
       fill(
         note,
         !note.hidden && `○ observation with a trace${all > points.length ? `, ${points.length} of ${rough(all)}` : ""}`,
+        above,
         !note.hidden && h("span.wide-only", {}, "; click one, or press T on the graph"),
       );
     },
@@ -102,6 +104,7 @@ export function exemplarPoints(element, { area, placeOf, unit, tooltip }) {
     pointAt: (place) => choose(place && nearest(place)),
     /** @param {CanvasRenderingContext2D} context */
     paint(context) {
+      above.hidden = !points.some((point) => visiblePlace(point).isAbove);
       if (points.length === 0) return;
       context.strokeStyle = colour("--text");
       context.fillStyle = colour("--ground");

@@ -2,12 +2,16 @@ import { fill, h } from "../frame/elements.js";
 
 /** @typedef {import("./suggestions.js").Suggestion} Suggestion */
 
+/** Lists that were made; each field has its own. */
+let lists = 0;
+
 /**
  * The list below the cursor.
  * @param {(suggestion: Suggestion) => void} onChoose
  */
 export function completionList(onChoose) {
-  const element = h("ul.completion", { role: "listbox", id: "completion", "aria-label": "Completions", hidden: true });
+  const id = `completion-${++lists}`;
+  const element = h("ul.completion", { role: "listbox", id, "aria-label": "Completions", hidden: true });
   /** @type {Suggestion[]} */
   let shown = [];
   let selected = 0;
@@ -47,7 +51,7 @@ export function completionList(onChoose) {
             "li",
             {
               role: "option",
-              id: `completion-${index}`,
+              id: `${id}-${index}`,
               // The field keeps the focus.
               mousedown: (/** @type {Event} */ event) => {
                 event.preventDefault();
@@ -74,7 +78,7 @@ export function completionList(onChoose) {
       onChoose(shown[selected]);
     },
     get selectedID() {
-      return element.hidden ? "" : `completion-${selected}`;
+      return element.hidden ? "" : `${id}-${selected}`;
     },
   };
 }

@@ -35,7 +35,6 @@ export function createEditor(handlers) {
     autocapitalize: "off",
     autocomplete: "off",
     "aria-label": "PromQL query",
-    "aria-controls": "completion",
     "aria-describedby": "query-error",
     placeholder: "Type a metric",
     input: changed,
@@ -44,6 +43,7 @@ export function createEditor(handlers) {
     click: close,
   });
   const list = completionList(accept);
+  field.setAttribute("aria-controls", list.element.id);
   const element = h("div.editor", {}, copy, field, list.element);
   /** @type {number | undefined} */
   let errorAt;

@@ -30,8 +30,10 @@ export function changesView(change) {
      */
     update({ range, start, end, hasChanges }, query) {
       open.hidden = range !== "" || hasChanges;
+      const isNew = hasChanges && panel.element.hidden;
       if (hasChanges) panel.show({ query, start, end });
       else panel.hide();
+      if (isNew) panel.element.scrollIntoView({ block: "nearest" });
       successor?.focus();
       successor = undefined;
     },

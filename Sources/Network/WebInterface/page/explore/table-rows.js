@@ -33,6 +33,8 @@ export function* rowsOf({ resultType, result }, query) {
 
 /**
  * The labels that all series share, and the others, the most telling first.
+ *
+ * `needed` are those of the others that tell series apart which the ones before them do not.
  * @param {Record<string, string>[]} series
  */
 export function labelLayout(series) {
@@ -40,7 +42,16 @@ export function labelLayout(series) {
   const shared = names.filter((name) => series.every((labels) => labels[name] === series[0][name]));
   /** @param {string} name */
   const rank = (name) => name === "__name__" ? -1 : labelRank(name);
-  return { shared, differing: names.filter((name) => !shared.includes(name)).sort((a, b) => rank(a) - rank(b)) };
+  const differing = names.filter((name) => !shared.includes(name)).sort((a, b) => rank(a) - rank(b));
+  let groups = [series];
+  const needed = differing.filter((name) => {
+    const before = groups.length;
+    groups = groups.flatMap((group) =>
+      group.length < 2 ? [group] : [...Map.groupBy(group, (own) => own[name]).values()]
+    );
+    return groups.length > before;
+  });
+  return { shared, differing, needed };
 }
 
 const { compare } = new Intl.Collator(undefined, { numeric: true });

@@ -2,6 +2,7 @@ import { api, ask } from "../data/client.js";
 import { fill, h } from "../frame/elements.js";
 import { save } from "../frame/save.js";
 import { current, zone } from "../frame/settings.js";
+import { toggle } from "../frame/toggle.js";
 import { unitOf } from "../promql/unit.js";
 import { csv } from "../text/csv.js";
 import { count, measure } from "../text/numbers.js";
@@ -14,12 +15,15 @@ import { labelLayout, rowsOf, sortedRows } from "./table-rows.js";
  * @typedef {object} Column
  * @property {string} title
  * @property {(row: Row) => string | number} key What it is sorted by.
- * @property {(row: Row) => string | HTMLElement[]} [cell] The key without it.
+ * @property {(row: Row) => string | (HTMLElement | string)[]} [cell] The key without it.
  * @property {boolean} [isNumber]
  */
 
 /** Series that are asked for, rows that are kept, and rows that are shown at once. */
 const maximum = { series: 10_000, rows: 100_000, page: 100 };
+
+/** With more differing labels, only those that tell the rows apart are shown at first. */
+const fewLabels = 6;
 
 /** Pixels that a column of a label needs; the labels without one share the last column. */
 const columnWidth = 190;
@@ -32,7 +36,14 @@ export function tableView() {
   let columns = [];
   let order = { title: "", isDescending: false };
   let first = 0;
-  let shownQueries = "";
+  let layout = labelLayout([]);
+  /** @type {string[]} */
+  let queries = [];
+  let hasAllLabels = false;
+  const allLabels = toggle("All labels", false, (isChecked) => {
+    hasAllLabels = isChecked;
+    layOut();
+  });
   const filter = h("input", {
     type: "search",
     placeholder: "Filter",
@@ -53,6 +64,7 @@ export function tableView() {
       {},
       filter,
       note,
+      allLabels,
       h("button.plain", { type: "button", click: () => save("values.csv", asCSV(), "text/csv") }, "CSV"),
       h("button.plain", { type: "button", click: () => save("values.json", asJSON(), "application/json") }, "JSON"),
     ),
@@ -90,6 +102,16 @@ export function tableView() {
     return h("th", { scope: "col", className: isNumber ? "number" : "" }, button);
   }
 
+  function layOut() {
+    const { differing, needed } = layout;
+    allLabels.hidden = differing.length <= fewLabels || needed.length === differing.length;
+    const isRaw = rows.some(({ time }) => time !== undefined);
+    columns = columnsOf(hasAllLabels || allLabels.hidden ? differing : needed, queries, isRaw);
+    // A new heading would lose the focus at each refresh.
+    if (head.textContent !== columns.map(({ title }) => title).join("")) fill(head, columns.map(heading));
+    show(first);
+  }
+
   /** @param {number} from The first row that is shown. */
   function show(from) {
     const words = filter.value.toLowerCase().split(/\s+/).filter(Boolean);
@@ -117,14 +139,14 @@ export function tableView() {
   return {
     element,
     /**
-     * @param {string[]} queries
+     * @param {string[]} wanted The queries.
      * @param {number} time
      * @param {AbortSignal} signal
      * @returns {Promise<{isEmpty: boolean, warnings: string[]}>}
      */
-    async load(queries, time, signal) {
+    async load(wanted, time, signal) {
       const answers = await Promise.all(
-        queries.map((query) => ask(api + "query", { query, time, limit: maximum.series }, { method: "POST", signal })),
+        wanted.map((query) => ask(api + "query", { query, time, limit: maximum.series }, { method: "POST", signal })),
       );
       const warnings = answers.flatMap(({ warnings = [], infos = [] }) => [...warnings, ...infos]);
       rows = [];
@@ -134,20 +156,18 @@ export function tableView() {
       }
       if (all > rows.length) warnings.push(`The table has only the first ${count(rows.length)} of ${count(all)} rows.`);
       const series = [...new Set(rows.map(({ labels }) => labels))];
-      const layout = labelLayout(series);
+      layout = labelLayout(series);
       const isRaw = rows.some(({ time }) => time !== undefined);
-      columns = columnsOf(layout.differing, queries, isRaw);
-      if (shownQueries !== queries.join("\n")) {
-        [order, first] = [{ title: isRaw ? "" : "Value", isDescending: true }, 0];
+      if (wanted.join("\n") !== queries.join("\n")) {
+        order = { title: isRaw ? "" : "Value", isDescending: true };
+        first = 0;
       }
-      shownQueries = queries.join("\n");
+      queries = wanted;
       const samples = rows.length === 1 ? "1 sample" : `${count(rows.length)} samples`;
       const amount = `${count(series.length)} series`;
       fill(note, `${isRaw ? `${samples} of ${amount} up to` : `${amount} at`} ${timeText(time, zone())}`);
       fill(shared, pairs(series[0], layout.shared));
-      // A new heading would lose the focus at each refresh.
-      if (head.textContent !== columns.map(({ title }) => title).join("")) fill(head, columns.map(heading));
-      show(first);
+      layOut();
       return { isEmpty: rows.length === 0, warnings };
     },
   };
@@ -198,5 +218,7 @@ function columnsOf(names, queries, isRaw) {
 
 /** @param {Row} row */
 function sampleTime({ time }) {
-  return time === undefined ? "" : isoText(time, zone()) + time.toFixed(3).slice(-4);
+  if (time === undefined) return "";
+  const [date, clock] = isoText(time, zone()).split(" ");
+  return [h("span.whole", {}, date), " ", h("span.whole", {}, clock + time.toFixed(3).slice(-4))];
 }

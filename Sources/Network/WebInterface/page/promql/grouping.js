@@ -1,6 +1,7 @@
 import { aggregations } from "./functions.js";
 import { labelName } from "./selector.js";
 import { meaningful, unquoted } from "./tokens.js";
+import { isRangeVector } from "./windows.js";
 
 /**
  * Where an expression names the labels of an aggregation, or those by which two sides are matched.
@@ -144,7 +145,7 @@ export function isSplitBy(query, label) {
 export function canSplitBy(query, label) {
   const words = meaningful(query).map(({ text }) => text);
   const isQuantile = words.includes("histogram_quantile");
-  if (isQuantile && label === "le") return false;
+  if ((isQuantile && label === "le") || isRangeVector(query)) return false;
   // It would get a sum, and shares and quantiles cannot be added up.
   return groupings(query).length > 0 || !(isQuantile || words.some((word) => /^\/$|[_:]ratio(_|$)|:p\d/.test(word)));
 }

@@ -1,9 +1,11 @@
-/** Labels that explain a difference, the most telling first: the outcome, who was called, what for, and who called. */
+/** Labels that explain a difference, the most telling first: the outcome, who was called, who called, and what for. */
 const telling = [
-  /(^|[_.])(code|status)$|^(outcome|result|reason|error|le|quantile)$/,
-  /^(destination_)?(workload|service|service_name)$|^response_flags$/,
-  /^(destination_)?version$|(^|[_.])(method|route|handler|operation|mode|state|span_name)$/,
-  /^(source_workload|client|server|namespace|cluster|job)$/,
+  /(^|[_.])code$|^(status|outcome|result|reason|error|le|quantile)$/,
+  /^(destination_workload|workload|service|service_name|server)$/,
+  /^(source_workload|client)$/,
+  /^(response_flags|destination_version|version)$/,
+  /(^|[_.])(status|method|route|handler|operation|mode|state|span_name)$/,
+  /^(destination_service|namespace|cluster|job|reporter)$/,
 ];
 
 /** Labels that only name a process, or repeat what others say. */
