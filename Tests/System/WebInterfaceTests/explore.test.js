@@ -144,11 +144,11 @@ test("muted queries are in the address, and one always runs", () => {
 
 test("a table has a row for each raw sample, and sorts what is not a number last", () => {
   const values = [[1, "NaN"], [2, "2"], [3, "+Inf"], [4, "10"]];
-  const rows = [...rowsOf({ resultType: "matrix", result: [{ metric: {}, values }] }, 0)];
+  const rows = rowsOf({ resultType: "matrix", result: [{ metric: {}, values }] }, 0);
   assert.deepEqual(sortedRows(rows, ({ number }) => number, true).map(({ time }) => time), [3, 4, 2, 1]);
   assert.deepEqual(sortedRows(rows, ({ number }) => number, false).map(({ time }) => time), [2, 4, 3, 1]);
   const result = [{ metric: {}, histogram: [1, { count: "3", sum: "7" }] }];
-  assert.equal([...rowsOf({ resultType: "vector", result }, 0)][0].value, "count 3, sum 7");
+  assert.equal(rowsOf({ resultType: "vector", result }, 0)[0].value, "count 3, sum 7");
   assert.deepEqual(labelLayout([{ pod: "1", job: "a", code: "200" }, { pod: "2", job: "a" }]), {
     shared: ["job"],
     differing: ["code", "pod"],

@@ -24,7 +24,7 @@ def test_the_line_of_a_quantile_has_exemplars(engram, open_page, quantiles):
     page = open_page(engram.base + "/ui/explore", {"q": [f"histogram_quantile({q}, {BUCKETS})" for q in quantiles]})
     page.get_by_text("observation with a trace").wait_for()
     # Two queries of one histogram do not count its exemplar twice.
-    assert " of " not in page.locator("span.points").inner_text()
+    assert " of " not in page.locator(".view span.points").inner_text()
     chart = page.get_by_role("img", name="Graph")
     x, y = chart.evaluate(POINTS_CENTRE)
     chart.hover(position={"x": x, "y": y})

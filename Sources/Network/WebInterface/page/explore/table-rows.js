@@ -16,19 +16,21 @@ import { seriesText } from "../promql/selector.js";
  * A row for each series, or for each raw sample.
  * @param {{resultType: string, result: any}} answer
  * @param {number} query
- * @returns {Generator<Row>}
+ * @returns {Row[]}
  */
-export function* rowsOf({ resultType, result }, query) {
+export function rowsOf({ resultType, result }, query) {
   const isRaw = resultType === "matrix";
-  for (const series of isRaw || resultType === "vector" ? result : [{ metric: {}, value: result }]) {
+  /** @type {any[]} */
+  const all = isRaw || resultType === "vector" ? result : [{ metric: {}, value: result }];
+  return all.flatMap((series) => {
     const { metric: labels, values = [], histograms = [] } = series;
     const text = seriesText(labels);
-    for (const [time, own] of isRaw ? [...values, ...histograms] : [series.value ?? series.histogram]) {
+    return (isRaw ? [...values, ...histograms] : [series.value ?? series.histogram]).map(([time, own]) => {
       const value = typeof own === "string" ? own : `count ${own.count}, sum ${own.sum}`;
       const number = resultType === "string" ? NaN : Number(value.replace("Inf", "Infinity"));
-      yield { query, labels, text, value, number, time: isRaw ? time : undefined };
-    }
-  }
+      return { query, labels, text, value, number, time: isRaw ? time : undefined };
+    });
+  });
 }
 
 /**

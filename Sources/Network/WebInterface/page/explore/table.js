@@ -149,11 +149,9 @@ export function tableView() {
         wanted.map((query) => ask(api + "query", { query, time, limit: maximum.series }, { method: "POST", signal })),
       );
       const warnings = answers.flatMap(({ warnings = [], infos = [] }) => [...warnings, ...infos]);
-      rows = [];
-      let all = 0;
-      for (const [query, answer] of answers.entries()) {
-        for (const row of rowsOf(answer.data, query)) if (++all <= maximum.rows) rows.push(row);
-      }
+      rows = answers.flatMap((answer, query) => rowsOf(answer.data, query));
+      const all = rows.length;
+      rows = rows.slice(0, maximum.rows);
       if (all > rows.length) warnings.push(`The table has only the first ${count(rows.length)} of ${count(all)} rows.`);
       const series = [...new Set(rows.map(({ labels }) => labels))];
       layout = labelLayout(series);
