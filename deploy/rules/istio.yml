@@ -1,4 +1,4 @@
-# Traffic of an Istio mesh by workload, and alerts on its service levels. docs/rules.md says how to use them.
+# Traffic of an Istio mesh by workload, and alerts on its service levels. docs/mesh.md says how to use them.
 #
 # Each sum is a sum of rates, never a rate of sums: if pods were added up first, the restart of one would look like a
 # reset of all.

@@ -256,7 +256,7 @@ def test_the_kinds_of_opentelemetry_are_offered_and_never_added(meshes, open_pag
 
     def graph(metric, rate):
         return rising(
-            {"__name__": f"traces_service_graph_request_{metric}", "client": "user", "meshes": "cart"}, rate, meshes.end
+            {"__name__": f"traces_service_graph_request_{metric}", "client": "user", "server": "cart"}, rate, meshes.end
         )
 
     bucket = {

@@ -25,11 +25,17 @@ def explained(open_page, meshes, tenant, query, back=0):
 @pytest.mark.parametrize(
     ("query", "expected"),
     [
-        (f"sum({FAILED}) / sum({ALL})", "ratings-v2, 503, UF: 80 % of the rise"),
-        (f"100 * (1 - sum by (job) ({FAILED}) / sum by (job) ({ALL}))", "ratings-v2, 503, UF: 80 % of the fall"),
+        (f"sum({FAILED}) / sum({ALL})", "ratings-v2, reviews-pod, 503, UF: 80 % of the rise"),
+        (
+            f"100 * (1 - sum by (job) ({FAILED}) / sum by (job) ({ALL}))",
+            "ratings-v2, reviews-pod, 503, UF: 80 % of the fall",
+        ),
         (f"sum by (destination_workload) ({FAILED})", "ratings-v2, 503, UF: 80 % of the rise"),
-        (f"histogram_quantile(0.99, sum by (le) ({BUCKETS}))", "ratings-v2: 100 % of the additional slow requests"),
-        (f"sum by (le) ({BUCKETS})", "ratings-v2: 100 % of the additional slow requests"),
+        (
+            f"histogram_quantile(0.99, sum by (le) ({BUCKETS}))",
+            "ratings-v2, reviews-pod: 100 % of the additional slow requests",
+        ),
+        (f"sum by (le) ({BUCKETS})", "ratings-v2, reviews-pod: 100 % of the additional slow requests"),
     ],
     ids=["ratio", "success", "sum", "quantile", "heatmap"],
 )

@@ -119,7 +119,7 @@ def large_mesh(workloads, milliseconds=None):
 WEEK = 7 * 86_400
 FAILED, SLOW = "a" * 32, "b" * 32
 
-# `ratings-v2` has failed for ten minutes, and `reviews` suffers from it.
+# `ratings-v2` has failed for the ten minutes since its caller `reviews` got a new pod.
 INCIDENT = [
     Flow("edge/gateway", "reviews", 40, seen_by="S", milliseconds=80),
     Flow("edge/gateway", "reviews", 1, "500", seen_by="S", milliseconds=80, since=600),

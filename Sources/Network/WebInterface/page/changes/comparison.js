@@ -54,8 +54,8 @@ export async function compare({ query, start, end }, signal) {
     const unit = unitOfName(selectors(query)[0]?.name ?? "");
     const isShare = bound !== undefined || (form.whole && isCounted(form) && Math.max(before, after) <= 1.001);
     return {
-      before,
-      after,
+      before: form.isRest ? 1 - before : before,
+      after: form.isRest ? 1 - after : after,
       meaning: isShare ? { unit: "ratio", isRate: false } : unitOf(added(form)),
       bound: bound === undefined ? undefined : { value: bound, unit },
       isRatio: form.whole !== undefined,

@@ -12,6 +12,7 @@ import { meaningful, tokens } from "../promql/tokens.js";
  * @property {Term[]} part What the graph adds up; for a quantile, the buckets.
  * @property {Term[]} [whole] What a ratio divides by.
  * @property {number} [quantile]
+ * @property {boolean} [isRest] Whether the graph is what the ratio leaves, as in `1 - failures / requests`.
  */
 
 /** The operators of PromQL, those that bind least first. */
@@ -30,7 +31,8 @@ export function formsOf(query) {
   const { left = "", operator, right = "" } = operation(text) ?? {};
   if (operator === "or" && isAggregated(text)) return [...formsOf(left), ...formsOf(right)];
   const operand = mainOperand(text);
-  if (operand) return formsOf(operand);
+  const isRest = operator === "-" && operand === right;
+  if (operand) return formsOf(operand).map((form) => isRest && form.whole ? { ...form, isRest } : form);
   if (operator === "/") return [{ part: termsOf(left), whole: termsOf(right) }];
   const { name, values = [] } = call(text) ?? {};
   if (name === "histogram_quantile") return [{ part: termsOf(values[1] ?? ""), quantile: Number(values[0]) }];
