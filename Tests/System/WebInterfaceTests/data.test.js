@@ -221,6 +221,17 @@ test("a cluster is not called well if a part of it was not seen", () => {
   ]);
 });
 
+test("lost samples and a database that went back or has two primaries are troubles", () => {
+  const values = { data_losses: 2, store_surplus_primaries: 1, store_went_back_timestamp_seconds: 5000 };
+  const samples = Object.entries(values).map(([name, value]) => ({ name: `engram_${name}`, labels: {}, value }));
+  assert.deepEqual(troubles(samples, () => "01:23", 5060), [
+    "Samples are lost: engram losses lists 2 losses.",
+    "More than one database server accepts writes.",
+    "The database went back to an earlier state at 01:23.",
+  ]);
+  assert.equal(troubles(samples, String, 9000).length, 2);
+});
+
 test("failing flushes, alerts that are not delivered and failing rules are troubles", () => {
   /** @type {[string, number, Record<string, string>?][]} */
   const lines = [

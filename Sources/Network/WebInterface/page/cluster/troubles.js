@@ -66,7 +66,7 @@ const counted = [
 ];
 
 /**
- * What the metrics of a process say is wrong with its log, its flushes, its alerts and its rules.
+ * What the metrics of a process say is wrong with its data, its log, its flushes, its alerts and its rules.
  * @param {Sample[]} samples
  * @param {Clock} clock
  * @param {number} [now] Seconds since 1970.
@@ -75,6 +75,17 @@ const counted = [
 export function troubles(samples, clock, now = Date.now() / 1000) {
   const find = (/** @type {string} */ wanted) => samples.find(({ name }) => name === wanted);
   const found = [];
+  const losses = valueOf(samples, "engram_data_losses");
+  if (losses > 0) {
+    found.push(`Samples are lost: engram losses lists ${losses === 1 ? "1 loss" : `${count(losses)} losses`}.`);
+  }
+  if (valueOf(samples, "engram_store_surplus_primaries") > 0) {
+    found.push("More than one database server accepts writes.");
+  }
+  const wentBack = valueOf(samples, "engram_store_went_back_timestamp_seconds");
+  if (wentBack > 0 && now - wentBack < 3600) {
+    found.push(`The database went back to an earlier state at ${clock(wentBack)}.`);
+  }
   if (find("engram_ingester_wal_failed")?.value === 1) found.push("The log cannot be written, so writes are refused.");
   const since = find("engram_ingester_flushes_failing_since_timestamp_seconds")?.value ?? 0;
   const error = find("engram_ingester_flush_error_info")?.labels.error;

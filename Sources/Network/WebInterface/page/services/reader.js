@@ -1,4 +1,5 @@
 import { stepFor } from "../chart/scale.js";
+import { exemplars } from "../data/exemplars.js";
 import { instant } from "../data/instant.js";
 import { queryRange } from "../data/query.js";
 import { gridOf } from "../explore/state.js";
@@ -26,7 +27,7 @@ export function readerOf(source, span, options) {
   const length = span.isFixed ? Math.round(span.end - span.start) : 0;
   const seconds = Math.min(longestWindow, Math.max(shortestWindow, length));
   const queries = queriesOf(source, durationText(seconds));
-  const read = (/** @type {string} */ query) => instant(query, span.end, options);
+  const read = once((query) => instant(query, span.end, options));
 
   /**
    * The times of a graph, and queries whose windows leave no time out.
@@ -55,6 +56,7 @@ export function readerOf(source, span, options) {
     signal: options.signal,
     queries,
     read,
+    exemplars: once((query) => exemplars(query, span, options.signal)),
     graph,
     frame,
     async mesh() {
@@ -91,6 +93,21 @@ export function readerOf(source, span, options) {
         return labels.map((own, index) => [own, values.subarray(index * count, (index + 1) * count)]);
       });
     },
+  };
+}
+
+/**
+ * Lets the parts of a page share the answer to a query.
+ * @template Answer
+ * @param {(query: string) => Answer} ask
+ */
+function once(ask) {
+  /** @type {Map<string, Answer>} */
+  const answers = new Map();
+  return (/** @type {string} */ query) => {
+    const answer = answers.get(query) ?? ask(query);
+    answers.set(query, answer);
+    return answer;
   };
 }
 

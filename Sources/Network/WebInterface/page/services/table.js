@@ -109,20 +109,22 @@ export function trafficTable(title, sort) {
       paint();
     };
     paint();
-    view.awaits((async () => {
-      await addDurations(/^p\d/.test(order()) ? own.rows : visible(), view.reader);
-      repaint(() => known.rows = byLabels(own.rows));
-      const rows = visible();
-      const keys = rows.map(({ labels }) => lineKey(labels));
-      const graphs = smallGraphs(view.reader, rows.map(({ labels }) => labels))
-        .then((all) => repaint(() => known.graphs = new Map(all.map((one, index) => [keys[index], one]))));
-      const earlier = view.earlier().then(async (past) => {
-        const rows = past ? rowsOf(past).filter(({ labels }) => keys.includes(lineKey(labels))) : [];
-        if (past) await addDurations(rows, past.reader);
-        repaint(() => known.earlier = byLabels(rows));
-      });
-      await Promise.all([graphs, earlier]);
-    })());
+    const isByDuration = /^p\d/.test(order());
+    const durations = addDurations(isByDuration ? own.rows : visible(), view.reader)
+      .then(() => repaint(() => known.rows = byLabels(own.rows)));
+    const rows = isByDuration ? durations.then(visible) : Promise.resolve(visible());
+    view.awaits(durations);
+    view.awaits(rows.then(async (rows) => {
+      const graphs = await smallGraphs(view.reader, rows.map(({ labels }) => labels));
+      repaint(() => known.graphs = new Map(graphs.map((one, index) => [lineKey(rows[index].labels), one])));
+    }));
+    view.awaits(rows.then(async (rows) => {
+      const past = rows.length > 0 ? await view.earlier() : undefined;
+      const wanted = byLabels(rows);
+      const earlier = past ? rowsOf(past).filter(({ labels }) => wanted.has(lineKey(labels))) : [];
+      if (past) await addDurations(earlier, past.reader);
+      repaint(() => known.earlier = byLabels(earlier));
+    }));
   }
 
   return {

@@ -1,4 +1,3 @@
-import { exemplars } from "../../data/exemplars.js";
 import { traceLink } from "../../explore/trace-link.js";
 import { fill, h } from "../../frame/elements.js";
 import { facts } from "../../frame/facts.js";
@@ -23,11 +22,11 @@ const maximumRows = 3;
  * @param {import("../reader.js").Reader} reader
  * @param {import("../sources/source.js").Matcher[][]} [alternatives] An exemplar has to match one of these too.
  */
-export async function exemplarsOf(node, { source, span, signal }, alternatives = [[]]) {
+export async function exemplarsOf(node, { source, exemplars }, alternatives = [[]]) {
   const own = [...source.scope, ...matchersOf(ownLabels(source, node))];
   const selectors = [source.durations?.native, source.durations?.classic]
     .flatMap((metric) => metric ? alternatives.map((more) => selectorText(metric, [...own, ...more])) : []);
-  return selectors.length > 0 ? await exemplars(selectors.join(" or "), span, signal) : { shown: [], all: 0 };
+  return selectors.length > 0 ? await exemplars(selectors.join(" or ")) : { shown: [], all: 0 };
 }
 
 /** The latest failed and the slowest traces of a workload, and searches for more. */
