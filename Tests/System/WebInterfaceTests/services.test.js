@@ -52,7 +52,7 @@ test("in random maps no two nodes share a place, the order of the input does not
     const before = arrange(old, links.filter(({ from, to }) => old.includes(from) && old.includes(to)));
     const after = extend(before, nodes, links);
     assert.equal(new Set([...after.values()].map(({ column, row }) => `${column} ${row}`)).size, nodes.length);
-    assert.ok([...after.values()].every(({ column, row }) => column >= 0 && column < 7 && row >= 0));
+    assert.ok([...after.values()].every(({ column, row }) => column >= 0 && column < 6 && row >= 0));
     for (const [name, place] of before) assert.deepEqual(after.get(name), place);
   }
 });
@@ -64,8 +64,9 @@ test("a large namespace shows its worst workloads and counts the rest", () => {
   const folded = overviewGraph(large, { find: "" });
   assert.deepEqual(folded.boxes.map(({ name, note }) => `${name}: ${note}`), [
     "edge: 1 workload",
-    "shop: 1 of 100 workloads failing",
+    "shop: 1 of 100 failing",
   ]);
+  assert.deepEqual(folded.edges.map(({ traffic }) => [traffic.requests, traffic.failed]), [[100, 0.5]]);
   const names = overviewGraph(large, { find: "", open: "shop" }).boxes.map(({ name }) => name);
   assert.deepEqual([names.length, names.includes("w99"), names[40], names[41]], [42, true, "60 more", "edge"]);
   const around = selectionGraph([...large.nodes.values()][0]).boxes.map(({ name }) => name);

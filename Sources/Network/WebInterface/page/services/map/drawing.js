@@ -1,4 +1,4 @@
-import { healthOf } from "../mesh.js";
+import { healthOf, trafficOf } from "../mesh.js";
 import { svg } from "../svg.js";
 import { explanation, shareText, volumeText } from "../words.js";
 
@@ -64,7 +64,9 @@ export function drawMap({ boxes, edges }, places, { gone, address, hasNumbers })
     "svg",
     { viewBox: `0 0 ${width} ${height}`, role: "group", "aria-label": "Map of who calls whom" },
     svg("g", { "aria-hidden": "true" }, lines.map(({ path }) => path)),
-    gone.map((box) => svg("g", { class: "box gone" }, face({ ...box, note: "gone", kind: "rest" }, at(box.key)))),
+    gone.map((box) =>
+      svg("g", { class: "box gone" }, face({ ...box, note: "gone", kind: "rest", traffic: trafficOf([]) }, at(box.key)))
+    ),
     links.map(({ link }) => link),
     svg("g", { "aria-hidden": "true" }, lines.map(({ label }) => label)),
   );
@@ -88,7 +90,8 @@ function face({ name, note, traffic, kind, members, own }, { x, y }) {
     return letters.length <= length ? text : `${letters.slice(0, length - 8).join("")}…${letters.slice(-7).join("")}`;
   };
   const isNode = kind === "node";
-  const number = !isNode ? "" : healthOf(traffic) ? `${shareText(traffic.failed)} fail` : volumeText(traffic);
+  const failed = shareText(traffic.failed);
+  const number = healthOf(traffic) ? (isNode ? `${failed} fail` : `≤ ${failed}`) : isNode ? volumeText(traffic) : "";
   const title = [name, note, isNode && explanation(members[0]), own && `Calls itself: ${trafficText(own)}`];
   return [
     svg("title", {}, title.filter(Boolean).join(" · ")),
@@ -107,7 +110,7 @@ function face({ name, note, traffic, kind, members, own }, { x, y }) {
  * @param {Point} to
  * @param {boolean} hasNumber
  */
-function line({ traffic, isMinor }, from, to, hasNumber) {
+function line({ traffic, isMinor, isFolded }, from, to, hasNumber) {
   const start = { x: from.x + size.width, y: from.y };
   const end = { x: to.x - 7, y: to.y };
   const gap = pitch.x - size.width;
@@ -125,10 +128,13 @@ function line({ traffic, isMinor }, from, to, hasNumber) {
     d = `${curve(start, first)}H${last.x}${curve(last, end)}`;
     middle = { x: middle.x, y: lane };
   }
+  // Around a selection, the lines are apart only at their outer ends.
+  if (hasNumber) middle = to.x > 2 * pitch.x ? { x: end.x - 64, y: end.y } : { x: start.x + 64, y: start.y };
+  if (hasNumber || from.y === to.y) middle.y -= 11;
   const health = healthOf(traffic);
   const classes = `${health} ${isMinor ? "minor" : ""} ${traffic.requests === 0 ? "tcp" : ""}`;
   const thickness = Math.min(5, 1 + Math.log10(1 + traffic.requests)).toFixed(1);
-  const failed = health ? shareText(traffic.failed) : "";
+  const failed = (isFolded ? "≤ " : "") + shareText(traffic.failed);
   const text = hasNumber ? trafficText(traffic) : health === "failing" ? `${failed} fail` : volumeText(traffic);
   return {
     path: svg(
@@ -137,7 +143,10 @@ function line({ traffic, isMinor }, from, to, hasNumber) {
       svg("path", { d: `M${start.x} ${start.y}${d}`, "stroke-width": thickness }),
       svg("polygon", { points: `${end.x - 1},${end.y - 5} ${end.x + 7},${end.y} ${end.x - 1},${end.y + 5}` }),
     ),
-    label: svg("text", { ...middle, class: `label ${classes} ${hasNumber ? "always" : ""}` }, text),
+    label: svg("text", {
+      ...middle,
+      class: `label ${classes} ${hasNumber || (health === "failing" && !isFolded) ? "always" : ""}`,
+    }, text),
   };
 }
 

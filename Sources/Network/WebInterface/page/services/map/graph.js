@@ -22,14 +22,15 @@ import { isFound, placeOf } from "../words.js";
  * @typedef {object} Edge
  * @property {string} from
  * @property {string} to
- * @property {Traffic} traffic
+ * @property {Traffic} traffic Between folded boxes, `failed` is that of the worst pair of nodes.
+ * @property {boolean} [isFolded]
  * @property {boolean} isMinor Only drawn while one of its ends is pointed at.
  */
 
 /** @typedef {{boxes: Box[], edges: Edge[], places?: import("./layout.js").Places}} Graph */
 
 /** Nodes or namespaces side by side; callers or callees of a selection; edges that are always drawn. */
-const [mostBoxes, mostNeighbours, mostEdges] = [40, 15, 60];
+const [mostBoxes, mostNeighbours, mostEdges] = [40, 15, 40];
 
 /**
  * What the map shows of a mesh: all of a small one, and of a large one its namespaces, one of them open.
@@ -111,7 +112,7 @@ function namespaceBox(name, members) {
   const all = members.map((node) => trafficOf(ownCalls(node))).sort(worseFirst);
   const failing = all.filter((traffic) => healthOf(traffic) === "failing").length;
   const amount = members.length === 1 ? "1 workload" : `${count(members.length)} workloads`;
-  const note = failing > 0 ? `${count(failing)} of ${amount} failing` : amount;
+  const note = failing > 0 ? `${count(failing)} of ${count(members.length)} failing` : amount;
   return { key: `namespace ${name}`, name: name || "no namespace", note, traffic: all[0], members, kind: "namespace" };
 }
 
@@ -142,6 +143,19 @@ function worst(boxes, limit, noun, judge = ({ traffic }) => traffic) {
 }
 
 /**
+ * The sum of some calls, in which healthy pairs of nodes do not hide a failing one.
+ * @param {import("../mesh.js").Call[]} calls
+ */
+function worstPair(calls) {
+  const pairs = [...Map.groupBy(calls, ({ from, to }) => from?.key + to.key).values()].map(trafficOf).sort(worseFirst);
+  const traffic = trafficOf(calls);
+  return {
+    traffic: healthOf(pairs[0]) ? { ...traffic, failed: pairs[0].failed } : traffic,
+    isFolded: pairs.length > 1,
+  };
+}
+
+/**
  * Adds up the calls between boxes.
  * @param {Box[]} boxes
  * @param {Mesh} mesh
@@ -155,7 +169,7 @@ function connected(boxes, mesh) {
     for (const [to, calls] of Map.groupBy(outgoing, (call) => boxAt.get(call.to))) {
       if (from && from === to && from.kind === "node") from.own = selfCalls(calls);
       if (from && to && from !== to) {
-        edges.push({ from: from.key, to: to.key, traffic: trafficOf(calls), isMinor: false });
+        edges.push({ from: from.key, to: to.key, ...worstPair(calls), isMinor: false });
       }
     }
   }

@@ -2,7 +2,8 @@
 /** @typedef {Map<string, {column: number, row: number}>} Places */
 
 /** Longer chains are pushed together, so that a map stays about as wide as a screen. */
-const maximumColumns = 7;
+const maximumColumns = 6;
+const rowsInSight = 8;
 const sweeps = 4;
 
 /**
@@ -18,12 +19,13 @@ export function arrange(nodes, links) {
   const columns = [...Map.groupBy(names, (name) => columnOf.get(name) ?? 0)].sort(([a], [b]) => a - b).map(([, own]) =>
     own
   );
-  const tallest = Math.max(...columns.map(({ length }) => length));
+  // Short columns stay in sight beside a long one.
+  const middleRows = Math.min(rowsInSight, Math.max(...columns.map(({ length }) => length)));
   /** @type {Places} */
   const places = new Map();
   /** @param {number} column */
   const settle = (column) => {
-    const top = Math.floor((tallest - columns[column].length) / 2);
+    const top = Math.max(0, Math.floor((middleRows - columns[column].length) / 2));
     columns[column].forEach((name, index) => places.set(name, { column, row: top + index }));
   };
   for (const column of columns.keys()) settle(column);
@@ -111,6 +113,9 @@ function columnsOf(names, callers, callees) {
   for (const name of order) {
     columns.set(name, Math.max(-1, ...(callers.get(name) ?? []).map((caller) => columns.get(caller) ?? -1)) + 1);
   }
-  const scale = Math.min(1, (maximumColumns - 1) / Math.max(...columns.values()));
-  return new Map([...columns].map(([name, column]) => [name, Math.ceil(column * scale - 1e-9)]));
+  if (Math.max(...columns.values()) < maximumColumns) return columns;
+  // Entries keep the first column, and the others fill the rest evenly.
+  const called = [...columns].filter(([, column]) => column > 0).sort(([, a], [, b]) => a - b);
+  called.forEach(([name], index) => columns.set(name, 1 + Math.floor(index * (maximumColumns - 1) / called.length)));
+  return columns;
 }

@@ -12,7 +12,7 @@ import { extend } from "./layout.js";
 /** @typedef {import("./graph.js").Box} Box */
 
 /** Below this scale, names cannot be read; a wider map scrolls. */
-const smallestFit = 0.68;
+const smallestFit = 0.75;
 /** Vanished boxes that are still drawn. */
 const mostGone = 10;
 
@@ -121,7 +121,7 @@ export function mapView(change) {
       !selected &&
         h("span.grey", {}, "Callers are at the left; dashed lines are TCP. Select a box for its neighbours."),
       minor > 0 &&
-        h("span.grey", {}, `${count(minor)} healthy lines with less traffic appear when you point at a box.`),
+        h("span.grey", {}, `${count(minor)} more lines appear when you point at a box.`),
     );
     return !frame.hidden;
   }
