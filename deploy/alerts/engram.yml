@@ -138,7 +138,12 @@ groups:
           runbook_url: docs/alerts.md#engrammemorynearlimit
 
       - alert: EngramCompactionStands
-        expr: time() - max(engram_compactor_last_success_timestamp_seconds) > 6 * 3600
+        # The metric is 0 until the first success; then the time counts from the start of the oldest compactor.
+        expr: |
+          time() - (
+            max(engram_compactor_last_success_timestamp_seconds > 0)
+            or min(process_start_time_seconds and engram_compactor_last_success_timestamp_seconds)
+          ) > 6 * 3600
         for: 1h
         labels: {severity: warning}
         annotations:

@@ -11,6 +11,17 @@ public struct Query: Sendable, Equatable {
         case range(start: String, end: String, step: String)
     }
 
+    /// How the result is printed.
+    public enum Layout: Sendable, Equatable {
+        /// A line for each series with all its labels, for scripts.
+        case table
+        /// For people.
+        case pretty
+        /// The answer of the server as it is.
+        case json
+        case csv
+    }
+
     public var expression: String
     public var server: ServerURL
     /// Sent as `X-Scope-OrgID`.
@@ -18,6 +29,7 @@ public struct Query: Sendable, Equatable {
     /// Sent as bearer token.
     public var token: String?
     public var time = Time.instant(nil)
+    public var layout = Layout.table
     /// Whether the server also sends how it evaluates the query.
     public var explains = false
     /// Seconds until the whole answer has arrived.
@@ -50,7 +62,7 @@ public struct Query: Sendable, Equatable {
                 return AnswerText.output(
                     status: Int(answer.status.code),
                     body: Array(buffer: body),
-                    explains: explains
+                    to: self
                 )
             }
         } catch {
@@ -96,4 +108,6 @@ public struct QueryOutput: Sendable, Equatable {
     /// Warnings and errors.
     public var standardError = ""
     public var isSuccess = true
+    /// Whether a result for people has no series, which the caller has to say.
+    public var lacksSeries = false
 }

@@ -9,6 +9,16 @@ public struct QueryFailure: Error, Equatable, CustomStringConvertible {
 
     init(_ description: String) { self.description = description }
 
+    /// An answer that is an error.
+    init(status: Int, body: [UInt8], of server: ServerURL) {
+        let message =
+            (try? QueryAnswer(body))?.error
+            ?? String(decoding: body.prefix(2000), as: UTF8.self).trimmingCharacters(
+                in: .whitespacesAndNewlines
+            )
+        description = "\(server): status \(status): \(RefusalText.text(message, status: status))"
+    }
+
     /// - Parameter timeout: Seconds that the request could take.
     init(_ error: any Error, of server: ServerURL, timeout: Double) {
         let server = server.authority

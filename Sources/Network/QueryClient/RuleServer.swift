@@ -75,7 +75,11 @@ public struct RuleServer: Sendable {
             throw QueryFailure(error, of: server, timeout: timeout)
         }
         guard (200..<300).contains(answer.status) else {
-            throw QueryFailure("\(server): status \(answer.status): \(answer.text)")
+            throw QueryFailure(
+                status: Int(answer.status),
+                body: Array(answer.text.utf8),
+                of: server
+            )
         }
         return answer.text
     }

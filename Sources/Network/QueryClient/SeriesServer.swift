@@ -213,9 +213,7 @@ public struct SeriesServer: Sendable {
         _ answer: (status: Int, body: [UInt8]),
         of server: ServerURL
     ) -> QueryFailure {
-        let error = (try? QueryAnswer(answer.body))?.error
-        let text = error ?? String(decoding: answer.body.prefix(500), as: UTF8.self)
-        return QueryFailure("\(server): status \(answer.status): \(text)")
+        QueryFailure(status: answer.status, body: answer.body, of: server)
     }
 
     /// Seconds with three decimals.

@@ -59,6 +59,9 @@ public struct ServerURL: Sendable, Equatable, CustomStringConvertible {
         return root
     }
 
+    /// `http://HOST:PORT`.
+    package var origin: String { "\(scheme)://\(authority)" }
+
     /// `HOST:PORT`.
     var authority: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
 
@@ -66,7 +69,7 @@ public struct ServerURL: Sendable, Equatable, CustomStringConvertible {
     public var description: String { "\(scheme)://\(authority)\(prefix)" }
 
     /// Percent escapes for all but letters, digits and `-._~`.
-    static func escaped(_ text: String) -> String {
+    package static func escaped(_ text: String) -> String {
         text.addingPercentEncoding(withAllowedCharacters: unreserved) ?? ""
     }
 

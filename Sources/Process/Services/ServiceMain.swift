@@ -85,7 +85,7 @@ public enum ServiceMain {
             }
             return configuration
         } catch {
-            StandardError.write("\(executable.name): \(error)\n")
+            StandardError.write("Error: \(error)\n")
             error.exitCode.exit()
         }
     }

@@ -75,7 +75,7 @@ public struct BlockDump: Sendable {
         print(
             "block \(block.id) of tenant \(block.tenant.name), \(UTCTime.text(block.range.start)) to "
                 + "\(UTCTime.text(block.range.end)): \(directory.metrics.count) metrics, "
-                + "\(block.seriesCount) series, \(block.sampleCount) samples, \(block.size) bytes\n"
+                + "\(block.seriesCount) series, \(block.sampleCount.of("sample")), \(block.size) bytes\n"
                 + TextTable.text(rows, leftColumns: 1)
         )
     }

@@ -27,7 +27,7 @@ public struct BlockTable: Sendable {
         let samples = blocks.reduce(0) { $0 + $1.sampleCount }
         let size = blocks.reduce(0) { $0 + $1.size }
         rows.append([
-            "total", "\(blocks.count) blocks", "", "", "", "", "\(samples)", "\(size)",
+            "total", blocks.count.of("block"), "", "", "", "", "\(samples)", "\(size)",
             Self.ratio(size, samples),
         ])
         return TextTable.text(rows, leftColumns: 4)

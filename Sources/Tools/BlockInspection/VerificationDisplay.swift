@@ -32,7 +32,7 @@ public struct VerificationDisplay: Sendable {
         guard isWorthIt, percent > 0 || isTerminal else { return "" }
         shownPercent = percent
         let counts =
-            "\(percent) % · \(progress.verifiedBlocks) of \(progress.blockCount) blocks · "
+            "\(percent) % · \(progress.verifiedBlocks) of \(progress.blockCount.of("block")) · "
             + "\(progress.verifiedSize >> 20) of \(progress.size >> 20) MiB"
         guard isTerminal else { return counts + "\n" }
         hasBar = true

@@ -29,6 +29,9 @@ struct ConfigurationFlags: ParsableArguments {
     @Argument(parsing: .postTerminator, help: .hidden)
     var arguments: [String] = []
 
+    /// Whether a flag is given, such as `--config`.
+    func has(_ flag: String) -> Bool { arguments.contains { $0.prefix { $0 != "=" } == flag } }
+
     /// The flags of all keys for a completion script; otherwise one name that stands for them.
     private static var keys: NameSpecification {
         guard CompletionShell.requesting != nil else { return .customLong("section-some-key") }

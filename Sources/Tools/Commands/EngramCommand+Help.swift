@@ -26,8 +26,7 @@ extension EngramCommand {
             Commands:
             \(lines.joined(separator: "\n"))
 
-            engram help COMMAND        explains a command and its options.
-            engram help configuration  lists the keys, which are options too: --http-listen.
+            engram help COMMAND explains one; engram help configuration lists the keys.
             """
     }
 

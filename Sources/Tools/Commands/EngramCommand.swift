@@ -1,4 +1,5 @@
 public import ArgumentParser
+internal import ConfigurationText
 internal import Machine
 
 /// The command line of `engram`: the server, and the commands that operators run beside it.
@@ -6,7 +7,8 @@ public struct EngramCommand: AsyncParsableCommand {
     public static let configuration = CommandConfiguration(
         commandName: "engram",
         subcommands: [
-            ServeCommand.self, DemoCommand.self, QueryCommand.self, CompareCommand.self,
+            ServeCommand.self, DemoCommand.self, QueryCommand.self, StatusCommand.self,
+            CompareCommand.self,
             BlocksCommand.self,
             TenantsCommand.self,
             TokensCommand.self, DoctorCommand.self, RingCommand.self, LossesCommand.self,
@@ -63,9 +65,27 @@ public struct EngramCommand: AsyncParsableCommand {
         if isServer, !words.contains("--help"), !words.contains("-h") {
             return ["serve", "--"] + words.drop { $0 == "serve" } + flags
         }
-        if !isServer { _ = try command(namedBy: words) }
-        return words.map { $0 == "-h" ? "--help" : $0 } + (flags.isEmpty ? [] : ["--"] + flags)
+        let named = isServer ? ServeCommand.self : try command(namedBy: words)
+        if storeCommands.contains(where: words.starts),
+            words.contains(where: { $0.prefix { $0 != "=" } == "--url" })
+        {
+            throw ValidationError(
+                "\(name) works on the store, not on a server; in place of --url, name it with "
+                    + "--config, --data-directory or --store-url"
+            )
+        }
+        let asksServer = (named.configuration.defaultSubcommand ?? named) is any ServerCommand.Type
+        let own = flags.filter { asksServer && $0.hasPrefix("--config=") }
+        let others = flags.filter { !own.contains($0) }
+        return words.map { $0 == "-h" ? "--help" : $0 } + own
+            + (others.isEmpty ? [] : ["--"] + others)
     }
+
+    /// The first words of the commands that no server can do.
+    private static let storeCommands = [
+        ["blocks"], ["tokens"], ["ring"], ["losses"], ["compact"], ["migrate"],
+        ["tenants", "overrides"],
+    ]
 
     /// The command that the words before the first option name.
     ///
@@ -76,7 +96,8 @@ public struct EngramCommand: AsyncParsableCommand {
             let commands = command.configuration.subcommands
             guard !commands.isEmpty else { break }
             guard let next = commands.first(where: { $0._commandName == word }) else {
-                throw ValidationError("\"\(word)\" is not a command; \(command.choices)")
+                let advice = command.command(resembling: word).map { "did you mean \($0)?" }
+                throw ValidationError("\"\(word)\" is not a command; \(advice ?? command.choices)")
             }
             command = next
         }
@@ -85,6 +106,16 @@ public struct EngramCommand: AsyncParsableCommand {
 }
 
 extension ParsableCommand {
+    /// The subcommand with a similar name, or the words for one of that name further down.
+    fileprivate static func command(resembling word: String) -> String? {
+        let commands = configuration.subcommands
+        let owners = commands.filter {
+            $0.configuration.subcommands.contains { $0._commandName == word }
+        }
+        if owners.count == 1 { return "\(owners[0]._commandName) \(word)" }
+        return Suggestion.closest(to: word, among: commands.map { $0._commandName })
+    }
+
     /// Names the subcommands.
     fileprivate static var choices: String {
         let names = configuration.subcommands.map { $0._commandName }

@@ -1,3 +1,4 @@
+internal import Glibc
 internal import Machine
 
 /// Writes to standard output, with control characters other than line feeds and tabs escaped.
@@ -9,7 +10,11 @@ func print(_ item: Any, terminator: String = "\n") {
 }
 
 /// Writes to standard error, escaped in the same way.
-func printError(_ text: String) { StandardError.write(TerminalText.lines(text)) }
+func printError(_ text: String) {
+    // Both outputs keep their order if they go to the same file.
+    fflush(nil)
+    StandardError.write(TerminalText.lines(text))
+}
 
 /// Escapes control characters as JSON does, so that JSON stays valid and means the same.
 enum TerminalText {

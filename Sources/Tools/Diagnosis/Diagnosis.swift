@@ -4,7 +4,7 @@ public struct Diagnosis: Sendable, Equatable {
     public let problems: [Problem]
     /// What was looked at, for the sentence that all is well.
     private let scope: String
-    /// A sentence about what a problem has kept from being looked at; nil if there is nothing.
+    /// A sentence about what was not looked at; nil if there is nothing.
     private let unexamined: String?
 
     init(_ problems: [Problem], of scope: String = "", unexamined: String? = nil) {
@@ -17,7 +17,10 @@ public struct Diagnosis: Sendable, Equatable {
     }
 
     public var text: String {
-        guard !problems.isEmpty else { return "All is well: \(scope).\n" }
+        guard !problems.isEmpty else {
+            return unexamined.map { "No problem found: \(scope).\n\($0)\n" }
+                ?? "All is well: \(scope).\n"
+        }
         let title =
             problems.count == 1
             ? "There is a problem:" : "There are \(problems.count) problems, the worst first:"

@@ -63,6 +63,19 @@ public struct Examination: Sendable {
         }
     }
 
+    /// Looks at one process, without its store.
+    ///
+    /// - Parameter url: `http://HOST:PORT`.
+    public static func run(on url: String, token: String?) async -> Diagnosis {
+        let report = await ProcessReport.read(ProcessTarget(single: url), token: token)
+        return Diagnosis(
+            ProcessChecks(report, now: SystemClock.seconds()).problems,
+            of: "\(report.name) is ready",
+            unexamined: "Not examined: the store, the ring and other processes. "
+                + "Name the store with --config, --data-directory or --store-url."
+        )
+    }
+
     // MARK: A single engram
 
     private func examineSingle(isFile: Bool) async -> Findings {

@@ -1,7 +1,7 @@
 internal import Foundation
 
 /// The metrics of a process, as its page `/metrics` shows them.
-struct MetricsPage: Sendable, Equatable {
+package struct MetricsPage: Sendable, Equatable {
     /// One series at the time of the page.
     struct Series: Equatable {
         var labels: [String: String]
@@ -10,12 +10,17 @@ struct MetricsPage: Sendable, Equatable {
 
     private let lines: [String]
 
-    init(_ text: String) {
+    package init(_ text: String) {
         lines = text.split(separator: "\n").filter { !$0.hasPrefix("#") }.map(String.init)
     }
 
     /// The largest value among the series of a metric; nil if there is none.
     subscript(name: String) -> Double? { series(name).map(\.value).max() }
+
+    /// The value of each series of a metric, with its value of one label.
+    package func values(_ name: String, by label: String) -> [(String, Double)] {
+        series(name).map { ($0.labels[label] ?? "", $0.value) }
+    }
 
     func series(_ name: String) -> [Series] {
         lines.compactMap { line in

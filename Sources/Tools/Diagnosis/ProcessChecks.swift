@@ -59,7 +59,7 @@ struct ProcessChecks {
             case (.single, _):
                 (
                     .critical, "cannot be examined",
-                    "Start it, or name its address with --http-listen."
+                    "Start it, or name its address with --url or --http-listen."
                 )
             case (_, false):
                 (.notice, "cannot be examined", "Run engram doctor on a machine that reaches it.")

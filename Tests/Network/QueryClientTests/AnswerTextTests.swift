@@ -5,7 +5,9 @@ import Testing
 
 @Suite struct AnswerTextTests {
     private func output(_ body: String) -> QueryOutput {
-        AnswerText.output(status: 200, body: Array(body.utf8), explains: true)
+        var query = Query("up")
+        query.explains = true
+        return AnswerText.output(status: 200, body: Array(body.utf8), to: query)
     }
 
     @Test func `notes and a plan are printed, or that there are none`() {

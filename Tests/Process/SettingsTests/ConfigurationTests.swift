@@ -1,6 +1,7 @@
 import ClusterInterface
 import ClusterMembership
 import Ingestion
+import Ruling
 import Testing
 
 @testable import Assembly

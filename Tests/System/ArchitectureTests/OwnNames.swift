@@ -51,7 +51,10 @@ enum OwnNames {
         "QueryClient/ClientConfiguration.swift",
         "QueryClient/Comparison/ServerComparison.swift",
         "QueryClient/PageRequest.swift", "QueryClient/ProxyVariables.swift",
+        "QueryClient/ServerAPI.swift",
         "QueryClient/Query.swift", "QueryClient/RuleServer.swift", "QueryClient/SeriesServer.swift",
+        // Labels of alerts, which are only shown.
+        "Commands/Status/StatusCommand+Lists.swift",
         // Errors that are `Hashable` in the public API, and never keys.
         "PromQL/Evaluation/EvaluationError.swift",
         "PromQL/Evaluation/Resources/MemoryAccount.swift",

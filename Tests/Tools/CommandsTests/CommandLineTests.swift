@@ -141,6 +141,30 @@ import Testing
         )
     }
 
+    @Test(arguments: ["-1h", "now-1h"])
+    func `all commands read a time in the same way`(time: String) throws {
+        let starts = [
+            try parse(["blocks", "list", "--from", time], as: BlocksCommand.List.self).selection
+                .selector.range.start,
+            try parse(["blocks", "list", "--since", "1h"], as: BlocksCommand.List.self).selection
+                .selector.range.start,
+            try parse(["rules", "backfill", "f", "--start", time], as: RulesCommand.Backfill.self)
+                .times.lowerBound,
+            try parse(["rules", "backfill", "f", "--since", "1h"], as: RulesCommand.Backfill.self)
+                .times.lowerBound,
+        ]
+        let now = try TimeText.time("now")
+        #expect(starts.allSatisfy { 3_600_000..<4_200_000 ~= now - $0 }, "\(starts)")
+    }
+
+    @Test func `help goes down to a subcommand`() throws {
+        #expect(try end(["help", "rules", "push"]).text.contains("USAGE: engram rules push"))
+    }
+
+    @Test func `a noun follows its number`() {
+        #expect([0, 1, 2].map { $0.of("block") } == ["0 blocks", "1 block", "2 blocks"])
+    }
+
     @Test func `capacity uses the given numbers, and defaults for the rest`() throws {
         let command = try parse(
             ["capacity", "--series", "1e6", "--series=2000000", "--shard-size", "6"],
@@ -154,7 +178,7 @@ import Testing
     @Test(arguments: [
         (
             ["frobnicate"],
-            "\"frobnicate\" is not a command; commands are serve, query, compare, blocks, "
+            "\"frobnicate\" is not a command; commands are serve, demo, query, status, "
         ),
         (["--config", "f", "frobnicate"], "\"frobnicate\" is not a command; commands are serve, "),
         (["help", "x"], "\"x\" is not a command; commands are serve, "),
@@ -163,8 +187,13 @@ import Testing
         (["ring", "forget", "a"], "forget needs --replication-factor N or --force"),
         (["ring", "--zones", "0"], "--zones needs a number from 1 to "),
         (["ring", "--zones"], "Missing value for '--zones"),
-        (["tenants"], "tenants needs a command; the only command is overrides"),
-        (["tenants", "x", "show", "t"], "\"x\" is not a command; the only command is overrides"),
+        (["qurey"], "\"qurey\" is not a command; did you mean query?"),
+        (["rules", "chek", "x"], "\"chek\" is not a command; did you mean check?"),
+        (["alerts"], "\"alerts\" is not a command; did you mean status alerts?"),
+        (["tokens", "list", "--url", "http://h"], "tokens works on the store, not on a server"),
+        (["rules", "backfill", "f"], "backfill needs either --start TIME or --since DURATION"),
+        (["blocks", "list", "--since=1h", "--from=1"], "--since cannot be used with --from"),
+        (["tenants", "x", "show", "t"], "\"x\" is not a command; commands are list and overrides"),
         (["tenants", "overrides", "x", "t"], "\"x\" is not a command; commands are show, set, "),
         (["tenants", "overrides", "set", "t"], "Missing expected argument '<limits>'"),
         (["tenants", "overrides", "show", "t", "u"], "Unexpected argument 'u'"),

@@ -42,8 +42,9 @@ import Testing
             (["--start", "-10s"], .range(start: "999990", end: "1000000", step: "1")),
             (
                 ["--start", "1970-01-02", "--end", "1970-01-02T02:00:00+01:00"],
-                .range(start: "86400", end: "1970-01-02T02:00:00+01:00", step: "15")
+                .range(start: "86400", end: "90000", step: "15")
             ),
+            (["--since", "1h"], .range(start: "996400", end: "1000000", step: "15")),
             (["--time", "-1h30m"], .instant("994600")),
         ] as [([String], Query.Time)]
     )
@@ -77,7 +78,13 @@ import Testing
         (["a", "--x", "1"], "unknown option --x"),
         (["a", "--time"], "Missing value for '--time"),
         (["a", "--end=1"], "--end and --step need --start"),
-        (["a", "--start", "yesterday"], "\"yesterday\" is not a time such as -1h"),
+        (["a", "--time", "soon"], "--time: \"soon\" is not a time"),
+        (["a", "--since", "-1h"], "--since: \"-1h\" is not a duration"),
+        (["a", "--since=1h", "--start=1"], "--since cannot be used with --start"),
+        (["a", "--start=2", "--end=1"], "--end is before --start"),
+        (["a", "--json", "--csv"], "choose one of --pretty, --json and --csv"),
+        (["a", "--url=http://h", "--config", "f"], "--url cannot be used with --config"),
+        (["a", "--start", "yesterday"], "--start: \"yesterday\" is not a time such as -1h"),
         (
             ["a", "--start=1", "--end=2", "--step=1", "--time=1"],
             "--time cannot be used with --start, --end and --step"

@@ -74,6 +74,7 @@ tests:
       - {series: 'engram_ingester_memory_bytes{instance="a"}', values: 95x600}
       - {series: 'engram_ingester_memory_limit_bytes{instance="a"}', values: 100x600}
       - {series: 'engram_compactor_last_success_timestamp_seconds{instance="q"}', values: 0x600}
+      - {series: 'process_start_time_seconds{instance="q"}', values: 0x600}
       - {series: 'engram_rpc_tls_certificate_not_after_seconds{instance="a"}', values: 72000x600}
       - {series: 'engram_http_tls_certificate_not_after_seconds{instance="a"}', values: 864000x600}
       - {series: 'engram_store_clock_offset_seconds{instance="a"}', values: -9x600}
@@ -155,3 +156,13 @@ tests:
             exp_annotations:
               summary: A certificate of a ends in 10h 0m 0s
               runbook_url: docs/alerts.md#engramcertificateends
+
+  - name: a new server whose compactor has not finished yet
+    interval: 1m
+    input_series:
+      - {series: 'engram_compactor_last_success_timestamp_seconds{instance="q"}', values: _x590 0x10}
+      - {series: 'process_start_time_seconds{instance="q"}', values: _x590 35400x10}
+    promql_expr_test:
+      - expr: ALERTS{alertname="EngramCompactionStands"}
+        eval_time: 598m
+        exp_samples: []

@@ -2,9 +2,9 @@ internal import ConfigurationText
 
 /// Checks the names of `ENGRAM_…` variables.
 enum EnvironmentNames {
-    /// Throws for the first variable that starts with `ENGRAM_` and belongs to no key.
+    /// Throws for the first variable that starts with `ENGRAM_` and belongs to no key and no command.
     static func check(_ environment: [String: String]) throws(ConfigurationError) {
-        let known = Set(ConfigurationKey.all.map(\.environmentVariable))
+        let known = Set(ConfigurationKey.all.map(\.environmentVariable) + ["ENGRAM_URL"])
         for (name, value) in environment.sorted(by: { $0.key < $1.key })
         where name.hasPrefix("ENGRAM_") && !known.contains(name) {
             guard !isServiceLink(name, value) else { continue }

@@ -47,8 +47,8 @@ extension BlocksCommand {
                 if !output.isEmpty { print(output, terminator: "") }
             }
             StandardError.write(display.end())
-            if report.gone > 0 { print("\(report.gone) blocks were removed meanwhile") }
-            print("\(report.verified) blocks verified, \(report.damaged) damaged")
+            if report.gone > 0 { print("removed meanwhile: \(report.gone.of("block"))") }
+            print("\(report.verified.of("block")) verified, \(report.damaged) damaged")
             if report.damaged > 0 { throw ArgumentParser.ExitCode.failure }
         }
     }

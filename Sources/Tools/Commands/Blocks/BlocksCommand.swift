@@ -8,10 +8,7 @@ struct BlocksCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "blocks",
         abstract: "List, verify or print stored blocks.",
-        discussion: """
-            A time is seconds since 1970, or a date with or without a time of day, such as
-            2026-01-31 or 2026-01-31T12:00:00Z.
-            """,
+        discussion: TimeText.explanation,
         subcommands: [List.self, Verify.self, Dump.self]
     )
 
@@ -44,14 +41,24 @@ struct BlocksCommand: ParsableCommand {
                 "Only blocks with samples at this time or later.",
                 valueName: "time"
             ),
-            transform: time
+            transform: TimeText.time
         )
         var from: Int64?
 
         @Option(
             parsing: .unconditional,
+            help: ArgumentHelp(
+                "The same as --from, as a duration before now.",
+                valueName: "duration"
+            ),
+            transform: TimeText.ago
+        )
+        var since: Int64?
+
+        @Option(
+            parsing: .unconditional,
             help: ArgumentHelp("Only blocks with samples before this time.", valueName: "time"),
-            transform: time
+            transform: TimeText.time
         )
         var to: Int64?
 
@@ -59,7 +66,7 @@ struct BlocksCommand: ParsableCommand {
             var selection = BlockSelector()
             selection.tenant = tenant
             selection.block = block?.lowercased()
-            selection.range.start = from ?? selection.range.start
+            selection.range.start = from ?? since ?? selection.range.start
             selection.range.end = to ?? selection.range.end
             return selection
         }
@@ -68,13 +75,9 @@ struct BlocksCommand: ParsableCommand {
             if let block, block.isEmpty || !block.allSatisfy(\.isHexDigit) {
                 throw ValidationError("--block: \"\(block)\" is not hexadecimal")
             }
-        }
-
-        private static func time(_ text: String) throws -> Int64 {
-            guard let time = UTCTime.milliseconds(text) else {
-                throw ValidationError("expected seconds since 1970 or a date such as 2026-01-31")
+            if from != nil, since != nil {
+                throw ValidationError("--since cannot be used with --from")
             }
-            return time
         }
     }
 

@@ -32,7 +32,7 @@ struct DemoCommand: AsyncParsableCommand {
 
     func validate() throws {
         _ = try pastMilliseconds
-        if let flag = Self.refusedFlags.first(where: isGiven) {
+        if let flag = Self.refusedFlags.first(where: flags.has) {
             throw ValidationError("demo has its own data and settings, so it does not take \(flag)")
         }
     }
@@ -64,10 +64,6 @@ struct DemoCommand: AsyncParsableCommand {
         }
     }
 
-    private func isGiven(_ flag: String) -> Bool {
-        flags.arguments.contains { $0.prefix { $0 != "=" } == flag }
-    }
-
     /// The flags of the server: those of the user, and the demo's for other keys.
     private func arguments(in folder: String) -> [String] {
         let own = [
@@ -77,7 +73,7 @@ struct DemoCommand: AsyncParsableCommand {
             ("--telemetry-log-level", "warning"),
         ]
         return flags.arguments
-            + own.filter { !isGiven($0.0) }.map { "\($0)=\($1)" }
+            + own.filter { !flags.has($0.0) }.map { "\($0)=\($1)" }
     }
 
     /// Other variables may name a real store, or an Alertmanager that would page somebody.

@@ -32,7 +32,7 @@ struct DemoHistogram {
         for kind in kinds {
             Self.add(
                 kind.totals,
-                times: kind.median * exp(Self.spread * Self.spread / 2),
+                times: Self.mean(of: kind),
                 to: &sums
             )
         }
@@ -52,16 +52,24 @@ struct DemoHistogram {
         sums = sums.map { $0.rounded(.down) }
     }
 
+    /// Requests that are counted already, and have one distribution.
+    init(bounds: [Double], counts: [Double], median: Double) {
+        self.bounds = bounds
+        let kind = Kind(median: median, totals: counts)
+        sums = counts.map { ($0 * Self.mean(of: kind)).rounded(.down) }
+        // Each bucket takes its share of what the lower ones have left, so all of them only grow.
+        var above = counts
+        for (lower, upper) in zip([0] + bounds, bounds) {
+            let left = 1 - Self.share(below: lower, kind)
+            let kept = left > 0 ? (1 - Self.share(below: upper, kind)) / left : 0
+            above = above.map { ($0 * kept).rounded(.down) }
+            buckets.append(zip(counts, above).map(-))
+        }
+        buckets.append(counts)
+    }
+
     /// The number of all requests at each time.
     var counts: [Double] { buckets[bounds.count] }
-
-    /// The same requests, measured by something that does not depend on their kind.
-    func measured(bounds: [Double], median: Double) -> DemoHistogram {
-        let kind = Kind(median: median, totals: counts)
-        var other = DemoHistogram(bounds: bounds, of: [kind], count: counts.count)
-        other.buckets[bounds.count] = counts
-        return other
-    }
 
     /// The highest bucket with a bound that got a request between a time and the one before.
     func highestGrown(at index: Int) -> Int? {
@@ -70,6 +78,8 @@ struct DemoHistogram {
         }
         return bounds.indices.last { growth($0) > growth($0 - 1) }
     }
+
+    private static func mean(of kind: Kind) -> Double { kind.median * exp(spread * spread / 2) }
 
     private static func share(below bound: Double, _ kind: Kind) -> Double {
         erfc(-log(bound / kind.median) / (spread * 2.squareRoot())) / 2

@@ -177,7 +177,14 @@ struct DemoMesh: Sendable {
         ]
         return [Column(name: "istio_requests_total", values: durations.counts)] + timed
             + sizes.flatMap {
-                columns($0, durations.measured(bounds: DemoHistogram.sizeBounds, median: $1))
+                columns(
+                    $0,
+                    DemoHistogram(
+                        bounds: DemoHistogram.sizeBounds,
+                        counts: durations.counts,
+                        median: $1
+                    )
+                )
             }
     }
 

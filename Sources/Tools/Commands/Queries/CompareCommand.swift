@@ -4,13 +4,13 @@ internal import Machine
 internal import QueryClient
 
 /// `engram compare`.
-struct CompareCommand: AsyncParsableCommand {
+struct CompareCommand: ServerCommand {
     static let configuration = CommandConfiguration(
         commandName: "compare",
         abstract: "Ask two servers the same queries, and compare the answers.",
         usage: """
             engram compare --with URL [--queries FILE] [<options>]
-            engram compare --with URL --start TIME --end TIME --step DURATION [<options>]
+            engram compare --with URL --start TIME [--end TIME] [<options>]
             """,
         discussion: """
             A is the server of --url, B that of --with: Engram, Cortex, Mimir, Thanos or

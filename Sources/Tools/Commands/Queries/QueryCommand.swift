@@ -3,19 +3,25 @@ internal import Foundation
 internal import QueryClient
 
 /// `engram query`.
-struct QueryCommand: AsyncParsableCommand {
+struct QueryCommand: ServerCommand {
     static let configuration = CommandConfiguration(
         commandName: "query",
         abstract: "Run a PromQL query on a server, and print the result.",
         usage: """
             engram query '<promql>' [<options>]
+            engram query '<promql>' --since DURATION [<options>]
             engram query '<promql>' --start TIME [--end TIME] [--step DURATION] [<options>]
             """,
         discussion: """
-            Without a time, the query is evaluated now. A time is now, -1h or now-1h, a
-            date, RFC 3339, or seconds since 1970. A duration is seconds, or as in
-            queries: 5m. The variables http_proxy, https_proxy, all_proxy and no_proxy
-            choose a proxy; SSL_CERT_FILE names a PEM file with trusted authorities.
+            Without a time, the query is evaluated now.
+
+            \(TimeText.explanation)
+
+            In a terminal, values are rounded, shared labels stand once, and a range is a
+            small graph. Otherwise each series is a line with all its labels.
+
+            The variables http_proxy, https_proxy, all_proxy and no_proxy choose a proxy;
+            SSL_CERT_FILE names a PEM file with trusted authorities.
             """
     )
 
@@ -36,14 +42,28 @@ struct QueryCommand: AsyncParsableCommand {
     @Flag(help: "Print the plan of the query, and about how much it would read.")
     var explain = false
 
+    @Flag(help: "Print as in a terminal, also into a pipe.")
+    var pretty = false
+
+    @Flag(help: "Print the answer of the server as it is.")
+    var json = false
+
+    @Flag(help: "Print a line of CSV for each sample.")
+    var csv = false
+
     func validate() throws { _ = try query }
 
     func run() async throws {
         var query = try query
         query.token = try server.token
+        if query.layout == .table, isatty(STDOUT_FILENO) == 1 { query.layout = .pretty }
         let output = try await query.run(environment: ProcessInfo.processInfo.environment)
         printError(output.standardError)
         print(output.standardOutput, terminator: "")
+        if output.lacksSeries {
+            let reason = await EmptyResult(api: try server.api).explanation(of: query.expression)
+            printError(TerminalText.field(reason) + "\n")
+        }
         guard output.isSuccess else { throw ArgumentParser.ExitCode.failure }
     }
 
@@ -63,6 +83,11 @@ struct QueryCommand: AsyncParsableCommand {
             query.tenant = server.tenant
             query.explains = explain
             query.time = try time.value ?? .instant(nil)
+            guard [pretty, json, csv].count(where: \.self) <= 1 else {
+                throw ValidationError("choose one of --pretty, --json and --csv")
+            }
+            if csv, explain { throw ValidationError("--csv cannot be used with --explain") }
+            query.layout = pretty ? .pretty : json ? .json : csv ? .csv : .table
             return query
         }
     }

@@ -1,8 +1,5 @@
 internal import ArgumentParser
-internal import BlockInspection
-internal import Foundation
 internal import Machine
-internal import PromQL
 internal import QueryClient
 
 /// The options for the time that queries are evaluated at.
@@ -21,6 +18,15 @@ struct QueryTimeOptions: ParsableArguments {
         help: ArgumentHelp("Evaluate at each step from this time, such as -1h.", valueName: "time")
     )
     var start: String?
+
+    @Option(
+        parsing: .unconditional,
+        help: ArgumentHelp(
+            "Evaluate at each step from this long ago, such as 1h.",
+            valueName: "duration"
+        )
+    )
+    var since: String?
 
     @Option(
         parsing: .unconditional,
@@ -48,47 +54,45 @@ struct QueryTimeOptions: ParsableArguments {
 
     /// - Parameter now: Seconds since 1970.
     func value(now: Int64) throws -> Query.Time? {
-        guard let start else {
+        if let since, TimeText.duration(since) == nil {
+            throw ValidationError("--since: \"\(since)\" is not a duration such as 1h")
+        }
+        guard start == nil || since == nil else {
+            throw ValidationError("--since cannot be used with --start")
+        }
+        guard let start = start ?? since.map({ "now-" + $0 }) else {
             guard end == nil, step == nil else {
-                throw ValidationError("--end and --step need --start")
+                throw ValidationError("--end and --step need --start or --since")
             }
-            return time.map { .instant(Self.absolute($0, now: now)) }
+            return try time.map { .instant(Self.seconds(try Self.read($0, "--time", now: now))) }
         }
         guard time == nil else {
-            throw ValidationError("--time cannot be used with --start, --end and --step")
+            throw ValidationError(
+                "--time cannot be used with --start, --end and --step, nor with --since"
+            )
         }
-        let (first, last) = (Self.absolute(start, now: now), Self.absolute(end ?? "now", now: now))
-        return .range(start: first, end: last, step: try step ?? Self.usualStep(first, last))
+        let first = try Self.read(start, "--start", now: now)
+        let last = try Self.read(end ?? "now", "--end", now: now)
+        guard first <= last else { throw ValidationError("--end is before --start") }
+        let usualStep = ((Double(last) - Double(first)) / 1000 / Self.usualStepCount).rounded(.up)
+        return .range(
+            start: Self.seconds(first),
+            end: Self.seconds(last),
+            step: step ?? "\(max(1, Int64(usualStep)))"
+        )
     }
 
-    /// Turns `now`, `-1h`, `now-1h` and a date without a time into seconds since 1970; the server reads other forms.
-    private static func absolute(_ text: String, now: Int64) -> String {
-        if text == "now" { return "\(now)" }
-        let offset = text.trimmingPrefix("now")
-        // A number without a unit is a time before 1970.
-        if offset.hasPrefix("-"), Double(text) == nil,
-            let milliseconds = DurationLiteral.milliseconds(String(offset.dropFirst()))
-        {
-            return seconds(now * 1000 - milliseconds)
+    /// Milliseconds since the Unix epoch.
+    private static func read(_ text: String, _ option: String, now: Int64) throws -> Int64 {
+        guard let time = TimeText.milliseconds(text, now: now * 1000) else {
+            throw ValidationError(
+                "\(option): \"\(text)\" is not a time such as \(TimeText.examples)"
+            )
         }
-        let isDate = text.wholeMatch(of: /\d{4}-\d\d-\d\d/) != nil
-        return isDate ? UTCTime.milliseconds(text).map(seconds) ?? text : text
+        return time
     }
 
     private static func seconds(_ milliseconds: Int64) -> String {
         milliseconds % 1000 == 0 ? "\(milliseconds / 1000)" : "\(Double(milliseconds) / 1000)"
-    }
-
-    /// Whole seconds.
-    private static func usualStep(_ start: String, _ end: String) throws -> String {
-        let times = try [start, end].map { text in
-            guard let time = UTCTime.milliseconds(text) else {
-                throw ValidationError(
-                    "\"\(text)\" is not a time such as -1h, 2026-01-31T12:00:00Z or seconds since 1970"
-                )
-            }
-            return Double(time) / 1000
-        }
-        return "\(max(1, Int64(((times[1] - times[0]) / usualStepCount).rounded(.up))))"
     }
 }

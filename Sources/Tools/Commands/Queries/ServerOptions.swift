@@ -1,10 +1,29 @@
 internal import ArgumentParser
+internal import ConfigurationText
+internal import Foundation
 internal import QueryClient
+internal import Settings
+
+/// A command with ``ServerOptions``, which reads `--config` itself.
+protocol ServerCommand: AsyncParsableCommand {}
 
 /// The options of commands that send requests to a server.
 struct ServerOptions: ParsableArguments {
-    @Option(parsing: .unconditional, help: "The server; http://127.0.0.1:9009 unless given.")
+    @Option(
+        parsing: .unconditional,
+        help: "The server; ENGRAM_URL or http://127.0.0.1:9009 unless given."
+    )
     var url: String?
+
+    @Option(
+        parsing: .unconditional,
+        help: ArgumentHelp(
+            "The configuration of the server, in place of --url.",
+            valueName: "file"
+        ),
+        completion: .file(extensions: ["yaml", "yml"])
+    )
+    var config: String?
 
     @Option(parsing: .unconditional, help: "The tenant that the requests are for.")
     var tenant: String?
@@ -17,16 +36,44 @@ struct ServerOptions: ParsableArguments {
     )
     var tokenFile: String?
 
-    func validate() throws { _ = try server }
+    func validate() throws {
+        guard url == nil || config == nil else {
+            throw ValidationError("--url cannot be used with --config")
+        }
+        _ = try server
+    }
 
     /// - Throws: A `ValidationError` if it is not a URL.
     var server: ServerURL {
-        get throws { try url.map { try Self.server($0, "--url") } ?? .local }
+        get throws {
+            if let url { return try Self.server(url, "--url") }
+            if let config { return try Self.server(configuredIn: config) }
+            return try Self.serverOfEnvironment ?? .local
+        }
     }
 
     /// The access token; nil without a file.
     var token: String? {
         get throws { try tokenFile.map(TextFile.readToken) }
+    }
+
+    var api: ServerAPI {
+        get throws {
+            ServerAPI(
+                try server,
+                tenant: tenant,
+                token: try token,
+                environment: ProcessInfo.processInfo.environment
+            )
+        }
+    }
+
+    /// The server of `ENGRAM_URL`; nil if the variable is not set.
+    static var serverOfEnvironment: ServerURL? {
+        get throws {
+            let text = getenv("ENGRAM_URL").map { String(cString: $0) } ?? ""
+            return text.isEmpty ? nil : try server(text, "ENGRAM_URL")
+        }
     }
 
     /// Reads the value of an option.
@@ -35,5 +82,26 @@ struct ServerOptions: ParsableArguments {
             throw ValidationError("\(option): \"\(text)\" is not a URL such as http://HOST:PORT")
         }
         return server
+    }
+
+    /// Where this machine reaches a server with some settings.
+    static func server(listeningAs http: HTTPSettings) throws -> ServerURL {
+        var address = http.listen
+        if address.isWildcard { address.host = "127.0.0.1" }
+        return try server("\(http.scheme)://\(address)", "http.listen")
+    }
+
+    private static func server(configuredIn file: String) throws -> ServerURL {
+        let loaded: LoadedConfiguration
+        do {
+            loaded = try Configuration.load(
+                executable: .engram,
+                arguments: ["--config=\(file)"],
+                environment: ProcessInfo.processInfo.environment
+            )
+        } catch {
+            throw ValidationError("--config: \(error)")
+        }
+        return try server(listeningAs: loaded.settings.http)
     }
 }

@@ -25,6 +25,14 @@ extension RingCommand {
         func run() async throws {
             try await StoreAccess.open(flags.arguments) { access in
                 let members = try await access.store.members()
+                defer {
+                    if members.isEmpty {
+                        printError(
+                            "No ingester is on the ring. A single engram has one in its own process, "
+                                + "and needs no ring.\n"
+                        )
+                    }
+                }
                 if let tenant = shard.tenant { return try show(members, of: tenant, access.limits) }
                 let table = RingTable(
                     members,

@@ -7,7 +7,7 @@ internal import Ruling
 
 extension RulesCommand {
     /// `engram rules backfill`.
-    struct Backfill: AsyncParsableCommand {
+    struct Backfill: ServerCommand {
         static let configuration = CommandConfiguration(
             abstract: "Write the past of new recording rules.",
             discussion: """
@@ -19,7 +19,7 @@ extension RulesCommand {
                 are there already stay as they are. The server must accept old samples, see
                 limits.lateWindow.
 
-                A time is seconds since 1970, a date, or such as 2026-01-31T12:00:00Z.
+                \(TimeText.explanation)
                 """
         )
 
@@ -37,25 +37,43 @@ extension RulesCommand {
         @Option(
             parsing: .unconditional,
             help: ArgumentHelp("The first time.", valueName: "time"),
-            transform: time
+            transform: TimeText.time
         )
-        var start: Int64
+        var start: Int64?
 
         @Option(
             parsing: .unconditional,
-            help: ArgumentHelp("The last time.", valueName: "time"),
-            transform: time
+            help: ArgumentHelp("Begin this long ago, in place of --start.", valueName: "duration"),
+            transform: TimeText.ago
         )
-        var end: Int64
+        var since: Int64?
+
+        @Option(
+            parsing: .unconditional,
+            help: ArgumentHelp("The last time; now unless given.", valueName: "time"),
+            transform: TimeText.time
+        )
+        var end: Int64?
 
         @Argument(help: "A rule file.", completion: .file())
         var file: String
 
-        func validate() throws {
-            guard start <= end else { throw ValidationError("--end is before --start") }
+        func validate() throws { _ = try times }
+
+        /// Milliseconds since the Unix epoch.
+        var times: ClosedRange<Int64> {
+            get throws {
+                guard let first = start ?? since, start == nil || since == nil else {
+                    throw ValidationError("backfill needs either --start TIME or --since DURATION")
+                }
+                let last = end ?? SystemClock.now()
+                guard first <= last else { throw ValidationError("--end is before --start") }
+                return first...last
+            }
         }
 
         func run() async throws {
+            let times = try times
             let server = try RuleServer(options)
             let parts = try RulesCommand.file(at: file).parts
             var writing = server.server
@@ -81,19 +99,16 @@ extension RulesCommand {
                 )
                 var progress = BackfillProgress(isTerminal: isatty(STDERR_FILENO) == 1)
                 defer { StandardError.write(progress.end()) }
-                try await backfill.run(from: start, through: end, on: connection) { time in
-                    StandardError.write(progress.show(time, in: start...end))
+                try await backfill.run(
+                    from: times.lowerBound,
+                    through: times.upperBound,
+                    on: connection
+                ) { time in
+                    StandardError.write(progress.show(time, in: times))
                 }
                 StandardError.write(progress.end())
                 for line in backfill.summary { print(line) }
             }
-        }
-
-        private static func time(_ text: String) throws -> Int64 {
-            guard let time = UTCTime.milliseconds(text) else {
-                throw ValidationError("expected seconds since 1970 or a date such as 2026-01-31")
-            }
-            return time
         }
     }
 }

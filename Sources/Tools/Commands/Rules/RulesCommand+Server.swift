@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import BlockInspection
 internal import CHashing
 internal import Foundation
 internal import MetricsModel
@@ -8,7 +9,7 @@ internal import Ruling
 
 extension RulesCommand {
     /// `engram rules diff`.
-    struct Diff: AsyncParsableCommand {
+    struct Diff: ServerCommand {
         static let configuration = CommandConfiguration(
             abstract: "Show what a push would change.",
             discussion: """
@@ -30,7 +31,7 @@ extension RulesCommand {
     }
 
     /// `engram rules push`.
-    struct Push: AsyncParsableCommand {
+    struct Push: ServerCommand {
         static let configuration = CommandConfiguration(
             abstract: "Make the rules on the server the same as in files.",
             discussion: """
@@ -47,7 +48,8 @@ extension RulesCommand {
 
         func run() async throws {
             let server = try RuleServer(options)
-            for change in try await RuleChange.changes(by: files, on: server) {
+            let changes = try await RuleChange.changes(by: files, on: server)
+            for change in changes {
                 do {
                     try await change.apply(on: server)
                 } catch {
@@ -55,11 +57,12 @@ extension RulesCommand {
                 }
                 print(change)
             }
+            printError(RuleChange.summary(of: changes) + "\n")
         }
     }
 
     /// `engram rules pull`.
-    struct Pull: AsyncParsableCommand {
+    struct Pull: ServerCommand {
         static let configuration = CommandConfiguration(
             abstract: "Write the rules on the server to files.",
             discussion: """
@@ -124,9 +127,19 @@ private struct RuleChange: CustomStringConvertible {
     var document: String?
     var isNew = false
 
-    var description: String {
-        let sign = document == nil ? "-" : isNew ? "+" : "~"
-        return TerminalText.field("\(sign) \(namespace)/\(group)")
+    private var sign: String { document == nil ? "-" : isNew ? "+" : "~" }
+
+    var description: String { TerminalText.field("\(sign) \(namespace)/\(group)") }
+
+    /// What a push has done: `7 groups created, 1 group deleted`.
+    static func summary(of changes: [RuleChange]) -> String {
+        let parts = [("+", "created"), ("~", "changed"), ("-", "deleted")].compactMap {
+            sign,
+            verb in
+            let count = changes.count { $0.sign == sign }
+            return count == 0 ? nil : "\(count.of("group")) \(verb)"
+        }
+        return parts.isEmpty ? "The server has these rules already." : parts.joined(separator: ", ")
     }
 
     func apply(on server: RuleServer) async throws {

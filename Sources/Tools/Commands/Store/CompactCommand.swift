@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import BlockInspection
 internal import Compaction
 
 /// `engram compact`.
@@ -20,12 +21,12 @@ struct CompactCommand: AsyncParsableCommand {
             let report = try await access.compactor { progress.show($0) }.runPass()
             progress.end()
             print(
-                "\(report.merges) merges, \(report.promoted) blocks kept as they are, "
-                    + "\(report.expired) blocks expired, \(report.removed) blocks "
+                "\(report.merges.of("merge")), \(report.promoted.of("block")) kept unchanged, "
+                    + "\(report.expired.of("block")) expired, \(report.removed.of("block")) "
                     + "(\(report.removedBytes) bytes) removed"
             )
             if report.takenByOthers > 0 {
-                print("other processes work on \(report.takenByOthers) days")
+                print("other processes work on \(report.takenByOthers.of("day"))")
             }
             for failure in report.failures { printError("Error: \(failure)\n") }
             if !report.failures.isEmpty { throw ArgumentParser.ExitCode.failure }

@@ -1,3 +1,4 @@
+internal import BlockInspection
 internal import Compaction
 internal import Foundation
 internal import Synchronization
@@ -12,7 +13,7 @@ final class CompactionProgress: Sendable {
         case .progressed(let job):
             guard isTerminal else { return }
             let text =
-                "tenant \(job.tenant), day \(Self.date(job.day)): \(job.blocks) blocks, "
+                "tenant \(job.tenant), day \(Self.date(job.day)): \(job.blocks.of("block")), "
                 + "\(Int(job.progress * 100)) %"
             shown.withLock { shown in
                 guard shown != text else { return }
@@ -22,14 +23,14 @@ final class CompactionProgress: Sendable {
         case .merged(let report):
             finish(
                 "tenant \(report.day.tenant), day \(Self.date(report.day.number)): "
-                    + "\(report.blocksIn) blocks of \(report.bytesIn) bytes to \(report.blocksOut) of "
-                    + "\(report.bytesOut), \(report.samplesOut) samples, "
+                    + "\(report.blocksIn.of("block")) of \(report.bytesIn) bytes to \(report.blocksOut) of "
+                    + "\(report.bytesOut), \(report.samplesOut.of("sample")), "
                     + "\(Int(report.duration / .milliseconds(1))) ms, at most \(report.peakMemory) bytes in memory"
             )
         case .failed(let day, let cause):
             finish("tenant \(day.tenant), day \(Self.date(day.number)): failed: \(cause)")
         case .deleted(let tenant, let blocks, let samples):
-            finish("tenant \(tenant): \(samples) samples deleted from \(blocks) blocks")
+            finish("tenant \(tenant): \(samples.of("sample")) deleted from \(blocks.of("block"))")
         case .deletionFailed(let tenant, let cause):
             finish("tenant \(tenant): deletion still pending: \(cause)")
         case .cleaningFailed(let cause): finish("removal failed: \(cause)")

@@ -3,6 +3,7 @@ internal import Diagnosis
 internal import Glibc
 internal import HashRing
 internal import Machine
+internal import QueryClient
 
 /// `engram doctor`.
 struct DoctorCommand: AsyncParsableCommand {
@@ -17,7 +18,8 @@ struct DoctorCommand: AsyncParsableCommand {
             The variable SSL_CERT_FILE names a PEM file with the authorities to trust.
 
             For a single engram, --data-directory or --store-url names its store, and
-            --http-listen its address, as for the server.
+            --http-listen its address, as for the server. With --url and no store, only
+            that process is examined. A token needs the scope read.
             """
     )
 
@@ -29,26 +31,22 @@ struct DoctorCommand: AsyncParsableCommand {
 
     @OptionGroup var heartbeat: HeartbeatOption
 
-    @Option(
-        parsing: .unconditional,
-        help: ArgumentHelp(
-            "A file with an access token for all tenants and the scope read.",
-            valueName: "file"
-        ),
-        completion: .file()
-    )
-    var tokenFile: String?
-
-    @OptionGroup var flags: ConfigurationFlags
+    @OptionGroup var target: ServerOrStore
 
     func validate() throws {
         try check("--replication-factor", replicationFactor, in: 1...ReplicaSet.maximumCount)
     }
 
     func run() async throws {
-        let token = try tokenFile.map(TextFile.readToken)
-        try await StoreAccess.open(flags.arguments) { access in
-            var examination = Examination(store: access.database, singleURL: access.serverURL)
+        let (token, url) = (try target.token, try target.server?.origin)
+        if let url, !target.namesStore {
+            return try show(await Examination.run(on: url, token: token))
+        }
+        try await StoreAccess.open(target.flags.arguments) { access in
+            var examination = Examination(
+                store: access.database,
+                singleURL: url ?? access.serverURL
+            )
             examination.replicationFactor = replicationFactor
             examination.heartbeatTimeout = heartbeat.timeout
             examination.token = token
@@ -58,8 +56,12 @@ struct DoctorCommand: AsyncParsableCommand {
             }
             let diagnosis = try await examination.run()
             if isTerminal { StandardError.write("\r\u{1B}[K") }
-            print(diagnosis.text, terminator: "")
-            if !diagnosis.problems.isEmpty { throw ArgumentParser.ExitCode.failure }
+            try show(diagnosis)
         }
+    }
+
+    private func show(_ diagnosis: Diagnosis) throws {
+        print(diagnosis.text, terminator: "")
+        if !diagnosis.problems.isEmpty { throw ArgumentParser.ExitCode.failure }
     }
 }

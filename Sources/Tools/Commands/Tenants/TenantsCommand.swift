@@ -5,16 +5,15 @@ internal import Foundation
 struct TenantsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "tenants",
-        abstract: "Show or change the limits of a tenant.",
-        subcommands: [OverridesCommand.self]
+        abstract: "List the tenants, or show or change their limits.",
+        subcommands: [List.self, OverridesCommand.self],
+        defaultSubcommand: List.self
     )
 
     // Declared here too, so that they may stand before the subcommand.
     @OptionGroup(visibility: .private) private var note: Note
     @OptionGroup(visibility: .private) private var target: Target
     @OptionGroup(visibility: .private) private var flags: ConfigurationFlags
-
-    func run() throws { throw Self.missingSubcommand }
 
     /// What the history says about a change.
     struct Note: ParsableArguments {

@@ -2,7 +2,6 @@ internal import AccessControl
 internal import ArgumentParser
 internal import ClusterInterface
 internal import ConfigurationText
-internal import Machine
 internal import MetricsModel
 internal import PromQL
 
@@ -31,8 +30,9 @@ extension TokensCommand {
                     lifetime: try options.lifetime
                 )
                 print(token.text)
-                StandardError.write(
+                printError(
                     "This is the only time that the token is shown. Its ID is \(token.id).\n"
+                        + "Servers with the store \(access.url) accept it.\n"
                 )
             }
         }

@@ -36,12 +36,16 @@ import Testing
             #expect(refused.standardOutput.isEmpty)
             #expect(
                 refused.standardError
-                    == "bad_data: invalid parameter \"query\": 1:4: parse error: "
-                    + "unexpected end of input inside braces\n"
+                    == "Error: 1:4: parse error: "
+                    + "unexpected end of input inside braces\n  up{\n     ^\n"
             )
             let lost = try await Query("up", server: try url(server, "/nowhere")).run()
             #expect(!lost.isSuccess)
-            #expect(lost.standardError.hasPrefix("the server answered with status 404, and not as"))
+            #expect(
+                lost.standardError.hasPrefix(
+                    "Error: the server answered with status 404, and not as"
+                )
+            )
         }
     }
 

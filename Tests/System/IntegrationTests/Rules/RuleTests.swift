@@ -70,13 +70,19 @@ extension IntegrationTests.RuleTests {
         #expect(difference == CommandRun(status: 1, text: "+ mine/g\n"))
         #expect(try CommandRun(["rules", "push", file] + url).status == 0)
         #expect(try CommandRun(["rules", "diff", file] + url) == CommandRun(status: 0, text: ""))
+        #expect(
+            try CommandRun(["rules", "push", file] + url).text
+                == "The server has these rules already.\n"
+        )
         try eventually(within: 60, "alert") { try Self.start(of: "Fires", in: engram) != nil }
 
         #expect(try CommandRun(["rules", "pull", folder.file("pulled")] + url).status == 0)
         let pulled = folder.file("pulled/mine.yml")
         #expect(try CommandRun(["rules", "diff", pulled] + url).status == 0)
         try folder.write("groups: []", to: "mine.yml")
-        #expect(try CommandRun(["rules", "push", file] + url).text == "- mine/g\n")
+        #expect(
+            try CommandRun(["rules", "push", file] + url).text == "- mine/g\n1 group deleted\n"
+        )
         try eventually(within: 60, "end") { try Self.start(of: "Fires", in: engram) == nil }
         #expect(try engram.stop() == 0)
     }
@@ -90,7 +96,7 @@ extension IntegrationTests.RuleTests {
         ]
         let rules = "namespace: shop\n" + Self.rules
         try mine.write(rules, to: "a.yml")
-        #expect(try CommandRun(push) == CommandRun(status: 0, text: "+ shop/g\n"))
+        #expect(try CommandRun(push) == CommandRun(status: 0, text: "+ shop/g\n1 group created\n"))
         try folder.write(rules, to: "a.yml")
         try eventually(within: 60, "warning") {
             engram.log.contains("a stored rule group is ignored")

@@ -64,7 +64,8 @@ extension IntegrationTests.CardinalityTests {
         let lines = try blocks(["list", "--json"] + store).split(separator: "\n")
         #expect(!lines.isEmpty && lines.allSatisfy { $0.contains("\"tenant\":\"anonymous\"") })
         let verified = try blocks(["verify"] + store)
-        #expect(verified == "\(lines.count) blocks verified, 0 damaged\n")
+        let count = lines.count == 1 ? "1 block" : "\(lines.count) blocks"
+        #expect(verified == "\(count) verified, 0 damaged\n")
         let dump = try blocks(["dump", "--tenant", "anonymous"] + store).split(separator: "\n")
         #expect(dump.count == Self.seriesCount)
         let structure = try blocks(["dump", "--directory"] + store)
@@ -81,7 +82,7 @@ extension IntegrationTests.CardinalityTests {
             output.contains(" of tenant anonymous: section directory, page 0, offset 0: "),
             "\(output)"
         )
-        #expect(output.hasSuffix("\(lines.count) blocks verified, 1 damaged"), "\(output)")
+        #expect(output.hasSuffix("\(count) verified, 1 damaged"), "\(output)")
     }
 
     /// Flips a bit after the header of the first block in a database file.
@@ -137,8 +138,8 @@ extension IntegrationTests.CardinalityTests {
 
         let store = ["--store-url", cluster.storeURL]
         let verified = try blocks(["verify", "--tenant", tenant] + store)
-        #expect(verified.hasSuffix(" blocks verified, 0 damaged\n") && !verified.hasPrefix("0 "))
-        #expect(try blocks(["verify"] + store).hasSuffix(" blocks verified, 0 damaged\n"))
+        #expect(verified.hasSuffix(" verified, 0 damaged\n") && !verified.hasPrefix("0 "))
+        #expect(try blocks(["verify"] + store).hasSuffix(" verified, 0 damaged\n"))
         try cluster.postgres.query(
             "begin; set local engram.all_tenants = 'on'; "
                 + "update block_pages set data = set_byte(data, octet_length(data) - 1, "

@@ -2,13 +2,12 @@ internal import MetricsModel
 
 /// Lays an answer out to be read in a terminal.
 enum AnswerText {
-    /// - Parameter explains: Whether the plan was asked for.
-    static func output(status: Int, body: [UInt8], explains: Bool) -> QueryOutput {
+    static func output(status: Int, body: [UInt8], to query: Query) -> QueryOutput {
         var output = QueryOutput()
         guard let answer = try? QueryAnswer(body) else {
             output.isSuccess = false
             output.standardError =
-                "the server answered with status \(status), and not as the query API does: "
+                "Error: the server answered with status \(status), and not as the query API does: "
                 + String(decoding: body.prefix(500), as: UTF8.self) + "\n"
             return output
         }
@@ -16,11 +15,12 @@ enum AnswerText {
         for info in answer.infos ?? [] { output.standardError += "info: \(info)\n" }
         guard answer.status == "success", let data = answer.data else {
             output.isSuccess = false
-            let kind = answer.errorType.map { "\($0): " } ?? ""
-            output.standardError += "\(kind)\(answer.error ?? "no data")\n"
+            let message = RefusalText.text(answer.error ?? "no data", status: status)
+            output.standardError +=
+                "Error: \(message)\n" + RefusalText.mark(in: query.expression, for: message)
             return output
         }
-        if explains {
+        if query.explains, query.layout != .json {
             if let plan = data.explain {
                 output.standardOutput = plan
                 if case .none = data.result { return output }
@@ -29,7 +29,15 @@ enum AnswerText {
                 output.standardError += "warning: the server does not explain queries\n"
             }
         }
-        output.standardOutput += text(data.result)
+        let result =
+            switch query.layout {
+            case .table: text(data.result)
+            case .pretty: PrettyAnswer.text(data.result)
+            case .json: String(decoding: body, as: UTF8.self) + "\n"
+            case .csv: AnswerCSV.text(data.result)
+            }
+        output.standardOutput += result
+        output.lacksSeries = result.isEmpty && query.layout == .pretty
         return output
     }
 
@@ -47,24 +55,23 @@ enum AnswerText {
                     ]
                 }
             )
-        case .matrix(let series):
-            table(["SERIES", "SAMPLES", "FIRST", "LAST"], series.map(row))
+        case .matrix:
+            table(["SERIES", "SAMPLES", "FIRST", "LAST"], AnswerRow.rows(of: result).map(cells))
         }
     }
 
-    /// One line for a series, whose floats and histograms may take turns.
-    private static func row(_ series: QueryAnswer.Series) -> [String] {
-        let points =
-            (series.values ?? []).map { ($0.time, $0.text) }
-            + (series.histograms ?? []).map { ($0.time, $0.text) }
-        let ends = [points.min { $0.0 < $1.0 }, points.max { $0.0 < $1.0 }]
-        return [labels(series.metric.labels), String(points.count)]
-            + ends.map { $0.map { "\($0.1) @\(time($0.0))" } ?? "" }
+    private static func cells(_ row: AnswerRow) -> [String] {
+        [labels(row.labels), String(row.points.count)]
+            + [row.points.first, row.points.last].map {
+                $0.map { "\($0.text) @\(time($0.time))" } ?? ""
+            }
     }
 
     /// Seconds, with milliseconds unless they are zero.
     private static func time(_ seconds: Double) -> String {
-        let milliseconds = Int64((seconds * 1000).rounded())
+        guard let milliseconds = Int64(exactly: (seconds * 1000).rounded()) else {
+            return "\(seconds)"
+        }
         let rest = milliseconds.magnitude % 1000
         let fraction = rest == 0 ? "" : "." + String(1000 + rest).dropFirst()
         return (milliseconds < 0 ? "-" : "") + String(milliseconds.magnitude / 1000) + fraction
@@ -109,7 +116,7 @@ enum AnswerText {
     }
 
     /// Columns under their titles, two spaces apart.
-    private static func table(_ titles: [String], _ rows: [[String]]) -> String {
+    static func table(_ titles: [String], _ rows: [[String]]) -> String {
         var widths = titles.map(\.count)
         for row in rows {
             for (column, cell) in row.enumerated() {

@@ -1,0 +1,79 @@
+internal import AsyncHTTPClient
+internal import Foundation
+internal import NIOCore
+internal import NIOHTTP1
+
+/// Reads from the HTTP API of a server.
+public struct ServerAPI: Sendable {
+    public let server: ServerURL
+    private let tenant: String?
+    private let token: String?
+    private let environment: [String: String]
+
+    /// Seconds until a whole answer has arrived.
+    private static let timeout: Int64 = 30
+    /// Bytes of an answer that are read at most.
+    private static let maximumAnswerSize = 256 << 20
+
+    /// - Parameter environment: Names the proxies, as in `https_proxy`, and trusted authorities: `SSL_CERT_FILE`.
+    public init(_ server: ServerURL, tenant: String?, token: String?, environment: [String: String])
+    {
+        self.server = server
+        self.tenant = tenant
+        self.token = token
+        self.environment = environment
+    }
+
+    /// An answer of the API of Prometheus.
+    ///
+    /// - Parameter path: What follows `/api/v1/`.
+    public func text(_ path: String, _ parameters: [(String, String)] = []) async throws -> String {
+        let query = parameters.map { "\(ServerURL.escaped($0))=\(ServerURL.escaped($1))" }.joined(
+            separator: "&"
+        )
+        return try await get("\(server)/api/v1/\(path)?\(query)")
+    }
+
+    /// A page beside the API of Prometheus, such as `/metrics`.
+    public func page(_ path: String) async throws -> String {
+        try await get(server.description.replacing(/\/prometheus$/, with: "") + path)
+    }
+
+    /// - Throws: ``QueryFailure`` if the text is not the JSON of that type.
+    public func decode<Content: Decodable>(_ text: String) throws -> Content {
+        guard let content = try? JSONDecoder().decode(Content.self, from: Data(text.utf8)) else {
+            throw QueryFailure(
+                "\(server.authority) does not answer as Engram does: \(text.prefix(200))"
+            )
+        }
+        return content
+    }
+
+    private func get(_ url: String) async throws -> String {
+        var request = HTTPClientRequest(url: url)
+        request.authenticate(server, tenant: tenant, token: token)
+        let configuration = HTTPClient.Configuration.single(
+            environment: environment,
+            proxy: try ProxyVariables(environment).proxy(for: server)
+        )
+        let answer: (status: Int, body: [UInt8])
+        do {
+            answer = try await HTTPClient.withHTTPClient(configuration: configuration) { client in
+                let response = try await client.execute(request, timeout: .seconds(Self.timeout))
+                let body = try await response.body.collect(upTo: Self.maximumAnswerSize)
+                return (Int(response.status.code), Array(buffer: body))
+            }
+        } catch {
+            throw QueryFailure(error, of: server, timeout: Double(Self.timeout))
+        }
+        guard answer.status == 200 else {
+            throw QueryFailure(status: answer.status, body: answer.body, of: server)
+        }
+        return String(decoding: answer.body, as: UTF8.self)
+    }
+
+    /// How the API of Prometheus wraps its answers.
+    public struct Envelope<Content: Decodable>: Decodable {
+        public let data: Content
+    }
+}

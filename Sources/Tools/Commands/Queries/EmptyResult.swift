@@ -1,0 +1,74 @@
+internal import ConfigurationText
+internal import MetricsModel
+internal import PromQL
+internal import QueryClient
+
+/// Finds out why a query has no series: which selector finds nothing, and what would.
+struct EmptyResult {
+    let api: ServerAPI
+
+    /// Selectors, and matchers of each, that are looked at.
+    private static let maximumChecks = 8
+    /// Names or values that are compared with the one in the query.
+    private static let maximumCandidates = 20_000
+
+    /// A sentence; the most general one if the server cannot be asked.
+    func explanation(of query: String) async -> String {
+        guard let selectors = try? Parser.parse(query, features: .all).selectors, !selectors.isEmpty
+        else {
+            return "No series."
+        }
+        do {
+            for matchers in selectors.prefix(Self.maximumChecks) {
+                if let reason = try await reason(matchers) { return "No series: \(reason)" }
+            }
+            return "No series. Check the time, that each range such as [5m] holds two samples, "
+                + "and that both sides of an operator have the same labels."
+        } catch {
+            return "No series."
+        }
+    }
+
+    /// Adds one matcher after the other, the name first, until nothing is left; nil if something is.
+    private func reason(_ matchers: [LabelMatcher]) async throws -> String? {
+        let named = matchers.filter { $0.operation == .equal && !$0.value.isEmpty }
+        let ordered =
+            named.filter { $0.name == Labels.metricName }
+            + named.filter { $0.name != Labels.metricName }
+        var passed: [String] = []
+        for matcher in ordered.prefix(Self.maximumChecks) {
+            let (name, value) = (QuotedText.quote(matcher.name), QuotedText.quote(matcher.value))
+            let text = "\(name)=\(value)"
+            if try await !words("labels", matching: passed + [text]).isEmpty {
+                passed.append(text)
+                continue
+            }
+            let names = try await words("labels", matching: passed)
+            if matcher.name != Labels.metricName, !names.contains(bytesOf: matcher.name) {
+                return "there is no label \(name)" + Self.offer(for: matcher.name, among: names)
+            }
+            let values = try await words(
+                "label/\(ServerURL.escaped(matcher.name))/values",
+                matching: passed
+            )
+            let subject =
+                matcher.name == Labels.metricName
+                ? "there is no metric" : "\(matcher.name) is never"
+            return "\(subject) \(value)" + Self.offer(for: matcher.value, among: values)
+        }
+        return nil
+    }
+
+    private func words(_ path: String, matching matchers: [String]) async throws -> [String] {
+        let selector = matchers.isEmpty ? [] : [("match[]", "{\(matchers.joined(separator: ","))}")]
+        let answer = try await api.text(path, selector + [("limit", "\(Self.maximumCandidates)")])
+        return (try api.decode(answer) as ServerAPI.Envelope<[String]>).data
+    }
+
+    private static func offer(for word: String, among candidates: [String]) -> String {
+        let near =
+            Suggestion.closest(to: word, among: candidates)
+            ?? candidates.first { $0.hasPrefix(word) }
+        return near.map { "; did you mean \(QuotedText.quote($0))?" } ?? "."
+    }
+}

@@ -1,0 +1,27 @@
+internal import ArgumentParser
+
+/// `engram status`.
+struct StatusCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "status",
+        abstract: "Show the alerts, refusals or costly queries of a tenant.",
+        subcommands: [Alerts.self, Refused.self, Top.self],
+        defaultSubcommand: Alerts.self
+    )
+
+    // Declared here too, so that they may stand before the subcommand.
+    @OptionGroup(visibility: .private) private var options: Options
+
+    /// What is asked, and how it is printed.
+    struct Options: ParsableArguments {
+        @OptionGroup var server: ServerOptions
+
+        @Flag(help: "Print the answer of the server as it is.")
+        var json = false
+
+        /// Prints a table, or a sentence if it has no rows.
+        func show(_ titles: [String], _ rows: [[String]], otherwise sentence: String) {
+            print(rows.isEmpty ? sentence + "\n" : TextTable.text([titles] + rows), terminator: "")
+        }
+    }
+}

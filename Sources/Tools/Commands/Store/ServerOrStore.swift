@@ -1,0 +1,45 @@
+internal import ArgumentParser
+internal import Glibc
+internal import QueryClient
+
+/// The options of commands that look at a server, at its store, or at both.
+struct ServerOrStore: ParsableArguments {
+    @Option(
+        parsing: .unconditional,
+        help: "The server; ENGRAM_URL or that of the configuration unless given."
+    )
+    var url: String?
+
+    @Option(
+        parsing: .unconditional,
+        help: ArgumentHelp("A file with an access token for all tenants.", valueName: "file"),
+        completion: .file()
+    )
+    var tokenFile: String?
+
+    @OptionGroup var flags: ConfigurationFlags
+
+    func validate() throws { _ = try server }
+
+    /// nil if only the configuration says where it is.
+    var server: ServerURL? {
+        get throws {
+            if let url { return try ServerOptions.server(url, "--url") }
+            // Flags count more than variables.
+            return has(["--config", "--http-listen"]) ? nil : try ServerOptions.serverOfEnvironment
+        }
+    }
+
+    /// Whether a flag or a variable may say where the store is.
+    var namesStore: Bool {
+        has(["--config", "--data-directory", "--store-url"])
+            || getenv("ENGRAM_DATA_DIRECTORY") != nil || getenv("ENGRAM_STORE_URL") != nil
+    }
+
+    /// The access token; nil without a file.
+    var token: String? {
+        get throws { try tokenFile.map(TextFile.readToken) }
+    }
+
+    private func has(_ names: [String]) -> Bool { names.contains(where: flags.has) }
+}
