@@ -38,7 +38,8 @@ import Testing
     func `every five minutes of the past have two samples, and live ones follow without a gap`() {
         let times = mesh.times(through: Self.start)
         #expect(times[0] <= Self.start - 8 * Self.day + 150_000 && times.last == Self.now)
-        #expect(zip(times, times.dropFirst()).allSatisfy { 1...150_000 ~= $1 - $0 })
+        let gaps = zip(times, times.dropFirst()).map { $1 - $0 }
+        #expect(gaps.allSatisfy { 15_000...150_000 ~= $0 })
         #expect(
             mesh.times(after: Self.start, through: Self.now + 31_000) == [
                 Self.now + 15_000, Self.now + 30_000,
@@ -77,7 +78,7 @@ import Testing
         }
         #expect(0.27...0.33 ~= shares[0] && 0.01...0.03 ~= shares[1] && 0.002...0.005 ~= shares[2])
         #expect(rate(to: "ratings-v1", code: "503", at: Self.now) == 0)
-        #expect(rate(to: "ratings-v2", code: "503", at: Self.now - 21 * Self.minute) == 0)
+        #expect(rate(to: "ratings-v2", code: "503", at: Self.now - 21 * Self.minute) < 0.05)
         let failed = series(at: [Self.now]).filter { $0.labels.value(of: "response_flags") == "UF" }
         #expect(
             !failed.isEmpty && failed.allSatisfy { $0.labels.value(of: "reporter") == "source" }

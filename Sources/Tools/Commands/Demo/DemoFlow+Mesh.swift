@@ -78,7 +78,7 @@ extension DemoFlow {
                 source: reviews,
                 destination: newRatings,
                 outcome: .noConnection,
-                rate: 0,
+                rate: 0.002,
                 incidentRate: 7.2,
                 duration: 1000,
                 responseSize: 90

@@ -1,3 +1,4 @@
+internal import Glibc
 internal import MetricsModel
 
 /// The series of the made-up mesh; each value is a function of its time alone.
@@ -12,10 +13,16 @@ struct DemoMesh: Sendable {
 
     /// The time between recent samples.
     static let interval: Int64 = 15_000
-    /// The time between older samples; every range of five minutes has two.
+    /// The time between the oldest samples; every range of five minutes has two.
     private static let sparseInterval: Int64 = 150_000
     /// How long samples count as recent; only these have exemplars.
     private static let recent: Int64 = 3_600_000
+    /// With this much more age, the time between samples grows by the factor e.
+    ///
+    /// `rate` takes a gap that is a tenth longer than its neighbours for the beginning of a series.
+    private static let thinning = 75.0 * 60_000
+    /// How long counters have counted before the first sample, because `rate` extrapolates less near 0.
+    private static let headStart: Int64 = 30 * 86_400_000
     /// How long before the start the incident began.
     private static let incidentAge: Int64 = 20 * 60_000
     /// The median duration of requests that wait for the failing workload.
@@ -34,22 +41,26 @@ struct DemoMesh: Sendable {
 
     /// How much of the past there is.
     private let past: Int64
-    /// When all counters were 0.
-    private let origin: Int64
+    /// When the past begins.
+    private let beginning: Int64
     let incidentStart: Int64
 
     init(startedAt start: Int64, past: Int64) {
         self.past = past
-        origin = start - past
+        beginning = start - past
         incidentStart = (start - Self.incidentAge) / Self.interval * Self.interval
     }
 
     /// The times of the samples that are due; after a long pause, only those within the length of the past.
     func times(after last: Int64 = 0, through now: Int64) -> [Int64] {
-        let first = max(last, origin, now - past) / Self.interval * Self.interval + Self.interval
-        return stride(from: first, through: now, by: Int(Self.interval)).filter {
-            $0 > now - Self.recent || $0.isMultiple(of: Self.sparseInterval)
+        let oldest = max(last, beginning, now - past)
+        var (times, time) = ([Int64](), now / Self.interval * Self.interval)
+        while time > oldest {
+            times.append(time)
+            let factor = exp(Double(max(0, now - time - Self.recent)) / Self.thinning)
+            time -= Int64(min(Double(Self.sparseInterval), Double(Self.interval) * factor))
         }
+        return times.reversed()
     }
 
     /// The series of one flow at some of the ``times(after:through:)``.
@@ -57,11 +68,9 @@ struct DemoMesh: Sendable {
     /// - Parameter number: The index of the flow in ``DemoFlow/mesh``.
     func series(ofFlow number: Int, at times: [Int64]) -> [Series] {
         let flow = DemoFlow.mesh[number]
-        // A proxy has no series for what has never happened.
-        let times = flow.rate > 0 ? times : times.filter { $0 >= incidentStart }
         guard let first = times.first else { return [] }
         // Exemplars need the counts before the first time too.
-        let allTimes = [max(origin, first - Self.interval)] + times
+        let allTimes = [first - Self.interval] + times
         let durations = DemoHistogram(
             bounds: DemoHistogram.durationBounds,
             of: kinds(of: flow, DemoVolume(seed: number), at: allTimes),
@@ -94,7 +103,7 @@ struct DemoMesh: Sendable {
         _ volume: DemoVolume,
         at times: [Int64]
     ) -> [DemoHistogram.Kind] {
-        let change = max(origin, incidentStart)
+        let (origin, change) = (beginning - Self.headStart, incidentStart)
         let rate = flow.incidentRate ?? flow.rate
         /// The requests until each time, at one rate before the incident and at another during it.
         func totals(_ before: Double, _ during: Double, _ integral: (Int64) -> Double) -> [Double] {

@@ -16,7 +16,7 @@ extension IntegrationTests.DemoTests {
         let port = ServerPort.unused()
         let demo = try RunningProgram(
             command: [
-                try Executable.engram.path, "demo", "--past", "3h", "--http-listen",
+                try Executable.engram.path, "demo", "--past", "5h", "--http-listen",
                 "127.0.0.1:\(port)",
             ],
             environment: [
@@ -38,6 +38,28 @@ extension IntegrationTests.DemoTests {
         #expect(try workloads(past).count == 8)
         #expect(try workloads(#"istio_requests_total{response_flags="UF"}"#) == ["ratings-v2"])
         #expect(try workloads(#"{__name__=~"istio.*", mesh_id!="made-up"}"#).isEmpty)
+        // Neither the sparser past nor the beginning of the incident disturbs a graph.
+        let hours = ready - 17_000_000...ready
+        let total = #"sum(rate(istio_requests_total{destination_workload="catalog"}[5m]))"#
+        let rates = try client.range(total, hours, step: 20).flatMap { $0.values ?? [] }.compactMap
+        { Double($0.text) }
+        #expect(
+            rates.count == 851
+                && zip(rates, rates.dropFirst()).allSatisfy { abs($1 / $0 - 1) < 0.1 }
+        )
+        let slow = #"istio_request_duration_milliseconds_bucket{destination_workload="ratings-v2"}"#
+        let quantiles = try client.get(
+            "/api/v1/query_range",
+            [
+                ("query", "histogram_quantile(0.99, sum by (le) (rate(\(slow)[5m])))"),
+                ("step", "20"),
+                ("start", "\(hours.lowerBound / 1000)"), ("end", "\(ready / 1000)"),
+            ]
+        ).text
+        #expect(
+            quantiles.contains("values") && !quantiles.contains("infos"),
+            "\(quantiles.suffix(400))"
+        )
         let failed = #"istio_request_duration_milliseconds_bucket{response_code="503"}"#
         #expect(try !client.exemplars(failed, ready - 1_200_000...ready).isEmpty)
         #expect(try client.metadata()["istio_requests_total"]?.first?.type == "counter")
