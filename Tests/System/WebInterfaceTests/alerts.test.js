@@ -48,6 +48,7 @@ test("the line of an alert is found although its rule replaces a label", () => {
   assert.equal(ownLine(series, { pod: "b", zone: "1", severity: "page" }, { severity: "page" }), 2);
   assert.equal(ownLine(series, { pod: "b" }, {}), 1);
   assert.equal(ownLine(series, { pod: "c" }, {}), undefined);
+  assert.equal(ownLine([{ pod: "a" }, { pod: "b" }], { pod: "host-b" }, { pod: "host-{{ $labels.pod }}" }), undefined);
 });
 
 test("alerts are listed by severity, those of one rule together", () => {
@@ -55,6 +56,12 @@ test("alerts are listed by severity, those of one rule together", () => {
   const rows = flattened([{ name: "g", rules }]);
   assert.deepEqual(rows.map(({ name }) => name), ["C", "B", "B", "A"]);
   assert.equal(rows[0].value, Infinity);
+});
+
+test("two rules of one name with the same alert have two addresses", () => {
+  const rows = flattened([{ name: "g", rules: [rule("A", "warning", ["p"]), rule("A", "warning", ["p"], "x > 2")] }]);
+  const address = new URLSearchParams({ rule: "A", n: "2", labels: JSON.stringify(rows[1].labels) });
+  assert.equal(chosen(rows, address)?.alert, rows[1]);
 });
 
 test("an address finds its rule among those of one name, also after the alert has ended", () => {

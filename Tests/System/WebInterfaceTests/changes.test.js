@@ -5,6 +5,7 @@ import {
   explain,
   isUsual,
   largestChange,
+  movedLines,
 } from "../../../Sources/Network/WebInterface/page/changes/causes.js";
 import { formsOf } from "../../../Sources/Network/WebInterface/page/changes/form.js";
 
@@ -75,7 +76,9 @@ test("the path names the place, then code and flag, and labels of the same serie
   const found = explain(contributions(failures, [...failures, ...others]).entries, ["response_code"]);
   assert.deepEqual(path(found), ["ratings-v2", "503", "UF"]);
   assert.deepEqual(Math.round(found.path[2].share * 100), 92);
-  assert.deepEqual(found.ranked.map(({ label, equals }) => [label, ...equals]), [["response_flags"], [
+  assert.deepEqual(found.ranked.map(({ label, equals }) => [label, ...equals.map((one) => one.label)]), [[
+    "response_flags",
+  ], [
     "destination_workload",
     "pod",
   ]]);
@@ -94,6 +97,21 @@ test("pods that were replaced rank last", () => {
 test("a fall has causes too", () => {
   const series = [means({ job: "a" }, 100, 99), means({ job: "b" }, 20, 0)];
   assert.deepEqual(path(explain(contributions(series).entries)), ["b"]);
+});
+
+test("what is new altogether is named by its narrowest label", () => {
+  assert.deepEqual(path(explain(contributions([means({ job: "j", instance: "b" }, 0, 1)]).entries)), ["b"]);
+});
+
+test("a shift from one line to another is found, and noise is not", () => {
+  const [a, b] = [{ job: "j", version: "a" }, { job: "j", version: "b" }];
+  const moved = movedLines([means(a, 50, 0), means(b, 10, 0), means(a, 0, 10), means(b, 0, 50)]);
+  assert.deepEqual(moved, [means({ version: "b" }, 10, 50), means({ version: "a" }, 50, 10)]);
+  assert.deepEqual(movedLines([means(a, 50, 45), means(b, 0, 0.1)]), []);
+});
+
+test("a factor is kept", () => {
+  assert.deepEqual(["sum(a) * 60", "2 * (a / 8)", "1 / a"].map((query) => formsOf(query)[0].factor), [60, 0.25, 1]);
 });
 
 test("a value is usual within the middle of the earlier ones", () => {

@@ -249,9 +249,9 @@ test("failing flushes, alerts that are not delivered and failing rules are troub
   const samples = lines.map(([name, value, labels = {}]) => ({ name: `engram_${name}`, value, labels }));
   assert.deepEqual(troubles(samples, String), [
     "Flushes fail since 50: no space",
-    "Alerts are not delivered to the Alertmanager http://a since 70: 26 wait.",
+    "Alerts are not delivered to the Alertmanager http://a since 70; 26 are waiting.",
     "Alerts for the webhook http://w were dropped at 9000000000; the log says why.",
-    "2 rules cannot be evaluated.",
+    "2 rules of all tenants cannot be evaluated.",
   ]);
 });
 

@@ -78,8 +78,14 @@ test("responses have words, also with several flags and unknown ones", () => {
     code: "503 UF,URX,NEW",
     words: "service unavailable: the connection to the destination failed; all retries failed",
     isClientError: false,
+    neverArrived: true,
   });
-  assert.deepEqual(responseOf("200", "5", "-"), { code: "gRPC 5", words: "not found", isClientError: true });
+  assert.deepEqual(responseOf("200", "5", "-"), {
+    code: "gRPC 5",
+    words: "not found",
+    isClientError: true,
+    neverArrived: false,
+  });
   assert.equal(responseOf("constructor", "", "__proto__").words, "");
 });
 

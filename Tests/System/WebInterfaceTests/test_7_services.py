@@ -107,6 +107,85 @@ def test_each_request_counts_once(meshes, open_page, case):
     assert [row for row in table(page, "Workload") if row[0] not in ("web", "batch")] == expected
 
 
+def connections(flags, rate):
+    return Flow("web", "?store.example", rate, flags=flags, seen_by="S", metric="istio_tcp_connections_opened_total")
+
+
+HEADLINES = {
+    "a caller is not blamed": (
+        [Flow("batch", "cart", 2, "503"), Flow("web", "cart", 6)],
+        "25 % of the requests to cart failed in this range.",
+    ),
+    "a host with workloads": (
+        [Flow("web", "cart", 9), Flow("web", "?cart.example", 1, "503", "UH", "S")],
+        "10 % of the requests to cart.example reached no workload in this range.",
+    ),
+    "a wrong policy": (
+        [Flow("web", "cart", 2, "403"), Flow("web", "search", 9)],
+        "100 % of the requests to cart got client errors in this range.",
+    ),
+    "equal names": (
+        [Flow("web", "cart", 2), Flow("web", "test/cart", 2, "500")],
+        "100 % of the requests to cart in test failed in this range.",
+    ),
+    "a database is away": (
+        [connections("UF,URX", 2), Flow("web", "cart", 1)],
+        "100 % of the connections to store.example failed in this range.",
+    ),
+    "no reporter": (
+        [Flow("web", "cart", 2, "500", seen_by="D", more={"reporter": ""})],
+        "100 % of the requests to cart failed in this range.",
+    ),
+}
+
+
+@pytest.mark.parametrize("case", HEADLINES)
+def test_the_headline_names_the_worst(meshes, open_page, case):
+    flows, expected = HEADLINES[case]
+    tenant = case.replace(" ", "-")
+    traffic.write(meshes.base, flows, meshes.end, tenant)
+    assert opened(open_page, meshes, tenant).locator("h1").inner_text() == expected
+
+
+def test_a_workload_whose_pods_are_gone_stays_and_knows_its_host(meshes, open_page):
+    now = time.time()
+    traffic.write(meshes.base, [Flow("web", "cart", 5)], now - 900, "gone")
+    page = loaded(open_page(meshes.base + "/ui/services", {"tenant": "gone"}))
+    assert page.locator("h1").inner_text().startswith("No rates in the last 5 min.")
+    traffic.write(meshes.base, [Flow("web", "?cart.example", 5, "503", "UH", "S")], now, "gone")
+    page.reload()
+    loaded(page).locator("tr", has_text="no more samples").get_by_role("link", name="cart", exact=True).click()
+    page.get_by_text("before they reached a workload with 503 UH").get_by_role("link").click()
+    page.get_by_text("The host belongs to cart.").wait_for()
+
+
+def test_a_fixed_range_counts_all_of_its_time_and_none_of_the_future(meshes, open_page):
+    flows = [Flow("web", "cart", 3), Flow("web", "cart", 6, "500", since=9000, until=7200)]
+    traffic.write(meshes.base, flows, meshes.end, "past", 4 * 3600, 60)
+    page = opened(open_page, meshes, "past", start=meshes.end - 3 * 3600)
+    assert table(page, "Workload")[0] == ("cart", "4/s", "75 %")
+    page = opened(open_page, meshes, "past", start=meshes.end - 3 * 3600, end=meshes.end + 5 * 86_400)
+    assert "of the requests to cart failed" in page.locator("h1").inner_text()
+    page = loaded(
+        open_page(
+            meshes.base + "/ui/services", {"tenant": "past", "workload": "cart", "namespace": "shop", "range": "1y"}
+        )
+    )
+    assert page.locator("#summary-failures").text_content() == "1 line, highest failed, 20 %"
+
+
+def test_a_quantile_beyond_the_last_bucket_is_only_a_bound(meshes, open_page):
+    traffic.write(meshes.base, [Flow("web", "cart", 1, milliseconds=1e7)], meshes.end, "beyond")
+    assert table(opened(open_page, meshes, "beyond"), "Workload", ["p99"])[0] == ("cart", "> 1 h")
+
+
+def test_the_first_visit_asks_for_a_tenant_and_then_shows_its_services(meshes, open_page):
+    page = open_page(meshes.base + "/ui/start")
+    page.get_by_label("Tenant", exact=True).fill("incident")
+    page.keyboard.press("Enter")
+    page.wait_for_url("**/services#tenant=incident")
+
+
 def test_the_query_behind_each_number_gives_that_number(meshes, open_page):
     flows = [
         Flow("web", "cart", 6, milliseconds=40),
@@ -131,10 +210,14 @@ def test_the_query_behind_each_number_gives_that_number(meshes, open_page):
 
 def test_three_clicks_lead_from_the_first_page_to_the_cause_and_a_trace(meshes, open_page):
     page = open_page(meshes.base + "/ui/start", {"tenant": "incident", "start": meshes.end - 300, "end": meshes.end})
-    assert loaded(page).locator("h1").inner_text().startswith("40 % of the requests to ratings-v2 fail.")
+    assert (
+        loaded(page).locator("h1").inner_text().startswith("40 % of the requests to ratings-v2 failed in this range.")
+    )
     assert [row[0] for row in table(page, "Workload")] == ["ratings-v2", "reviews", "gateway", "ratings-v1", "store"]
     page.locator("h1 a").click()
-    cause = "40 % of its requests fail with 503 UF (service unavailable: the connection to the destination failed)."
+    cause = (
+        "40 % of its requests failed in this range with 503 UF (service unavailable: the connection to the destination"
+    )
     page.get_by_text(cause).wait_for()
     with page.context.expect_page() as trace:
         page.get_by_role("row", name="Failed").get_by_role("link").click()
@@ -168,7 +251,7 @@ def test_the_table_is_sorted_and_searched_in_the_address(meshes, open_page):
 
 def test_the_page_of_a_workload_has_its_neighbours_versions_and_searches(meshes, open_page):
     page = opened(open_page, meshes, "incident", workload="reviews", namespace="shop")
-    assert "40 % of its calls to ratings-v2 fail with 503 UF" in page.locator(".workload-heading").inner_text()
+    assert "40 % of its calls to ratings-v2 failed with 503 UF" in page.locator(".workload-heading").inner_text()
     assert table(page, "Caller") == [("gateway", "41/s", "97.6 %")]
     assert table(page, "Callee") == [("ratings-v2", "10/s", "60 %"), ("ratings-v1", "30/s", "100 %")]
     assert "No exemplars" in page.locator(".traces").inner_text()
@@ -182,7 +265,6 @@ def test_the_page_of_a_workload_has_its_neighbours_versions_and_searches(meshes,
     assert table(loaded(page), "Version", ["success", "p99"]) == [("v2", "60 %", "2.48 s"), ("v1", "100 %", "9.95 ms")]
     assert SLOW in page.get_by_role("row", name="Slowest").first.get_by_role("link").get_attribute("href")
     assert page.get_by_role("img", name="Heatmap").is_visible()
-    assert page.get_by_text("different buckets").is_hidden()
     for address in [link.get_attribute("href") for link in page.get_by_role("link", name="Query of").all()]:
         page.goto(f"{meshes.base}/ui/{address}")
         page.locator(".result:not(.stale) .chart").first.wait_for()
@@ -208,7 +290,7 @@ def test_a_workload_shows_its_alerts_and_the_failures_of_its_service(folder, ope
         page = open_page(engram.base + "/ui/services", {"workload": "cart", "namespace": "shop", "live": 1})
         page.get_by_role("link", name="NoPods").wait_for(timeout=60_000)
         assert page.get_by_role("list", name="Alerts").get_by_role("link").count() == 1
-        assert "before they reach a workload with 503 UH" in page.locator(".workload-heading").inner_text()
+        assert "before they reached a workload with 503 UH" in page.locator(".workload-heading").inner_text()
         page.get_by_role("heading", name="Response size").wait_for()
         assert "set ui.traceLink" in loaded(page).locator(".traces").inner_text()
     finally:
@@ -221,11 +303,11 @@ def test_pods_with_different_buckets_get_a_warning(meshes, open_page):
     names = {**next(flow.label_sets()), "__name__": traffic.DURATION + "_bucket", "pod": "other"}
     parts = [series({**names, "le": le}, [(meshes.end - 60, 0), (meshes.end, 60)]) for le in ("7", "+Inf")]
     assert send(meshes.base, parts, {"X-Scope-OrgID": "buckets"}) == 204
-    assert (
-        opened(open_page, meshes, "buckets", workload="cart", namespace="shop")
-        .get_by_text("different buckets")
-        .is_visible()
+    page = open_page(
+        meshes.base + "/ui/services",
+        {"tenant": "buckets", "workload": "cart", "namespace": "shop", "start": meshes.end - 300, "end": meshes.end},
     )
+    page.get_by_role("alert").get_by_text("different buckets").wait_for()
 
 
 def test_recordings_are_enough(meshes, open_page):
@@ -265,6 +347,9 @@ def test_the_kinds_of_opentelemetry_are_offered_and_never_added(meshes, open_pag
         "span_kind": "SPAN_KIND_SERVER",
     }
     parts = [spans("SERVER", "UNSET", 3), spans("CONSUMER", "ERROR", 1), spans("CLIENT", "ERROR", 9)]
+    parts += [
+        rising({"__name__": "calls_total", "service_name": "old", "span_kind": "SPAN_KIND_SERVER"}, 1, meshes.end)
+    ]
     parts += [rising({**bucket, "le": le}, 4, meshes.end) for le in ("0.2", "+Inf")]
     parts += [
         graph("total", 5),
@@ -275,6 +360,8 @@ def test_the_kinds_of_opentelemetry_are_offered_and_never_added(meshes, open_pag
     page = opened(open_page, meshes, "telemetry")
     assert table(page, "Workload", ["requests", "success", "p50"]) == [("cart", "4/s", "75 %", "100 ms")]
     assert "From spans" in page.locator(".footnote").inner_text() and page.get_by_role("tab", name="Map").is_hidden()
+    page.get_by_role("combobox", name="Metrics").select_option("Spans: calls_total")
+    assert "no failure can be seen" in loaded(page).locator(".footnote").inner_text()
     page.get_by_role("combobox", name="Metrics").select_option("HTTP servers")
     assert table(loaded(page), "Workload", ["requests", "success", "p50"]) == [("cart", "0.0667/s", "100 %", "2 s")]
     page.get_by_role("combobox", name="Metrics").select_option("Service graph")

@@ -1,5 +1,7 @@
 """What changed? The label values that account for a bump in a graph."""
 
+import re
+
 import pytest
 import traffic
 from remote_write import send
@@ -49,6 +51,15 @@ def test_nothing_is_blamed_without_a_change_or_for_one_that_is_everywhere(meshes
     more = [Flow(flow.caller, flow.callee, flow.rate, since=600, more={"le": "skipped"}) for flow in flows]
     traffic.write(meshes.base, flows + more, meshes.end, "doubled", 3600)
     assert answer(explained(open_page, meshes, "doubled", f"sum({ALL})")) == "The rise is everywhere alike."
+
+
+def test_a_shift_between_lines_is_named_although_their_sum_stays(meshes, open_page):
+    flows = [Flow("web", "cart-v1", 8, until=900), Flow("web", "cart-v2", 8, since=900), Flow("web", "search", 5)]
+    traffic.write(meshes.base, flows, meshes.end, "shift", 3600)
+    page = explained(open_page, meshes, "shift", f"sum by (destination_workload) ({ALL})")
+    assert re.fullmatch(
+        r"The sum stayed the same, but cart-v2 rose from .* to 8/s, and cart-v1 fell from .* to 0/s\.", answer(page)
+    )
 
 
 def test_a_native_histogram_is_explained_too(meshes, open_page):

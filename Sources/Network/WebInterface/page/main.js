@@ -1,6 +1,6 @@
 import { problemList } from "./cluster/problems.js";
 import { forgetCatalog } from "./data/catalog.js";
-import { ask, ServerError } from "./data/client.js";
+import { api, ask, ServerError } from "./data/client.js";
 import { fill, h } from "./frame/elements.js";
 import { facts } from "./frame/facts.js";
 import { startHeader } from "./frame/header.js";
@@ -55,6 +55,11 @@ async function show() {
   if (hasTenants() && tenant) chooseTenant(tenant);
   if (currentTenant() !== shownTenant) reset();
   header.update();
+  // Without a tenant, nobody can tell which page comes first.
+  if (name === "start" && hasTenants() && !currentTenant()) {
+    await ask(api + "labels", { limit: 1 }).catch(() => {});
+    if (currentTenant()) return;
+  }
   const hasServices = showServicesLink();
   if (name === "start") {
     const first = await hasServices ? "services" : "explore";

@@ -23,13 +23,14 @@ export function chosen(rows, parameters) {
     if (expression) return rule.type === "alerting" && query.replace(/\s/g, "") === expression;
     return name === parameters.get("rule");
   });
-  const alert = labels && named.find((row) => row.since > 0 && isSame(row.labels, labels));
+  const meant = parameters.has("n") ? named.filter(({ place }) => place === Number(parameters.get("n"))) : named;
+  const alert = labels && meant.find((row) => row.since > 0 && isSame(row.labels, labels));
   /** @param {Row} row */
   const fits = ({ rule, place }) =>
     labels
       ? Object.entries(fixedLabels(rule)).every(([name, value]) => labels[name] === value)
       : expression || place === Number(parameters.get("n") ?? 1);
-  const rule = alert ?? named.find(fits) ?? named[0];
+  const rule = alert ?? meant.find(fits) ?? named[0];
   return rule && { rule, labels, alert, alerts: named.filter((row) => row.rule === rule.rule && row.since > 0) };
 }
 

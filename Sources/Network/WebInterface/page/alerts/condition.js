@@ -58,7 +58,8 @@ function unwrapped(words) {
  * @param {Record<string, string>[]} series The labels of each.
  * @param {Record<string, string>} labels Of the alert.
  * @param {Record<string, string>} added The labels of the rule, which replace those of a series.
- * @returns {number | undefined} Of those that agree with the alert, the one with the most labels.
+ * @returns {number | undefined} Of those that agree with the alert, the one with the most labels; undefined if
+ *   that is not clear.
  */
 export function ownLine(series, labels, added) {
   let [found, most] = [/** @type {number | undefined} */ (undefined), -1];
@@ -66,7 +67,8 @@ export function ownLine(series, labels, added) {
     const names = Object.keys(own).filter((name) =>
       !/^(__name__|alertname)$/.test(name) && !Object.hasOwn(added, name)
     );
-    if (names.length > most && names.every((name) => own[name] === labels[name])) [found, most] = [index, names.length];
+    if (names.length < most || names.some((name) => own[name] !== labels[name])) return;
+    [found, most] = [names.length > most ? index : undefined, names.length];
   });
   return found;
 }

@@ -61,7 +61,7 @@ export function ruleDetails() {
       const { rule, group, query, pendingSeconds } = row;
       const isAlerting = rule.type === "alerting";
       address = parameters;
-      identity = labels ? { rule: row.name, labels: JSON.stringify(labels) } : ruleParameters(row);
+      identity = { ...ruleParameters(row), labels: labels ? JSON.stringify(labels) : "" };
       renew(title, row.name);
       fill(state, stateLine(choice));
       renew(about, description(choice));

@@ -102,7 +102,7 @@ export function ruleGraph(change) {
     const others = frame.labels.length - 1;
     const sentences = frame.labels.length === 0 ? ["The expression has no values in this time range."] : [
       front !== undefined && others > 0 && `In front: ${name(front)}. Pale: ${count(others)} more.`,
-      labels && front === undefined && "No line has the labels of the alert in this time range.",
+      labels && front === undefined && "The labels of the alert do not name one of the lines in this time range.",
       threshold !== undefined && `Dashed: the threshold, ${measure(threshold, meaning)}.`,
       shaded.length > 0 && "Shaded: when it fired.",
       "Drag over a bump to see what changed.",

@@ -1,5 +1,6 @@
 import { fill, h, renew } from "../frame/elements.js";
 import { addressOf } from "../frame/router.js";
+import { ruleParameters } from "./choice.js";
 import { spokenDuration } from "../text/times.js";
 import { fired, mostAlerts } from "./fired.js";
 import { latest } from "./latest.js";
@@ -30,7 +31,7 @@ export function firingHistory() {
         : h("p", {}, `In the last 30 days it fired ${howOften(lanes)}.`, h("span.grey", {}, rounding)),
       isCut && h("p.red", {}, `The rule had more alerts; only ${mostAlerts} of them are counted.`),
       timeline(lanes, whole, (labels, range) => {
-        return addressOf("alerts", { rule: choice.rule.name, labels: JSON.stringify(labels), ...range });
+        return addressOf("alerts", { ...ruleParameters(choice.rule), labels: JSON.stringify(labels), ...range });
       }),
     );
   }

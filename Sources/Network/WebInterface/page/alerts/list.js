@@ -3,7 +3,6 @@ import { longTable } from "../frame/long-table.js";
 import { addressOf, go } from "../frame/router.js";
 import { unitOf } from "../promql/unit.js";
 import { count, measure } from "../text/numbers.js";
-import { alertAddress } from "./address.js";
 import { ruleParameters } from "./choice.js";
 import { conditionOf } from "./condition.js";
 import { matches, states, timing } from "./rows.js";
@@ -114,7 +113,7 @@ function line(row) {
  */
 export function rowAddress(row) {
   if (row.since === 0) return addressOf("alerts", ruleParameters(row));
-  return alertAddress({ labels: { ...row.labels, alertname: row.name } });
+  return addressOf("alerts", { ...ruleParameters(row), labels: JSON.stringify(row.labels) });
 }
 
 /**

@@ -19,7 +19,7 @@
  * @property {number} earlier The share of the earlier traffic that these values had.
  * @property {number} surprise 0 if the change is spread as the traffic was, up to 1.
  * @property {boolean} isChurn Whether values only took the place of others, as new pods do.
- * @property {string[]} equals Other labels that choose the same series.
+ * @property {Cause[]} equals Other labels that choose the same series.
  */
 
 const [smallestShare, enoughShare, mostValues, leastSurprise, churn] = [0.1, 0.67, 3, 0.05, 3];
@@ -29,7 +29,16 @@ const skipped = /^(__name__|le|reporter)$/;
 /** Labels that say how a request ended, not where. */
 const outcome = /(^|[_.])(code|status|flags)$|^error[_.]type$/;
 /** Of labels that say the same, people know these best. */
-const familiar = ["destination_workload", "source_workload", "service_name", "server", "client", "job", "pod"];
+const familiar = [
+  "destination_workload",
+  "source_workload",
+  "service_name",
+  "server",
+  "client",
+  "job",
+  "pod",
+  "instance",
+];
 
 /**
  * @template Item
@@ -110,8 +119,9 @@ const chosen = (entries, { label, values }) => entries.filter(({ labels }) => va
  * @param {boolean} isAll Whether these are all series.
  */
 function rank(entries, labels, isAll) {
-  const place = (/** @type {Cause} */ { label }) =>
-    familiar.includes(label) ? familiar.indexOf(label) : familiar.length;
+  /** Without a past, every label is a surprise, and the narrowest one says most. @param {Cause} cause */
+  const place = ({ label, surprise }) =>
+    !familiar.includes(label) || (label === "job" && surprise === 1) ? familiar.length : familiar.indexOf(label);
   let left = labels.flatMap((label) => causeOf(entries, label, isAll) ?? [])
     .filter(({ surprise }) => surprise >= leastSurprise)
     .sort((a, b) => Number(a.isChurn) - Number(b.isChurn) || b.surprise - a.surprise);
@@ -127,7 +137,7 @@ function rank(entries, labels, isAll) {
       const theirs = chosen(entries, other);
       return theirs.length === own.length && theirs.every((entry, index) => entry === own[index]);
     });
-    ranked.push({ ...best, equals: same.filter((other) => other !== best).map(({ label }) => label) });
+    ranked.push({ ...best, equals: same.filter((other) => other !== best) });
     left = left.filter((other) => !same.includes(other));
   }
   return ranked;
@@ -211,4 +221,21 @@ export function largestChange(values) {
     }
   }
   return { first: best.first, last: best.last };
+}
+
+/**
+ * The line that rose most and the one that fell most, if that is half of its height; as when traffic is shifted.
+ * @param {Means[]} means A line may have several, which are added up.
+ * @returns {Means[]} Each with the labels in which the two differ from other lines.
+ */
+export function movedLines(means) {
+  const lines = [...Map.groupBy(means, ({ labels }) => JSON.stringify(labels)).values()].map((own) => {
+    return { labels: own[0].labels, before: sum(own, (one) => one.before), after: sum(own, (one) => one.after) };
+  }).sort((a, b) => (b.after - b.before) - (a.after - a.before));
+  const height = (/** @type {Means} */ { before, after }) => Math.max(Math.abs(before), Math.abs(after));
+  const highest = lines.reduce((most, line) => Math.max(most, height(line)), 0);
+  const differs = (/** @type {[string, string]} */ [name, value]) => lines.some(({ labels }) => labels[name] !== value);
+  return (lines.length > 1 ? [lines[0], lines[lines.length - 1]] : [])
+    .filter((line) => Math.abs(line.after - line.before) > Math.max(height(line) / 2, highest / 50))
+    .map((line) => ({ ...line, labels: Object.fromEntries(Object.entries(line.labels).filter(differs)) }));
 }

@@ -3,7 +3,7 @@ import { queryRange } from "../data/query.js";
 import { anyOf } from "../promql/matchers.js";
 import { labelName, restrict, selectors } from "../promql/selector.js";
 import { unitOf, unitOfName } from "../promql/unit.js";
-import { contributions, explain, isUsual } from "./causes.js";
+import { contributions, explain, isUsual, movedLines } from "./causes.js";
 import { formsOf } from "./form.js";
 
 /** @typedef {import("./form.js").Form} Form */
@@ -18,7 +18,8 @@ import { formsOf } from "./form.js";
  * @property {import("../promql/unit.js").Meaning} meaning Of these two values.
  * @property {{value: number, unit: import("../text/numbers.js").Unit}} [bound] For a quantile, the values are the share
  *   of observations above it.
- * @property {boolean} isRatio
+ * @property {"sum" | "ratio" | "mean"} kind
+ * @property {Means[]} moves Lines of the graph that rose or fell although the whole did not.
  * @property {boolean} isUsual Whether the earlier range had such values too.
  * @property {import("./causes.js").Cause[]} ranked
  * @property {import("./causes.js").Cause[]} path
@@ -53,12 +54,18 @@ export async function compare({ query, start, end }, signal) {
     const [numerator, denominator] = [form.part, form.whole ?? form.part].map(matchedLabels);
     const unit = unitOfName(selectors(query)[0]?.name ?? "");
     const isShare = bound !== undefined || (form.whole && isCounted(form) && Math.max(before, after) <= 1.001);
+    const factor = form.whole ? 1 : form.factor ?? 1;
+    const shown = (/** @type {number} */ value) => form.whole && form.isRest ? 1 - value : value * factor;
+    const isMean = form.whole?.[0].series.endsWith("* 0 + 1");
     return {
-      before: form.isRest ? 1 - before : before,
-      after: form.isRest ? 1 - after : after,
-      meaning: isShare ? { unit: "ratio", isRate: false } : unitOf(added(form)),
+      before: shown(before),
+      after: shown(after),
+      meaning: isShare
+        ? { unit: "ratio", isRate: false }
+        : unitOf(isMean ? form.part[0].series : factor === 1 ? added(form) : ""),
+      moves: isNoChange ? movedLines(await reader.means([{ series: query + "\n", sign: 1 }]).catch(() => [])) : [],
       bound: bound === undefined ? undefined : { value: bound, unit },
-      isRatio: form.whole !== undefined,
+      kind: isMean ? "mean" : form.whole ? "ratio" : "sum",
       isUsual: isNoChange,
       ...(isNoChange ? { ranked: [], path: [] } : explain(entries, numerator.filter((l) => !denominator.includes(l)))),
       split: (label) => added(form, label),

@@ -12,6 +12,7 @@ import { meaningful, tokens } from "../promql/tokens.js";
  * @property {Term[]} part What the graph adds up; for a quantile, the buckets.
  * @property {Term[]} [whole] What a ratio divides by.
  * @property {number} [quantile]
+ * @property {number} [factor] What the graph multiplies a sum by.
  * @property {boolean} [isRest] Whether the graph is what the ratio leaves, as in `1 - failures / requests`.
  */
 
@@ -32,7 +33,15 @@ export function formsOf(query) {
   if (operator === "or" && isAggregated(text)) return [...formsOf(left), ...formsOf(right)];
   const operand = mainOperand(text);
   const isRest = operator === "-" && operand === right;
-  if (operand) return formsOf(operand).map((form) => isRest && form.whole ? { ...form, isRest } : form);
+  const literal = Number(bare(operand === left ? right : left));
+  const factor = (operator === "*" ? literal : operator === "/" && operand === left ? 1 / literal : 1) || 1;
+  if (operand) {
+    return formsOf(operand).map((form) => ({
+      ...form,
+      isRest: form.isRest || isRest,
+      factor: (form.factor ?? 1) * factor,
+    }));
+  }
   if (operator === "/") return [{ part: termsOf(left), whole: termsOf(right) }];
   const { name, values = [] } = call(text) ?? {};
   if (name === "histogram_quantile") return [{ part: termsOf(values[1] ?? ""), quantile: Number(values[0]) }];

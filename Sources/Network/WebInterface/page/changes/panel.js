@@ -1,6 +1,7 @@
 import { fill, h } from "../frame/elements.js";
 import { addressOf } from "../frame/router.js";
 import { zone } from "../frame/settings.js";
+import { unitOf } from "../promql/unit.js";
 import { measure, number } from "../text/numbers.js";
 import { clockText, spokenDuration } from "../text/times.js";
 import { compare } from "./comparison.js";
@@ -55,18 +56,23 @@ export function changesPanel() {
  * @param {Comparison} found
  * @param {Range} range
  */
-function report(found, { start, end }) {
+function report(found, { query, start, end }) {
   const { before, after, meaning, bound, path, ranked } = found;
   const change = after > before ? "rise" : "fall";
-  const subject = bound
-    ? `The share above ${number(bound.value, bound.unit, 3)}`
-    : `The ${found.isRatio ? "ratio" : "sum"} over all series`;
+  const subject = bound ? `The share above ${number(bound.value, bound.unit, 3)}` : `The ${found.kind} over all series`;
   const clock = (/** @type {number} */ time) => clockText(time, Date.now() / 1000, zone());
   const values = `${subject} was ${measure(after, meaning)} from ${clock(start)} to ${clock(end)}, and ` +
     `${measure(before, meaning)} in the ${spokenDuration(Math.round(end - start))} before.`;
   const isSlower = bound && bound.unit.endsWith("seconds") && after > before;
   const ending = `: ${percent(path.at(-1)?.share ?? 0)} of the ${isSlower ? "additional slow requests" : change}`;
-  const answer = found.isUsual
+  const moves = found.moves.flatMap(({ labels, before, after }, index) => [
+    index > 0 ? ", and " : "",
+    h("code", {}, Object.values(labels).join(" · ")),
+    ` ${after > before ? "rose" : "fell"} from ${measure(before, unitOf(query))} to ${measure(after, unitOf(query))}`,
+  ]);
+  const answer = moves.length > 0
+    ? [`The ${found.kind} stayed the same, but `, ...moves, "."]
+    : found.isUsual
     ? "Nothing stands out: the time before had such values too."
     : path.length === 0
     ? `The ${change} is everywhere alike.`
@@ -81,7 +87,11 @@ function report(found, { start, end }) {
         "td",
         {},
         h("a", { href: addressOf("explore", { q: found.split(cause.label), ...times }) }, cause.label),
-        cause.equals.length > 0 && h("small.wide-only", {}, `the same series: ${cause.equals.join(", ")}`),
+        cause.equals.length > 0 && h(
+          "small.wide-only",
+          {},
+          `the same series: ${cause.equals.map(({ label, values }) => `${label} ${values.join(" and ")}`).join(", ")}`,
+        ),
       ),
       h("td", {}, valuesOf(cause), cause.isChurn && h("small", {}, "took the place of other values")),
       h("td.number", {}, percent(cause.share)),

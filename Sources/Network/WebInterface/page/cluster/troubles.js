@@ -18,8 +18,8 @@ export function undelivered(samples, clock) {
     const since = own("engram_rules_alerts_failing_since_timestamp_seconds");
     // No request fails to a name without an address.
     if (since === 0 && (waiting === 0 || own("engram_rules_alerts_sent_total") > 0)) return [];
-    const amount = waiting === 1 ? "1 waits" : `${count(waiting)} wait`;
-    return [`Alerts are not delivered to ${receiver(labels)}${since > 0 ? ` since ${clock(since)}` : ""}: ${amount}.`];
+    const amount = waiting === 1 ? "1 is waiting" : `${count(waiting)} are waiting`;
+    return [`Alerts are not delivered to ${receiver(labels)}${since > 0 ? ` since ${clock(since)}` : ""}; ${amount}.`];
   });
 }
 
@@ -53,7 +53,7 @@ export function receiver({ webhook, alertmanager }) {
 
 /** Gauges that count things which are wrong, with the sentence for one of them and for more. */
 const counted = [
-  ["engram_rules_failing", "rule cannot be evaluated", "rules cannot be evaluated"],
+  ["engram_rules_failing", "rule of all tenants cannot be evaluated", "rules of all tenants cannot be evaluated"],
   ["engram_rules_groups_waiting", "rule group waits for the cluster", "rule groups wait for the cluster"],
   ["engram_rules_groups_set_aside", "rule group is set aside", "rule groups are set aside"],
   ["engram_rules_refused_files", "rule file is refused", "rule files are refused"],

@@ -22,15 +22,16 @@ export async function exemplars(query, { start, end }, signal, maximum = 200) {
   const answer = await data("query_exemplars", { query, start, end }, { method: "POST", signal });
   /** @type {Map<number, Exemplar>} */
   const largest = new Map();
-  let all = 0;
+  // Caller and callee may report the same trace.
+  const all = new Set();
   for (const { seriesLabels, exemplars } of answer) {
     for (const { labels, value, timestamp } of exemplars) {
-      all += 1;
+      const trace = labels.trace_id ?? labels.traceID ?? labels.traceId ?? "";
+      all.add(trace || all.size);
       const part = Math.floor((timestamp - start) / (end - start) * maximum);
       if (Number(value) < (largest.get(part)?.value ?? -Infinity)) continue;
-      const trace = labels.trace_id ?? labels.traceID ?? labels.traceId ?? "";
       largest.set(part, { time: timestamp, value: Number(value), series: seriesLabels, trace });
     }
   }
-  return { shown: [...largest.values()], all };
+  return { shown: [...largest.values()], all: all.size };
 }

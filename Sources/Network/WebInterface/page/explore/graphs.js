@@ -87,7 +87,7 @@ export function lineGraphs({ zoom, pin, edit }) {
       shownQueries = queries.join("\n");
       const all = joined(frames);
       const owners = frames.flatMap(({ labels }, query) => labels.map(() => query));
-      const names = namesOf(all.labels, owners.map((query) => queries[query]));
+      const names = namesOf(all.labels, owners.map((query) => queries[query].replace(/\s*\n\s*/g, " ")));
       // A line keeps its colour when another query is muted.
       const places = [...state.queries.keys()].filter((index) => !state.muted.includes(index));
       const colour = colours(all, state.queries.join("\n"), owners.map((query) => places[query]));

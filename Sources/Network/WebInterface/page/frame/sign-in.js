@@ -35,7 +35,11 @@ function show(reason, needsToken) {
     spellcheck: false,
     required: true,
   });
-  const note = h("p.grey", {}, needsToken && !token() ? "It stays in this tab, until you sign out." : reason);
+  const isFirstVisit = needsToken ? !token() : reason === "no org id";
+  const hint = needsToken
+    ? "It stays in this tab, until you sign out."
+    : "This server keeps the data of tenants apart.";
+  const note = h("p.grey", {}, isFirstVisit ? hint : reason);
   const dialog = h(
     "dialog.sign-in",
     { "aria-labelledby": "sign-in-title" },

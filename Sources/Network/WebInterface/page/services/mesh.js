@@ -19,6 +19,9 @@ import { lineKey } from "./queries.js";
  * @property {number} requests
  * @property {number} failures
  * @property {number} bytes
+ * @property {number} connections Of TCP.
+ * @property {number} refusals Connections that failed.
+ * @property {boolean} hasEnded Whether its series have samples only earlier in the range.
  */
 
 /**
@@ -26,7 +29,9 @@ import { lineKey } from "./queries.js";
  * @typedef {object} Traffic
  * @property {number} requests
  * @property {number} failures
- * @property {number} failed The share of failures; NaN without requests.
+ * @property {number} failed The share of failures; without requests that of failed connections, or else NaN.
+ * @property {number} connections
+ * @property {number} refusals
  * @property {number} clientErrors They count as successes.
  * @property {number} bytes
  */
@@ -42,22 +47,27 @@ export const keyOf = ({ type, name, namespace, cluster }) => JSON.stringify([nam
 /**
  * Who calls whom, from sums by the labels of a source.
  * @param {Source} source
- * @param {{requests: Reading[], failures: Reading[], bytes: Reading[]}} readings
+ * @param {Partial<Record<"requests" | "failures" | "bytes" | "connections" | "ended", Reading[]>>} readings
  * @returns {Mesh}
  */
-export function meshOf(source, { requests, failures, bytes }) {
+export function meshOf(source, { requests = [], failures = [], bytes = [], connections = [], ended = [] }) {
+  const none = { requests: 0, failures: 0, bytes: 0, connections: 0, refusals: 0, hasEnded: false };
   const failed = new Map(failures.map(({ labels, value }) => [lineKey(labels, source.labels), value]));
   const found = [
     ...requests.map(({ labels, value }) => {
       // The two sums are read one after the other.
       const failures = Math.min(value, failed.get(lineKey(labels, source.labels)) ?? 0);
-      return { labels, requests: value, failures, bytes: 0 };
+      return { ...none, labels, requests: value, failures };
     }),
-    ...bytes.map(({ labels, value }) => ({ labels, requests: 0, failures: 0, bytes: value })),
+    ...bytes.map(({ labels, value }) => ({ ...none, labels, bytes: value })),
+    ...connections.map(({ labels, value }) => {
+      return { ...none, labels, connections: value, refusals: source.response(labels).neverArrived ? value : 0 };
+    }),
+    ...ended.map(({ labels }) => ({ ...none, labels, hasEnded: true })),
   ].map((one) => ({ ...one, caller: source.caller?.(one.labels), callee: source.callee(one.labels) }))
     // An idle workload is still there, but a host without traffic only leaves its counters behind.
-    .filter(({ requests, bytes, callee }) =>
-      requests + bytes > 0 || (requests + bytes === 0 && callee.type === "workload")
+    .filter((one) =>
+      one.requests + one.bytes + one.refusals > 0 || (one.requests === 0 && one.callee.type === "workload")
     );
   const nodeOf = nodeFinder(found.flatMap(({ caller, callee }) => caller ? [caller, callee] : [callee]));
   const calls = found.map(({ caller, callee, ...numbers }) => {
@@ -105,21 +115,39 @@ function nodeFinder(parties) {
  * @returns {Traffic}
  */
 export function trafficOf(calls) {
-  const sum = { requests: 0, failures: 0, clientErrors: 0, bytes: 0 };
-  for (const { requests, failures, bytes, response } of calls) {
+  const sum = { requests: 0, failures: 0, clientErrors: 0, bytes: 0, connections: 0, refusals: 0 };
+  for (const { requests, failures, bytes, connections, refusals, response } of calls) {
     sum.requests += requests;
     sum.failures += failures;
     sum.bytes += bytes;
+    sum.connections += connections;
+    sum.refusals += refusals;
     if (response.isClientError) sum.clientErrors += requests - failures;
   }
-  return { ...sum, failed: sum.failures / sum.requests };
+  return { ...sum, failed: sum.requests > 0 ? sum.failures / sum.requests : sum.refusals / sum.connections || NaN };
 }
 
 /**
  * A node is judged by what it receives; one that receives nothing, such as a gateway, by what it sends.
  * @param {Node} node
  */
-export const isSender = ({ incoming, outgoing }) => incoming.length === 0 && outgoing.length > 0;
+export function isSender({ incoming, outgoing }) {
+  if (outgoing.length === 0 || incoming.some(({ from }) => from?.type !== "unknown")) return false;
+  // A gateway may report a few probes of its own.
+  return incoming.length === 0 || trafficOf(incoming).requests < 0.01 * trafficOf(outgoing).requests;
+}
+
+/** @param {Call} call */
+export const isBusy = ({ requests, bytes, refusals }) => requests + bytes + refusals > 0;
+
+/** @param {Call[]} calls */
+export const haveEnded = (calls) => calls.length > 0 && calls.every(({ hasEnded }) => hasEnded);
+
+/**
+ * Whether client errors are so many that they may be a fault of the mesh, such as a wrong policy or a missing route.
+ * @param {Traffic} traffic
+ */
+export const isMostlyRefused = ({ clientErrors, requests }) => clientErrors > requests / 2;
 
 /** @param {Node} node */
 export const ownCalls = (node) => isSender(node) ? node.outgoing : node.incoming;
@@ -145,12 +173,21 @@ export const healthOf = ({ failed }) => failed >= failingShare ? "failing" : fai
 export const worseFirst = (a, b) => (healthOf(b) ? b.failed : 0) - (healthOf(a) ? a.failed : 0);
 
 /**
- * The calls with the most frequent response among the failures; empty without failures.
+ * The calls with the most frequent response among those that count.
  * @param {Call[]} calls
+ * @param {(traffic: Traffic) => number} [amount] By default, the failures.
  */
-export function mainFailure(calls) {
-  const groups = [
-    ...Map.groupBy(calls.filter(({ failures }) => failures > 0), ({ response }) => response.code).values(),
-  ];
-  return groups.sort((a, b) => trafficOf(b).failures - trafficOf(a).failures)[0] ?? [];
+export function mainFailure(calls, amount = ({ failures, refusals }) => failures + refusals) {
+  const groups = [...Map.groupBy(calls, ({ response }) => response.code).values()].filter((own) =>
+    amount(trafficOf(own)) > 0
+  );
+  return groups.sort((a, b) => amount(trafficOf(b)) - amount(trafficOf(a)))[0] ?? [];
 }
+
+/**
+ * The requests of workloads by the host that they were sent to.
+ * @param {Source} source
+ * @param {Mesh} mesh
+ */
+export const servedHosts = ({ hostLabel = "" }, { calls }) =>
+  Map.groupBy(calls.filter(({ to }) => to.type === "workload"), ({ labels }) => labels[hostLabel]);

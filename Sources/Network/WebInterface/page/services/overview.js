@@ -1,10 +1,10 @@
 import { fill, h } from "../frame/elements.js";
 import { count } from "../text/numbers.js";
 import { mapView } from "./map/view.js";
-import { healthOf } from "./mesh.js";
-import { nodeRow, sorted } from "./rows.js";
+import { haveEnded, healthOf, isMostlyRefused, servedHosts, trafficOf } from "./mesh.js";
+import { nodeRow, sorted, weighed } from "./rows.js";
 import { trafficTable } from "./table.js";
-import { isFound, shareText } from "./words.js";
+import { isFound, periodOf, placeOf, shareText } from "./words.js";
 
 /** @typedef {import("./state.js").State} State */
 /** @typedef {import("./table.js").View} View */
@@ -40,7 +40,7 @@ export function overview(change) {
       tabList.hidden = reader.source.caller === undefined;
       tabs.forEach((tab, index) => tab.setAttribute("aria-selected", String(isMap === (index === 1))));
       if (find.value !== state.find) find.value = state.find;
-      fill(heading, summary(rowsOf(view, state, "")));
+      fill(heading, summary(rowsOf(view, state, ""), view));
       map.element.hidden = !isMap;
       const rows = table.show(view, (own) => isMap ? [] : rowsOf(own, state, state.find));
       const isEmpty = isMap ? !map.show(view) : rows.length === 0;
@@ -55,28 +55,59 @@ export function overview(change) {
  * @param {string} find
  */
 function rowsOf({ reader, mesh }, state, find) {
-  return [...mesh.nodes.values()].filter((node) => node.type !== "unknown" && isFound(node, find))
-    .map((node) => nodeRow(node, reader.source, state));
+  const hosts = servedHosts(reader.source, mesh);
+  return [...mesh.nodes.values()].filter((node) => node.type !== "unknown" && isFound(node, find)).map((node) => {
+    const row = { ...nodeRow(node, reader.source, state), node };
+    const served = node.type === "service" ? trafficOf(hosts.get(node.name) ?? []).requests : 0;
+    if (served === 0 || row.traffic.failures === 0) return row;
+    const hostShare = row.traffic.failures / (row.traffic.requests + served);
+    return { ...row, hostShare, note: `${row.note} · ${shareText(hostShare)} of all requests to the host` };
+  });
 }
 
 /**
  * The worst thing, in a sentence.
- * @param {import("./rows.js").Row[]} rows
+ * @param {ReturnType<typeof rowsOf>} rows
+ * @param {View} view
  */
-function summary(rows) {
-  if (rows.length === 0) return ["No requests at this time."];
-  const all = rows.length === 1 ? "1 workload" : `${count(rows.length)} workloads`;
-  const failing = sorted(rows.filter(({ traffic }) => healthOf(traffic) === "failing"), "");
-  if (failing.length === 0) {
-    const hasRequests = rows.some(({ traffic }) => traffic.requests > 0);
-    return [`${all}. `, h("span.grey", {}, hasRequests ? "None fails 1 % of its requests." : "None has requests.")];
+function summary(rows, { reader, mesh }) {
+  const period = periodOf(reader);
+  /** @param {string} text */
+  const grey = (text) => h("span.grey", {}, text);
+  if (rows.length === 0 || haveEnded(mesh.calls)) {
+    return [
+      `No rates ${period}. `,
+      grey("No series had two samples in that time; a longer fixed range may have some."),
+    ];
   }
-  const [{ name, address, traffic, isSender }] = failing;
-  const others = failing.length - 1;
-  return [
-    `${shareText(traffic.failed)} of the requests ${isSender ? "from" : "to"} `,
+  const all = rows.length === 1 ? "1 workload" : `${count(rows.length)} workloads`;
+  const [worst] = /** @type {typeof rows} */ (sorted(rows, ""));
+  const { name, address, node, isSender, hostShare } = worst;
+  const traffic = weighed(worst);
+  const place = rows.some((row) => row !== worst && row.name === name) && ` in ${placeOf(node)}`;
+  const subject = [
+    `of the ${traffic.requests > 0 ? "requests" : "connections"} ${isSender ? "from" : "to"} `,
     h("a", { href: address }, name),
-    " fail. ",
-    others > 0 && h("span.grey", {}, `${count(others)} more of ${all} ${others === 1 ? "is" : "are"} above 1 %.`),
+    place,
   ];
+  if (healthOf(traffic) === "failing") {
+    const others = rows.filter((row) => row !== worst && !row.isSender && healthOf(weighed(row)) === "failing").length;
+    const more = others > 0 ? ` So did over 1 % to ${count(others)} more of ${all}.` : "";
+    return [
+      `${shareText(traffic.failed)} `,
+      ...subject,
+      hostShare ? " reached no workload" : " failed",
+      grey(` ${period}.${more}`),
+    ];
+  }
+  if (isMostlyRefused(traffic)) {
+    return [
+      `${shareText(traffic.clientErrors / traffic.requests)} `,
+      ...subject,
+      " got client errors",
+      grey(` ${period}.`),
+    ];
+  }
+  const hasRequests = rows.some(({ traffic }) => traffic.requests > 0);
+  return [`${all}. `, grey(`None ${hasRequests ? "failed 1 % of its" : "had"} requests ${period}.`)];
 }

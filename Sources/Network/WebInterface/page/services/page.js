@@ -40,7 +40,7 @@ export function servicesPage() {
   const message = h("p.message", { role: "alert", hidden: true });
   const footnote = h("p.grey.footnote");
   const [all, one] = [overview(change), workloadView(change)];
-  const [heading, tools, body] = [h("div"), h("div"), h("div.view")];
+  const [heading, tools, body] = [h("div.heading", { tabIndex: -1 }), h("div"), h("div.view")];
   const controls = h("div.tab-notes", {}, waiting.text, kinds, live.element, menu.element);
   const element = h(
     "div.services",
@@ -81,7 +81,9 @@ export function servicesPage() {
     if (!current?.view) return;
     const part = state.party && !state.isMap ? one : all;
     if (part.element.parentNode !== body) {
+      const hadFocus = element.contains(document.activeElement);
       fill(heading, part.heading);
+      if (hadFocus) heading.focus({ preventScroll: true });
       fill(tools, part.tools);
       fill(body, part.element);
       scrollTo(0, 0);
@@ -127,7 +129,10 @@ export function servicesPage() {
     const own = current = { key: keyOf(state), controller: new AbortController() };
     const options = { signal: own.controller.signal, warnings: new Set() };
     const awaits = watcher(options.signal, options.warnings);
-    const times = { ...span(state.time, Math.floor(Date.now() / 1000)), isFixed: state.time.range === "" };
+    const now = Math.floor(Date.now() / 1000);
+    const { start, end } = span(state.time, now);
+    // A range such as today ends in the future.
+    const times = { start, end: start < now ? Math.min(end, now) : end, isFixed: state.time.range === "" };
     const back = parseDuration(state.time.before) ?? 0;
     awaits((async () => {
       const found = await read(times, state.source, options);
@@ -207,6 +212,8 @@ function explained({ reader: { source, seconds, span }, mesh }, { time, isMap })
     back > 0 ? `; grey numbers below them are from ${distance} earlier, if there are any. ` : ". ",
     "Each request counts once, and client errors count as successes. ",
     isOneSided && "These are the requests seen by receivers: those that never arrived are missing. ",
+    mesh.calls.some(({ labels }) => source.labels.includes("reporter") && !labels.reporter) &&
+    "Some series lack the label reporter; their requests may count twice. ",
     source.note,
   ];
 }

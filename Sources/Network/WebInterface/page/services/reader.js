@@ -14,18 +14,18 @@ import { lineKey, queriesOf, scopesOf } from "./queries.js";
 
 /** Seconds that rates look back at least, and that the numbers of a fixed range cover at most. */
 export const shortestWindow = 300;
-const longestWindow = 3600;
+const longestWindow = 86_400;
 
 /**
  * Reads the numbers and lines of one range. Numbers are of the last minutes of a range that ends now, and of all of a
- * fixed range up to an hour.
+ * fixed range up to a day.
  * @param {Source} source
  * @param {{start: number, end: number, isFixed: boolean}} span
  * @param {{signal: AbortSignal, warnings: Set<string>}} options
  */
 export function readerOf(source, span, options) {
-  const length = span.isFixed ? Math.round(span.end - span.start) : 0;
-  const seconds = Math.min(longestWindow, Math.max(shortestWindow, length));
+  const length = Math.min(longestWindow, Math.max(shortestWindow, Math.round(span.end - span.start)));
+  const seconds = span.isFixed ? length : shortestWindow;
   const queries = queriesOf(source, durationText(seconds));
   const read = once((query) => instant(query, span.end, options));
 
@@ -35,6 +35,8 @@ export function readerOf(source, span, options) {
    */
   function graph(width) {
     const grid = gridOf(span, stepFor(span.end - span.start, width));
+    // Otherwise the last hours of a long range could be missing.
+    if (grid.step > shortestWindow) grid.start = span.end - (grid.count - 1) * grid.step;
     return { grid, queries: queriesOf(source, durationText(Math.max(shortestWindow, grid.step))) };
   }
 
@@ -54,6 +56,7 @@ export function readerOf(source, span, options) {
     span,
     seconds,
     signal: options.signal,
+    warn: (/** @type {string} */ text) => options.warnings.add(text),
     queries,
     read,
     exemplars: once((query) => exemplars(query, span, options.signal)),
@@ -61,12 +64,15 @@ export function readerOf(source, span, options) {
     frame,
     async mesh() {
       const scope = { matchers: [], by: source.labels };
-      const [requests, failures, ...bytes] = await Promise.all([
+      const wholeRange = queriesOf(source, durationText(length)).requests(scope);
+      const [requests, failures, ended, connections, ...bytes] = await Promise.all([
         queries.requests(scope),
         `${queries.failures(scope)} > 0`,
+        length > seconds ? `${wholeRange} unless ${queries.requests(scope)}` : "",
+        source.connections ? queries.rate(scope, source.connections) : "",
         ...source.bytes.map(({ metric }) => queries.rate(scope, metric)),
-      ].map(read));
-      return meshOf(source, { requests, failures, bytes: bytes.flat() });
+      ].map((query) => query ? read(query) : []));
+      return meshOf(source, { requests, failures, ended, connections, bytes: bytes.flat() });
     },
     /**
      * A quantile of the durations for each set of labels; NaN where there is none.

@@ -1,4 +1,4 @@
-import { healthOf, isSender, mainFailure, ownCalls, ownLabels, trafficOf, worseFirst } from "./mesh.js";
+import { haveEnded, healthOf, isMostlyRefused, isSender, mainFailure, ownCalls, ownLabels, trafficOf } from "./mesh.js";
 import { lineKey } from "./queries.js";
 import { viewAddress } from "./state.js";
 import { durationOf, placeOf, shareText, volumeText } from "./words.js";
@@ -15,6 +15,8 @@ import { durationOf, placeOf, shareText, volumeText } from "./words.js";
  * @property {import("./mesh.js").Call[]} calls
  * @property {import("./mesh.js").Traffic} traffic
  * @property {boolean} [isSender]
+ * @property {number} [hostShare] The share of failures among all requests to its host, if workloads get some too.
+ * @property {number} [ceiling] The highest bound of its buckets, if its p99 is beyond that.
  * @property {number} [p50] Absent until it is read.
  * @property {number} [p99]
  */
@@ -48,13 +50,15 @@ export const columns = [
     title: "Client errors",
     value: ({ traffic }) => traffic.clientErrors / traffic.requests,
     text: ({ traffic }) => shareText(traffic.clientErrors / traffic.requests),
+    mark: ({ traffic }) => isMostlyRefused(traffic) ? "warning" : "",
   },
   .../** @type {const} */ (["p50", "p99"]).map((id) => ({
     id,
     title: id,
     value: (/** @type {Row} */ row) => row[id] ?? NaN,
     /** @type {Column["text"]} */
-    text: (row, source) => row[id] === undefined ? "" : durationOf(row[id], source),
+    text: (row, source) =>
+      row[id] === undefined ? "" : (row[id] === row.ceiling ? "> " : "") + durationOf(row[id], source),
   })),
 ];
 
@@ -66,7 +70,9 @@ export const columns = [
 export function rowOf(row) {
   const traffic = trafficOf(row.calls);
   const failure = healthOf(traffic) && mainFailure(row.calls)[0]?.response.code;
-  return { ...row, traffic, note: [row.note, failure].filter(Boolean).join(" · ") };
+  const refusal = isMostlyRefused(traffic) && mainFailure(row.calls, (one) => one.clientErrors)[0].response.code;
+  const note = [row.note, failure, refusal, haveEnded(row.calls) && "no more samples"];
+  return { ...row, traffic, note: note.filter(Boolean).join(" · ") };
 }
 
 /**
@@ -87,6 +93,22 @@ export function nodeRow(node, source, state) {
 }
 
 /**
+ * The share of failures by which a row is compared with others.
+ * @param {Row} row
+ */
+export const weighed = ({ traffic, hostShare }) => ({ ...traffic, failed: hostShare ?? traffic.failed });
+
+/**
+ * Failing receivers come first, as senders only show the failures of others.
+ * @param {Row} row
+ */
+function urgency(row) {
+  const traffic = weighed(row);
+  if (healthOf(traffic) === "failing") return (row.isSender ? 4 : 6) + traffic.failed;
+  return isMostlyRefused(traffic) ? 2 : healthOf(row.traffic) ? 1 + traffic.failed : 0;
+}
+
+/**
  * Sorts by a column, or else the worst first and then the busiest.
  * @param {Row[]} rows
  * @param {string} id
@@ -95,9 +117,7 @@ export function sorted(rows, id) {
   const column = columns.find((column) => column.id === id);
   const value = (/** @type {Row} */ row) => column && column.value(row) >= 0 ? column.value(row) : -1;
   return rows.toSorted((a, b) =>
-    (id === "name" ? a.name.localeCompare(b.name) : value(b) - value(a)) || worseFirst(a.traffic, b.traffic) ||
-    // A caller only shows the failures of others.
-    (healthOf(a.traffic) && Number(a.isSender ?? false) - Number(b.isSender ?? false)) ||
+    (id === "name" ? a.name.localeCompare(b.name) : value(b) - value(a)) || urgency(b) - urgency(a) ||
     b.traffic.requests - a.traffic.requests || a.name.localeCompare(b.name) || a.note.localeCompare(b.note)
   );
 }
@@ -110,7 +130,13 @@ export function sorted(rows, id) {
 export async function addDurations(rows, reader) {
   const sets = rows.map(({ labels }) => labels);
   const [p50, p99] = await Promise.all([0.5, 0.99].map((quantile) => reader.durations(sets, quantile)));
-  rows.forEach((row, index) => Object.assign(row, { p50: p50[index], p99: p99[index] }));
+  // Beyond the last bucket, a quantile is the highest bound; within one it is seldom a round number.
+  const mayBeBound = p99.some((value) => Number(value.toPrecision(4)) === value);
+  const highest = mayBeBound ? await reader.durations(sets, 1) : [];
+  rows.forEach((row, index) => {
+    const isBeyond = reader.source.durations?.classic && highest[index] === p99[index];
+    Object.assign(row, { p50: p50[index], p99: p99[index], ceiling: isBeyond ? p99[index] : undefined });
+  });
 }
 
 /**

@@ -50,8 +50,8 @@ export function trafficTable(title, sort) {
     const heads = [{ id: "name", title }, ...columns].map(({ id, title }) => {
       const click = () => sort?.(order() === id ? "" : id);
       const direction = order() === id && (id === "name" ? "ascending" : "descending");
-      const label = sort ? h("button.plain", { type: "button", click, "data-key": id }, title) : title;
-      return h("th", { scope: "col", className: id, "aria-sort": direction }, label);
+      const label = sort ? h("button.plain", { type: "button", "data-key": id }, title) : title;
+      return h("th", { scope: "col", className: id, "aria-sort": direction, click }, label);
     });
     fill(head, h("tr", {}, heads));
     fill(body, visible().map((row) => rowElement(row, view)));
@@ -77,7 +77,7 @@ export function trafficTable(title, sort) {
     const scope = scopeOf(row.labels);
     /** @param {number} quantile */
     const duration = (quantile) => source.durations ? [queries.quantile(scope, source.durations, quantile)] : [];
-    const isTCP = row.traffic.requests === 0 && row.traffic.bytes > 0;
+    const isTCP = row.traffic.requests === 0 && row.traffic.bytes + row.traffic.connections > 0;
     /** @type {Record<string, string[]>} */
     const opens = isTCP ? { requests: source.bytes.map(({ metric }) => queries.rate(scope, metric)) } : {
       requests: [queries.requests(scope)],
@@ -141,8 +141,8 @@ export function trafficTable(title, sort) {
         limit = pageSize;
       }
       const rows = rowsOf(view).map((row) => {
-        const { p50, p99 } = known.rows.get(lineKey(row.labels)) ?? {};
-        return { ...row, p50, p99 };
+        const { p50, p99, ceiling } = known.rows.get(lineKey(row.labels)) ?? {};
+        return { ...row, p50, p99, ceiling };
       });
       shown = { view, rowsOf, rows };
       element.hidden = rows.length === 0;

@@ -1,4 +1,5 @@
 import { number } from "../text/numbers.js";
+import { spokenDuration } from "../text/times.js";
 
 /** @typedef {import("./sources/source.js").Party} Party */
 
@@ -8,6 +9,7 @@ const explanations = {
     "answered in its place.",
   PassthroughCluster: "Requests to hosts that the mesh does not know, which the proxies let through.",
   BlackHoleCluster: "Requests to hosts that the mesh does not know, which the proxies blocked.",
+  user: "Requests that begin a trace, so that no span names their caller.",
   unknown: "Callers that do not say who they are, such as pods without a proxy, or clients outside the mesh.",
 };
 
@@ -16,7 +18,7 @@ const explanations = {
  * @param {Party} party
  */
 export function explanation({ type, name }) {
-  const key = type === "passthrough" ? name : type;
+  const key = type === "passthrough" || (type === "unknown" && name === "user") ? name : type;
   return Object.hasOwn(explanations, key) ? explanations[key] : "";
 }
 
@@ -26,7 +28,7 @@ export function explanation({ type, name }) {
  */
 export function placeOf({ type, namespace, cluster }) {
   if (type === "workload") return [namespace, cluster].filter(Boolean).join(" · ");
-  return { service: "no known workload", passthrough: "unlisted hosts", unknown: "outside the mesh" }[type];
+  return { service: "no known workload", passthrough: "unlisted hosts", unknown: "entry" }[type];
 }
 
 /**
@@ -62,4 +64,15 @@ export const durationOf = (value, { durations }) => Number.isFinite(value) ? num
 export function isFound({ name, namespace, cluster }, find) {
   const text = `${name} ${namespace} ${cluster}`.toLowerCase();
   return find.toLowerCase().split(/\s+/).every((word) => text.includes(word));
+}
+
+/**
+ * The time that the numbers cover, as the end of a sentence.
+ * @param {{seconds: number, span: {start: number, end: number, isFixed: boolean}}} reader
+ */
+export function periodOf({ seconds, span: { start, end, isFixed } }) {
+  if (isFixed && Math.round(end - start) === seconds) return "in this range";
+  return isFixed
+    ? `in the ${spokenDuration(seconds)} up to the end of this range`
+    : `in the last ${spokenDuration(seconds)}`;
 }

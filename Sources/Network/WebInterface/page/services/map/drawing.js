@@ -29,14 +29,31 @@ export function drawMap({ boxes, edges }, places, { gone, address, hasNumbers })
   const at = (/** @type {string} */ key) => points.get(key) ?? { x: 0, y: 0 };
   const width = Math.max(0, ...[...points.values()].map(({ x }) => x)) + size.width + margin.x;
   const height = Math.max(0, ...[...points.values()].map(({ y }) => y)) + size.height / 2 + margin.y;
-  const names = new Map(boxes.map(({ key, name }) => [key, name]));
-  // The worst edges lie on top.
-  const lines = edges.toReversed().map((edge) => ({ edge, ...line(edge, at(edge.from), at(edge.to), hasNumbers) }));
-  /** @param {string} [key] */
+  const names = new Map(
+    boxes.map(({ key, name, note }) => [
+      key,
+      boxes.some((box) => box.key !== key && box.name === name) ? `${name} in ${note}` : name,
+    ]),
+  );
+  // The worst edges lie on top, and only the worst one into a box has its number there.
+  const worstInto = new Map(edges.toReversed().map((edge) => [edge.to, edge]));
+  const lines = edges.toReversed().map((edge) => {
+    const isLabelled = hasNumbers ||
+      (healthOf(edge.traffic) === "failing" && !edge.isFolded && worstInto.get(edge.to) === edge);
+    return { edge, path: line(edge, at(edge.from), at(edge.to)), label: label(edge, isLabelled, hasNumbers) };
+  });
+  /**
+   * Marks the edges of a box; their numbers stand at the other end, where they are apart.
+   * @param {string} [key]
+   */
   function point(key) {
     element.classList.toggle("pointed", key !== undefined && !hasNumbers);
     for (const { edge, path, label } of lines) {
       for (const part of [path, label]) part.classList.toggle("near", edge.from === key || edge.to === key);
+      const isAtCaller = hasNumbers ? at(edge.from).x === margin.x : edge.to === key;
+      const { x, y } = at(isAtCaller ? edge.from : edge.to);
+      label.setAttribute("text-anchor", isAtCaller ? "start" : "end");
+      label.setAttribute("transform", `translate(${isAtCaller ? x + size.width + 6 : x - 8} ${y - 12})`);
     }
   }
   const links = boxes.map((box) => {
@@ -71,6 +88,7 @@ export function drawMap({ boxes, edges }, places, { gone, address, hasNumbers })
     svg("g", { "aria-hidden": "true" }, lines.map(({ label }) => label)),
   );
   element.addEventListener("keydown", (event) => move(event, links));
+  point();
   return { element, width };
 }
 
@@ -85,9 +103,12 @@ const trafficText = (traffic) => volumeText(traffic) + failedText(traffic);
  * @param {Point} point The middle of its left side.
  */
 function face({ name, note, traffic, kind, members, own }, { x, y }) {
-  const short = (/** @type {string} */ text, /** @type {number} */ length) => {
+  /** @type {(text: string, length: number, end: number) => string} */
+  const short = (text, length, end) => {
     const letters = [...text];
-    return letters.length <= length ? text : `${letters.slice(0, length - 8).join("")}…${letters.slice(-7).join("")}`;
+    return letters.length <= length
+      ? text
+      : [...letters.slice(0, length - end - 1), "…", ...letters.slice(letters.length - end)].join("");
   };
   const isNode = kind === "node";
   const failed = shareText(traffic.failed);
@@ -96,8 +117,8 @@ function face({ name, note, traffic, kind, members, own }, { x, y }) {
   return [
     svg("title", {}, title.filter(Boolean).join(" · ")),
     svg("rect", { x, y: y - size.height / 2, ...size, rx: 8 }),
-    svg("text", { x: x + 10, y: y - 3 }, short(name, longestName - (own ? 2 : 0))),
-    svg("text", { x: x + 10, y: y + 14, class: "note" }, short(note, 28 - number.length - (number ? 2 : 0))),
+    svg("text", { x: x + 10, y: y - 3 }, short(name, longestName - (own ? 2 : 0), 7)),
+    svg("text", { x: x + 10, y: y + 14, class: "note" }, short(note, 25 - number.length, 0)),
     svg("text", { x: x + size.width - 10, y: y + 14, class: "note amount" }, number),
     own && svg("text", { x: x + size.width - 8, y: y - 3, class: `amount self ${healthOf(own)}` }, "↻"),
   ];
@@ -108,46 +129,50 @@ function face({ name, note, traffic, kind, members, own }, { x, y }) {
  * @param {Edge} edge
  * @param {Point} from
  * @param {Point} to
- * @param {boolean} hasNumber
  */
-function line({ traffic, isMinor, isFolded }, from, to, hasNumber) {
+function line(edge, from, to) {
   const start = { x: from.x + size.width, y: from.y };
   const end = { x: to.x - 7, y: to.y };
   const gap = pitch.x - size.width;
   /** @type {(a: Point, b: Point) => string} */
   const curve = (a, b) => `C${(a.x + b.x) / 2} ${a.y} ${(a.x + b.x) / 2} ${b.y} ${b.x} ${b.y}`;
-  const lane = to.y + (from.y > to.y ? 1 : -1) * pitch.y / 2;
-  let [d, middle] = [curve(start, end), { x: (start.x + end.x) / 2, y: (start.y + end.y) / 2 }];
-  if (to.x <= from.x) {
+  const columns = Math.round((to.x - from.x) / pitch.x * 10) / 10;
+  // Edges of different lengths do not share a line.
+  const lane = to.y + (from.y > to.y ? 1 : -1) * pitch.y / 2 + (Math.abs(columns) % 3 - 1) * 5;
+  let d = curve(start, end);
+  if (columns <= 0) {
     const [right, left] = [start.x + gap / 2, end.x - gap / 2];
-    d =
-      `C${right} ${start.y} ${right} ${lane} ${start.x} ${lane}H${end.x}C${left} ${lane} ${left} ${end.y} ${end.x} ${end.y}`;
-    middle = { x: middle.x, y: lane };
-  } else if (to.x - from.x >= 2 * pitch.x) {
+    d = `C${right} ${start.y} ${right} ${lane} ${start.x} ${lane}H${end.x}` +
+      `C${left} ${lane} ${left} ${end.y} ${end.x} ${end.y}`;
+  } else if (columns >= 2) {
     const [first, last] = [{ x: start.x + gap, y: lane }, { x: to.x - gap, y: lane }];
     d = `${curve(start, first)}H${last.x}${curve(last, end)}`;
-    middle = { x: middle.x, y: lane };
   }
-  // Around a selection, the lines are apart only at their outer ends.
-  if (hasNumber) middle = to.x > 2 * pitch.x ? { x: end.x - 64, y: end.y } : { x: start.x + 64, y: start.y };
-  if (hasNumber || from.y === to.y) middle.y -= 11;
-  const health = healthOf(traffic);
-  const classes = `${health} ${isMinor ? "minor" : ""} ${traffic.requests === 0 ? "tcp" : ""}`;
-  const thickness = Math.min(5, 1 + Math.log10(1 + traffic.requests)).toFixed(1);
-  const failed = (isFolded ? "≤ " : "") + shareText(traffic.failed);
-  const text = hasNumber ? trafficText(traffic) : health === "failing" ? `${failed} fail` : volumeText(traffic);
-  return {
-    path: svg(
-      "g",
-      { class: `edge ${classes}` },
-      svg("path", { d: `M${start.x} ${start.y}${d}`, "stroke-width": thickness }),
-      svg("polygon", { points: `${end.x - 1},${end.y - 5} ${end.x + 7},${end.y} ${end.x - 1},${end.y + 5}` }),
-    ),
-    label: svg("text", {
-      ...middle,
-      class: `label ${classes} ${hasNumber || (health === "failing" && !isFolded) ? "always" : ""}`,
-    }, text),
-  };
+  const thickness = Math.min(5, 1 + Math.log10(1 + edge.traffic.requests)).toFixed(1);
+  return svg(
+    "g",
+    { class: `edge ${classesOf(edge)}` },
+    svg("path", { d: `M${start.x} ${start.y}${d}`, "stroke-width": thickness }),
+    svg("polygon", { points: `${end.x - 1},${end.y - 5} ${end.x + 7},${end.y} ${end.x - 1},${end.y + 5}` }),
+  );
+}
+
+/**
+ * @param {Edge} edge
+ * @param {boolean} isAlways Whether it is shown while no box is pointed at.
+ * @param {boolean} hasRoom For both the volume and the failures.
+ */
+function label(edge, isAlways, hasRoom) {
+  const { traffic, isFolded } = edge;
+  const failed = `${isFolded ? "≤ " : ""}${shareText(traffic.failed)} fail`;
+  const text = hasRoom ? trafficText(traffic) : healthOf(traffic) === "failing" ? failed : volumeText(traffic);
+  return svg("text", { class: `label ${classesOf(edge)} ${isAlways ? "always" : ""}` }, text);
+}
+
+/** @param {Edge} edge */
+function classesOf({ traffic, isMinor }) {
+  const isTCP = traffic.requests === 0 && traffic.bytes + traffic.connections > 0;
+  return `${healthOf(traffic)} ${isMinor ? "minor" : ""} ${isTCP ? "tcp" : ""}`;
 }
 
 /**

@@ -1,5 +1,5 @@
 import { count } from "../../text/numbers.js";
-import { healthOf, ownCalls, trafficOf, worseFirst } from "../mesh.js";
+import { haveEnded, healthOf, isBusy, ownCalls, trafficOf, worseFirst } from "../mesh.js";
 import { isFound, placeOf } from "../words.js";
 
 /** @typedef {import("../mesh.js").Mesh} Mesh */
@@ -88,9 +88,6 @@ export function selectionGraph(node) {
   return { boxes: columns.flat(), edges: sides.flatMap(({ edges }) => edges), places };
 }
 
-/** @param {import("../mesh.js").Call} call */
-const isBusy = ({ requests, bytes }) => requests + bytes > 0;
-
 /** @param {import("../mesh.js").Call[]} calls */
 const selfCalls = (calls) => calls.some(isBusy) ? trafficOf(calls) : undefined;
 
@@ -100,7 +97,14 @@ const selfCalls = (calls) => calls.some(isBusy) ? trafficOf(calls) : undefined;
  */
 function boxOf(node) {
   const { key, name } = node;
-  return { key, name, note: placeOf(node), traffic: trafficOf(ownCalls(node)), members: [node], kind: "node" };
+  return {
+    key,
+    name,
+    note: haveEnded(ownCalls(node)) ? "no more samples" : placeOf(node),
+    traffic: trafficOf(ownCalls(node)),
+    members: [node],
+    kind: "node",
+  };
 }
 
 /**
@@ -165,7 +169,7 @@ function connected(boxes, mesh) {
   const boxAt = new Map(boxes.flatMap((box) => box.members.map((node) => [node, box])));
   /** @type {Edge[]} */
   const edges = [];
-  for (const [from, outgoing] of Map.groupBy(mesh.calls.filter(isBusy), (call) => call.from && boxAt.get(call.from))) {
+  for (const [from, outgoing] of Map.groupBy(mesh.calls, (call) => call.from && boxAt.get(call.from))) {
     for (const [to, calls] of Map.groupBy(outgoing, (call) => boxAt.get(call.to))) {
       if (from && from === to && from.kind === "node") from.own = selfCalls(calls);
       if (from && to && from !== to) {
@@ -182,6 +186,9 @@ function connected(boxes, mesh) {
     return isFirst;
   }));
   let free = mostEdges - needed.size;
-  for (const edge of edges) edge.isMinor = !needed.has(edge) && free-- <= 0 && healthOf(edge.traffic) !== "failing";
+  for (const edge of edges) {
+    const { requests, bytes } = edge.traffic;
+    edge.isMinor = !needed.has(edge) && (requests + bytes === 0 || free-- <= 0) && healthOf(edge.traffic) !== "failing";
+  }
   return { boxes, edges };
 }

@@ -96,12 +96,15 @@ export function mapView(change) {
       address,
       hasNumbers: selected !== undefined,
     });
-    const { scrollLeft } = frame;
+    const [{ scrollLeft }, isFirst] = [frame, !frame.firstChild];
     fill(frame, drawing.element);
     width = drawing.width;
     frame.hidden = graph.boxes.length === 0;
     scale(zoom);
     frame.scrollLeft = scrollLeft;
+    // On a narrow screen, the map begins where something fails.
+    const failing = isFirst && [...frame.querySelectorAll("a.failing")].at(-1);
+    if (failing) frame.scrollLeft += failing.getBoundingClientRect().right - frame.getBoundingClientRect().right + 24;
     const links = [...frame.querySelectorAll("a")];
     const own = focused && focused.replace(/^calle[re]s/, "");
     const next = links.find(({ dataset }) => dataset.key === focused) ??
@@ -120,6 +123,8 @@ export function mapView(change) {
       !selected && state.open !== undefined && h("a", { href: mapAddress({ open: undefined }) }, "All namespaces"),
       !selected &&
         h("span.grey", {}, "Callers are at the left; dashed lines are TCP. Select a box for its neighbours."),
+      graph.boxes.some(({ kind }) => kind === "namespace") &&
+        h("span.grey", {}, "Grey boxes are namespaces, with the highest share of failures in them."),
       minor > 0 &&
         h("span.grey", {}, `${count(minor)} more lines appear when you point at a box.`),
     );

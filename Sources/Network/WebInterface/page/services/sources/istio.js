@@ -1,4 +1,4 @@
-import { matchersOf } from "../../promql/matchers.js";
+import { anyOf } from "../../promql/matchers.js";
 import { selectorText } from "../../promql/selector.js";
 import { responseOf } from "./responses.js";
 import { findHistogram } from "./source.js";
@@ -18,7 +18,7 @@ const edge = [
 ];
 
 /** The source comes first: it sees requests that never arrive, and only the last result of a retried one. */
-const reporters = ["source", "waypoint", "destination"];
+const reporters = [["source"], ["waypoint"], ["destination", ""]].map((values) => anyOf("reporter", values));
 
 /** Code 0 is no response; the statuses of gRPC are the server errors of OpenTelemetry. */
 const failing = [
@@ -40,19 +40,23 @@ export function istioSources(names, servicePattern) {
   const counters = (name) =>
     [["TCP sent", "sent"], ["TCP received", "received"]]
       .map(([title, direction]) => ({ title, metric: name(direction) })).filter(({ metric }) => names.has(metric));
+  // Istio's own recipe for federation records the metrics under this prefix.
+  const prefix = !names.has("istio_requests_total") && names.has("workload:istio_requests_total") ? "workload:" : "";
+  const opened = `${prefix}istio_tcp_connections_opened_total`;
   const sizes = [["Request size", "istio_request_bytes"], ["Response size", "istio_response_bytes"]];
   const buckets = "workload:istio_request_duration_milliseconds_bucket:rate5m";
   const raw = {
-    ...common("istio_requests_total", (selector, window) => `rate(${selector}[${window}])`, servicePattern),
+    ...common(`${prefix}istio_requests_total`, (selector, window) => `rate(${selector}[${window}])`, servicePattern),
     id: "istio",
     title: "Istio",
     note: "",
-    durations: findHistogram(names, [["istio_request_duration_milliseconds", "milliseconds"]]),
+    durations: findHistogram(names, [[`${prefix}istio_request_duration_milliseconds`, "milliseconds"]]),
     sizes: sizes.flatMap(([title, name]) => {
-      const histogram = findHistogram(names, [[name, "bytes"]]);
+      const histogram = findHistogram(names, [[prefix + name, "bytes"]]);
       return histogram ? [{ title, histogram }] : [];
     }),
-    bytes: counters((direction) => `istio_tcp_${direction}_bytes_total`),
+    bytes: counters((direction) => `${prefix}istio_tcp_${direction}_bytes_total`),
+    connections: names.has(opened) ? opened : undefined,
   };
   const recordings = common("workload:istio_requests:rate5m", recordedRate, servicePattern);
   /** @type {Source} */
@@ -71,7 +75,7 @@ export function istioSources(names, servicePattern) {
     bytes: counters((direction) => `workload:istio_tcp_${direction}_bytes:rate5m`),
   };
   return [
-    ...(names.has("istio_requests_total") || raw.bytes.length > 0 ? [raw] : []),
+    ...(names.has(`${prefix}istio_requests_total`) || raw.bytes.length > 0 ? [raw] : []),
     ...(names.has("workload:istio_requests:rate5m") || recorded.bytes.length > 0 ? [recorded] : []),
   ];
 }
@@ -94,9 +98,7 @@ function common(requests, rate, servicePattern) {
   function rates(metric, matchers, window) {
     // Any other matcher could hide the first reporter, and let in what the next one saw of the same requests.
     const ofEdge = matchers.filter(({ name }) => edge.includes(name));
-    const once = reporters.map((reporter) =>
-      rate(selectorText(metric, [...matchersOf({ reporter }), ...ofEdge]), window)
-    )
+    const once = reporters.map((reporter) => rate(selectorText(metric, [reporter, ...ofEdge]), window))
       .join(`\n  or on (${edge.join(", ")})\n  `);
     if (ofEdge.length === matchers.length) return once;
     return `(${once})\n  and ${rate(selectorText(metric, matchers), window)}`;

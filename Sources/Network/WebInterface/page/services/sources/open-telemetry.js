@@ -8,6 +8,9 @@ import { findHistogram } from "./source.js";
 
 /** @typedef {(metric: string) => Promise<string[]>} LabelNames */
 
+/** Most metrics with a name like `calls_total` whose labels are looked at. */
+const maximumCounters = 6;
+
 const fromSpans =
   "From spans: if they are sampled, the rates are too low, and with tail sampling the failures too high.";
 
@@ -18,7 +21,18 @@ const fromSpans =
  * @returns {Promise<Source[]>}
  */
 export async function openTelemetrySources(names, labelNames) {
-  const found = await Promise.all([spans(names, labelNames), servers(names, labelNames), serviceGraph(names)]);
+  // The name that collectors have today is the longest.
+  const counters = [...names].filter((name) => /(^|[_.])calls(_total)?$/.test(name))
+    .sort((a, b) =>
+      Number(b.includes("span")) - Number(a.includes("span")) || Number(/^calls/.test(b)) - Number(/^calls/.test(a)) ||
+      b.length - a.length
+    )
+    .slice(0, maximumCounters);
+  const found = await Promise.all([
+    ...counters.map((calls) => spans(calls, names, labelNames)),
+    servers(names, labelNames),
+    serviceGraph(names),
+  ]);
   return found.filter((source) => source !== undefined);
 }
 
@@ -58,35 +72,37 @@ const failuresOf = (requests, failing) => (matchers, window) =>
   failing.map((matcher) => requests([...matchers, matcher], window)).join("\n  or ");
 
 /**
+ * @param {string} calls A metric that may count spans.
  * @param {Set<string>} names
  * @param {LabelNames} labelNames
  * @returns {Promise<Source | undefined>}
  */
-async function spans(names, labelNames) {
-  const calls = [...names].find((name) => /^(.*span[_.]?metrics[_.])?calls(_total)?$/.test(name));
-  const labels = calls ? await labelNames(calls) : [];
-  const [kind, status, named, space, version] = [
+async function spans(calls, names, labelNames) {
+  const labels = await labelNames(calls);
+  const [kind, code, named, space, version] = [
     "span.kind",
     "status.code",
     "service.name",
     "service.namespace",
     "service.version",
   ].map((name) => spelled(labels, name));
-  if (!calls || !labels.includes(kind)) return undefined;
+  if (!labels.includes(kind)) return undefined;
+  const status = [code, spelled(labels, "otel.status_code")].find((name) => labels.includes(name)) ?? code;
   // Tempo calls it `service`.
   const service = labels.includes(named) ? named : "service";
   const prefix = calls.replace(/calls(_total)?$/, "");
   const served = { name: kind, operator: "=~", value: "SPAN_KIND_(SERVER|CONSUMER)" };
-  const failing = [{ name: status, operator: "=", value: "STATUS_CODE_ERROR" }];
+  const failing = [{ name: status, operator: "=~", value: "(STATUS_CODE_)?ERROR" }];
   /** @type {Source["rates"]} */
   const own = (metric, matchers, window) => rates(metric, [served, ...matchers], window);
   /** @type {Source["requests"]} */
   const requests = (matchers, window) => own(calls, matchers, window);
   return {
     ...common,
-    id: "spans",
-    title: "Span metrics",
-    note: fromSpans,
+    id: calls,
+    title: `Spans: ${calls}`,
+    note: `${fromSpans} Only server and consumer spans count.` +
+      (labels.includes(status) ? "" : " The series have no status, so no failure can be seen."),
     labels: [service, space, status, version],
     rates: own,
     scope: [served],

@@ -4,6 +4,7 @@
  * @property {string} code As in `503 UF`.
  * @property {string} words
  * @property {boolean} isClientError
+ * @property {boolean} [neverArrived] Whether the caller's proxy did not reach the destination.
  */
 
 /** @type {Record<string, string>} */
@@ -34,7 +35,9 @@ const statuses = ("OK,cancelled,unknown error,invalid argument,deadline exceeded
 
 /** What Envoy's response flags say. @type {Record<string, string>} */
 const flags = {
+  CONNECT: "the connection to the destination failed",
   DC: "the caller closed the connection",
+  DENY: "a policy denied it",
   DF: "the host name was not resolved",
   DI: "a delay was injected",
   DO: "the proxy dropped it under overload",
@@ -82,5 +85,6 @@ export function responseOf(code = "", status = "", flagList = "") {
     code: [isGRPC ? `gRPC ${status}` : code, own.join(",")].filter(Boolean).join(" "),
     words: [meaning, reasons.join("; ")].filter(Boolean).join(": "),
     isClientError: isGRPC ? status !== "0" : code.startsWith("4"),
+    neverArrived: own.some((flag) => /^(DF|FI|NC|NR|UF|UH|UO|URX|CONNECT|DENY)$/.test(flag)),
   };
 }

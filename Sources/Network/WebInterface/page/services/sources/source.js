@@ -33,6 +33,7 @@
  * @property {Histogram} [durations]
  * @property {{title: string, histogram: Histogram}[]} sizes
  * @property {{title: string, metric: string}[]} bytes Counters of TCP.
+ * @property {string} [connections] The counter of TCP connections.
  * @property {(labels: Labels) => Party} callee
  * @property {(labels: Labels) => Party} [caller] Absent if the metrics do not say who calls.
  * @property {(party: Party, side: "caller" | "callee") => Labels} select The labels of the requests of a party.

@@ -54,7 +54,7 @@ export function alertList() {
         h(
           "li",
           {},
-          h("b", { className: alert.state === "firing" ? "failing" : "warning" }, `${alert.state} now`),
+          h("b", { className: alert.state === "firing" ? "failing" : "warning" }, alert.state),
           h("a", { href: alertAddress(alert) }, alert.labels.alertname),
           h("span.grey", {}, alert.annotations?.summary),
         )

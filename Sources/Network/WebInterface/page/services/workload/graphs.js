@@ -56,7 +56,7 @@ function graphsOf(node, reader) {
     },
     { id: "failures", title: "Failures", lines: { failed: queries.failedShare(scope) }, unit: "ratio", isMain: true },
     ...(durations ? [{ id: "duration", title: "Duration", ...quantiles(durations), isMain: true }] : []),
-    { id: "tcp", title: "TCP", lines: tcp, unit: "bytes", isRate: true, isMain: true },
+    { id: "tcp", title: "TCP per second", lines: tcp, unit: "bytes", isRate: true, isMain: true },
     ...sizes.map(({ title, histogram }, index) => ({ id: `size${index}`, title, ...quantiles(histogram) })),
   ];
 }
@@ -200,16 +200,10 @@ function graphView(id, explain) {
 function heatmapView(explain) {
   const heatmap = createHeatmap({ zoom: explain });
   const link = h("a", { "aria-label": "Query of the heatmap" }, "Query");
-  const warning = h(
-    "p.message",
-    { hidden: true },
-    "Pods have different buckets, so the heatmap and the quantiles may be wrong.",
-  );
   const element = h(
     "section",
     { hidden: true },
     h("div.title", {}, h("h2", {}, "Heatmap of durations"), link),
-    warning,
     heatmap.element,
   );
   return {
@@ -235,7 +229,8 @@ function heatmapView(explain) {
           : [];
         const byBound = [...Map.groupBy(counts, ({ labels }) => Number(labels.le)).values()];
         // Senders write the same bound as 100 or as 100.0.
-        warning.hidden = new Set(byBound.map((own) => own.reduce((sum, { value }) => sum + value, 0))).size <= 1;
+        const differ = new Set(byBound.map((own) => own.reduce((sum, { value }) => sum + value, 0))).size > 1;
+        if (differ) reader.warn("Pods have different buckets, so the quantiles and the heatmap may be wrong.");
         return;
       }
       element.hidden = true;

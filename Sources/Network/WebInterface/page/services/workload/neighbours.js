@@ -14,10 +14,12 @@ import { placeOf } from "../words.js";
  * @param {View} view
  */
 export function ownServices(node, { reader: { source }, mesh }) {
+  if (node.type !== "workload") return [];
   const hosts = new Set(node.incoming.map(({ labels }) => labels[source.hostLabel ?? ""]));
-  return [...mesh.nodes.values()].filter(({ type, name }) =>
-    node.type === "workload" && type === "service" && hosts.has(name)
-  );
+  // After its last pod has gone, only the usual name of a service is left to go by.
+  const isOwn = (/** @type {string} */ host) =>
+    hosts.has(host) || (hosts.size === 0 && host.startsWith(`${node.name}.${node.namespace}.`));
+  return [...mesh.nodes.values()].filter(({ type, name }) => type === "service" && isOwn(name));
 }
 
 /** @type {Rows} */

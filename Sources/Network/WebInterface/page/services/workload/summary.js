@@ -1,7 +1,16 @@
 import { h } from "../../frame/elements.js";
-import { healthOf, isSender, mainFailure, ownCalls, trafficOf } from "../mesh.js";
+import {
+  haveEnded,
+  healthOf,
+  isMostlyRefused,
+  isSender,
+  mainFailure,
+  ownCalls,
+  servedHosts,
+  trafficOf,
+} from "../mesh.js";
 import { viewAddress } from "../state.js";
-import { shareText, volumeText } from "../words.js";
+import { periodOf, shareText, volumeText } from "../words.js";
 import { ownServices } from "./neighbours.js";
 
 /** @typedef {import("../mesh.js").Node} Node */
@@ -10,6 +19,8 @@ import { ownServices } from "./neighbours.js";
 
 /** A caller is named if it has so much of the failures. */
 const mainShare = 0.67;
+/** Most workloads that are named for a host. */
+const maximumLinks = 3;
 
 /**
  * How much fails and how, who sees it, and which callee fails too.
@@ -28,16 +39,35 @@ export function summary(node, view) {
     return [
       " Requests to ",
       link(service),
-      ` fail at ${failures} before they reach a workload`,
+      ` failed at ${failures} before they reached a workload`,
       ...how(service.incoming),
       ".",
     ];
   });
+  const period = periodOf(view.reader);
+  const serving = new Set(
+    node.type === "service" ? servedHosts(view.reader.source, view.mesh).get(node.name)?.map(({ to }) => to) : [],
+  );
+  const ending = [
+    ...lost,
+    ...[...serving].slice(0, maximumLinks).flatMap((to) => [" The host belongs to ", link(to), "."]),
+  ];
+  if (traffic.refusals > 0 && traffic.requests === 0) {
+    return [`${shareText(traffic.failed)} of its connections failed ${period}`, ...how(calls), ".", ...ending];
+  }
   if (traffic.requests === 0) {
-    return [traffic.bytes > 0 ? "Only TCP, which has no success rate." : "No requests at this time.", ...lost];
+    const silence = calls.length === 0 || haveEnded(calls)
+      ? `No samples of its requests ${period}.`
+      : `No requests ${period}.`;
+    return [traffic.bytes > 0 ? "Only TCP, which has no success rate." : silence, ...ending];
   }
   const subject = isSender(node) ? "the requests that it sends" : "its requests";
-  if (!healthOf(traffic)) return [`${shareText(1 - traffic.failed)} of ${subject} succeed.`, ...lost];
+  if (isMostlyRefused(traffic)) {
+    const { code, words } = mainFailure(calls, ({ clientErrors }) => clientErrors)[0].response;
+    const share = shareText(traffic.clientErrors / traffic.requests);
+    ending.unshift(` ${share} got client errors, most often `, h("code", {}, code), words && ` (${words})`, ".");
+  }
+  if (!healthOf(traffic)) return [`${shareText(traffic.failed)} of ${subject} failed ${period}.`, ...ending];
   const callers = Map.groupBy(calls, ({ from }) => from);
   const [caller, fromCaller = []] = mostFailing(callers) ?? [];
   const isMainCaller = caller && callers.size > 1 && trafficOf(fromCaller).failures >= mainShare * traffic.failures;
@@ -45,14 +75,14 @@ export function summary(node, view) {
     mostFailing(Map.groupBy(node.outgoing.filter(({ to }) => to !== node), ({ to }) => to)) ?? [];
   const onward = trafficOf(toCallee);
   return [
-    `${shareText(traffic.failed)} of ${subject} fail`,
+    `${shareText(traffic.failed)} of ${subject} failed ${period}`,
     ...how(calls),
     ".",
-    ...(isMainCaller ? [" Most of them come from ", link(caller), "."] : []),
+    ...(isMainCaller ? [" Most of them came from ", link(caller), "."] : []),
     ...(callee && healthOf(onward)
-      ? [` ${shareText(onward.failed)} of its calls to `, link(callee), " fail", ...how(toCallee), "."]
+      ? [` ${shareText(onward.failed)} of its calls to `, link(callee), " failed", ...how(toCallee), "."]
       : []),
-    ...lost,
+    ...ending,
   ];
 }
 
@@ -70,6 +100,6 @@ function how(calls) {
   const main = mainFailure(calls);
   const { code = "", words = "" } = main[0]?.response ?? {};
   if (!code) return [];
-  const isAll = trafficOf(main).failures > 0.99 * trafficOf(calls).failures;
+  const isAll = trafficOf(main).failures >= 0.99 * trafficOf(calls).failures;
   return [isAll ? " with " : ", most often with ", h("code", {}, code), words && ` (${words})`];
 }

@@ -60,9 +60,11 @@ export function traceList() {
             h("td.number.grey.wide-only", {}, clockText(time, Date.now() / 1000, zone())),
           )
         );
+    const latest = failed.shown.toSorted((a, b) => b.time - a.time);
+    const listed = latest.slice(0, maximumRows).map(({ trace }) => trace);
     const found = [
-      ...rows("Failed", failed.shown.toSorted((a, b) => b.time - a.time)),
-      ...rows("Slowest", all.shown.toSorted((a, b) => b.value - a.value)),
+      ...rows("Failed", latest),
+      ...rows("Slowest", all.shown.filter(({ trace }) => !listed.includes(trace)).sort((a, b) => b.value - a.value)),
     ];
     const links = searches(node, reader, p99);
     fill(
@@ -100,7 +102,7 @@ function searches(node, { source, span }, p99) {
   const caller = calls[0]?.from?.type === "workload" ? calls[0].from : undefined;
   const owner = node.type === "workload" ? node : caller;
   if (!owner) return [];
-  const neverArrived = caller && calls[0].failures > 0 && /\b(UF|UH|NR|NC|UO|FI)\b/.test(calls[0].response.code);
+  const neverArrived = caller && calls[0].failures > 0 && calls[0].response.neverArrived;
   const slowerThan = p99 * (source.durations?.unit === "seconds" ? 1000 : 1);
   /** @type {(title: string, party: Node, more: object) => HTMLElement[]} */
   const link = (title, party, more) => {
