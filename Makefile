@@ -35,7 +35,7 @@ WEB_FILES := Sources/Network/WebInterface/page Tests/System/WebInterfaceTests de
 # The Python environment of scripts/run-linters.
 LINTERS := .build-tools/linters
 
-.PHONY: help dependencies test-dependencies web-tools build run build-tests test test-web docs cluster cluster-stop \
+.PHONY: help dependencies test-dependencies web-tools build run demo build-tests test test-web docs cluster cluster-stop \
 	build-shared install package test-package test-kubernetes \
 	nightly example fuzz simulate chaos outage sanitize lint lint-swift lint-web lint-others format bench bench-web bench-costs \
 	bench-secure bench-neighbour bench-flood bench-ingest bench-queries bench-series bench-months bench-rules \
@@ -59,6 +59,11 @@ run: dependencies ## start engram on the embedded store in ./data
 	@[ -e .build/release/engram ] || echo 'The first build takes about 11 minutes on two cores.'
 	@swift build $(RELEASE) --product engram
 	@exec .build/release/engram --data-directory $(DATA)
+
+demo: dependencies ## start engram with a made-up service mesh, in a temporary folder
+	@[ -e .build/release/engram ] || echo 'The first build takes about 11 minutes on two cores.'
+	@swift build $(RELEASE) --product engram
+	@exec .build/release/engram demo
 
 build-shared: $(SHARED)/libengram.so ## link the release build as one library and four small executables, in .build/shared
 
@@ -192,7 +197,7 @@ bench-costs: test-dependencies build ## the CPU time of each role of a cluster, 
 bench-web: web-tools ## how quick the pages of the web interface are, in Chromium
 	swift build $(RELEASE) --product engram
 	ENGRAM_BIN_DIR=$(CURDIR)/.build/release ENGRAM_TEST_GOALS=1 \
-		$(WEB_TOOLS)/python Tests/System/WebInterfaceTests/run.py -k 'test_5_times or rules_are_listed'
+		$(WEB_TOOLS)/python Tests/System/WebInterfaceTests/run.py -k '_times.py or rules_are_listed'
 
 docs: build-tests ## write the generated pages of docs/
 	ENGRAM_WRITE_DOCS=1 scripts/run-tests "ConfigurationReference|FunctionReference|LimitsPage|APIReference|CapacityModelTests"

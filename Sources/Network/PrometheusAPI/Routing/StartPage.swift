@@ -6,10 +6,7 @@ enum StartPage {
     private static let list = "/routes"
 
     /// The look of the web interface; it is part of the page, as not every process serves those files.
-    private static let style = {
-        let texts = WebFiles.embeddedTexts(joined: false)
-        return ["style/base.css", "style/tables.css"].compactMap { texts[$0] }.joined()
-    }()
+    private static let style = WebFiles.plainStyle
 
     /// - Parameter leadsToInterface: Whether browsers are sent on to the web interface.
     static func route(

@@ -33,6 +33,12 @@ struct WebFiles: Sendable {
     /// The files in the executable, prepared for the first request.
     static let embedded = Result { try WebFiles(embeddedTexts().mapValues(compressed)) }
 
+    /// The look of the web interface, for a page without scripts.
+    static var plainStyle: String {
+        let texts = embeddedTexts(joined: false)
+        return ["style/base.css", "style/tables.css"].compactMap { texts[$0] }.joined()
+    }
+
     /// The scripts that the browser loads by name; both get all that they import.
     private static let scripts = ["main.js", "data/worker.js"]
 
