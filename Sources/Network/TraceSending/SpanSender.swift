@@ -140,7 +140,8 @@ package final class SpanSender: Service {
             state.failure = "\(error)"
             return state.attempts
         }
-        let isTemporary = (error as? SpanTransport.Refusal)?.isTemporary ?? true
+        let isTemporary =
+            (error as? SpanTransport.Refusal)?.isTemporary ?? !(error is SpanTransport.WebPage)
         guard !isTemporary || attempts >= Self.maximumAttempts else { return }
         tracer.losses.count(spans: takeBatch().count, .notDelivered)
     }

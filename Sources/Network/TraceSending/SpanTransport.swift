@@ -20,6 +20,11 @@ struct SpanTransport: Sendable {
         }
     }
 
+    /// The address is that of a web page, as the port of Jaeger's interface is.
+    struct WebPage: Error, CustomStringConvertible {
+        let description = "the receiver answered with a web page; check tracing.endpoint"
+    }
+
     let endpoint: TraceEndpoint
     let settings: TracingSettings
     /// What all spans say about their process.
@@ -41,6 +46,12 @@ struct SpanTransport: Sendable {
             let body = try? await response.body.collect(upTo: Self.maximumResponseSize)
             let status = response.status.code
             guard (200..<300).contains(status) else { throw Refusal(status: status) }
+            let start = body.map {
+                String(decoding: $0.readableBytesView.prefix(14), as: UTF8.self)
+            }
+            if ["<!doctype html", "<html"].contains(where: (start ?? "").lowercased().hasPrefix) {
+                throw WebPage()
+            }
             guard format == .otlp, let body else { return 0 }
             return min(spans.count, OTLPMessages.rejectedCount(in: Array(body.readableBytesView)))
         }

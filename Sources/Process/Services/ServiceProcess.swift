@@ -3,6 +3,7 @@ internal import ClusterMembership
 internal import ClusterTransport
 internal import ConfigurationText
 internal import Credentials
+internal import Glibc
 internal import Limits
 internal import Logging
 internal import Machine
@@ -122,7 +123,9 @@ struct ServiceProcess {
 
     /// The services that keep limits, credentials and the view of the store up to date.
     private func sharedServices() async throws -> [any Service] {
-        let hangups = HangupService(logger: logger) { [reloadSignal, keySet] in
+        let hangups = HangupService(logger: logger) { [reloadSignal, keySet, feed] in
+            // A demo has nothing to reload, and must not outlive its terminal.
+            if feed != nil { kill(getpid(), SIGTERM) }
             reloadSignal.send()
             keySet?.reload()
         }

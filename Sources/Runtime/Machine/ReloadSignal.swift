@@ -22,9 +22,18 @@ package final class ReloadSignal: Sendable {
             bufferingPolicy: .bufferingNewest(1)
         )
         listeners.withLock { $0.append(feed) }
+        let (pauses, pause) = AsyncStream.makeStream(
+            of: Void.self,
+            bufferingPolicy: .bufferingNewest(1)
+        )
+        // An interval begins when the body has returned.
         async let _ = {
-            while (try? await wait()) != nil { feed.yield() }
+            for await _ in pauses where (try? await wait()) != nil { feed.yield() }
         }()
-        for await _ in reasons { await body() }
+        pause.yield()
+        for await _ in reasons {
+            await body()
+            pause.yield()
+        }
     }
 }

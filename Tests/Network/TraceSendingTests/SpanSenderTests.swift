@@ -98,6 +98,15 @@ import Testing
         #expect(logged.contains("not_delivered=1 ") && logged.contains("status \(status)"))
     }
 
+    @Test func `spans that get a web page as their answer are not delivered`() async throws {
+        let server = try DocumentServer("<!DOCTYPE html><title>Jaeger</title>")
+        addSpan("lost")
+        try await withSender(port: server.port) {
+            try await wait { logged.contains("spans dropped") }
+        }
+        #expect(logged.contains("not_delivered=1 ") && logged.contains("a web page"))
+    }
+
     @Test func `a receiver that is away gets one line in the log for many losses`() async throws {
         try await withSender(port: try LoopbackPort.free()) {
             for _ in 0..<4 {

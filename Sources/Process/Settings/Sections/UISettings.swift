@@ -54,7 +54,7 @@ package struct UISettings: Sendable, Equatable {
             \.ui.notice,
             .text,
             for: [.engram, .querier],
-            "A sentence that the web interface shows at the top of every page, such as `This is staging.`"
+            "A sentence that the web interface shows at the top of every page, such as `This is staging`."
         ),
     ]
 }
