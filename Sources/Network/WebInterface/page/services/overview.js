@@ -92,7 +92,7 @@ function summary(rows, { reader, mesh }) {
   ];
   if (healthOf(traffic) === "failing") {
     const others = rows.filter((row) => row !== worst && !row.isSender && healthOf(weighed(row)) === "failing").length;
-    const more = others > 0 ? ` So did over 1 % to ${count(others)} more of ${all}.` : "";
+    const more = others > 0 ? ` ${count(others)} more of ${all} ${others === 1 ? "is" : "are"} above 1 %.` : "";
     return [
       `${shareText(traffic.failed)} `,
       ...subject,
