@@ -49,7 +49,7 @@ def test_a_refused_series_is_found_in_a_few_clicks(engram, open_page):
     names = {"__name__": "long_label", "path": "x" * 3000}
     assert mesh.send(engram.base, [mesh.series(names, [(time.time(), 1.0)])]) == 400
     page = open_page(engram.base)
-    page.get_by_role("link", name="Tenants").click()
+    page.locator("nav").get_by_role("link", name="Tenants").click()
     entry = page.locator(".refusal", has_text="long_label")
     assert "2048" in entry.inner_text().replace(",", "") and "once" in entry.inner_text()
     entry.locator("summary").click()

@@ -240,9 +240,10 @@ def test_a_refused_query_has_one_message_and_no_graph_in_colour(engram, open_pag
 
 def test_a_long_range_says_what_its_window_leaves_out(engram, open_page):
     page = open_page(engram.base + "/ui/explore", {"q": TOTAL, "range": "30d"})
-    page.get_by_text("Each point looks at 5 min of 2 h").wait_for()
+    sentence = page.get_by_text("Each point looks at 5 min of 2 h")
+    sentence.wait_for()
     page.get_by_role("button", name="Look at all 2 h").click()
-    page.locator(".gaps").wait_for(state="hidden")
+    sentence.wait_for(state="hidden")
     assert "[2h]" in page.locator("textarea").input_value()
 
 

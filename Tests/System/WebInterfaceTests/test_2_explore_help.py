@@ -1,7 +1,7 @@
 """The table, and the help that Explore gives with a query."""
 
 import pytest
-from axe_core_python.sync_playwright import Axe
+from everybody import assert_is_for_everybody
 from remote_write import send, series
 from test_2_explore import TOTAL, drawn
 
@@ -182,7 +182,4 @@ def test_the_views_of_explore_are_accessible(engram, open_page, width, scheme):
     for tab, ready in [("Graph", ".changes .answer"), ("Table", ".values td"), ("Heatmap", ".heat-scale .points")]:
         page.get_by_role("tab", name=tab).click()
         page.locator(f".result:not(.stale) {ready}").first.wait_for()
-        page.wait_for_function("() => document.getAnimations().length === 0")
-        found = Axe().run(page, options={"runOnly": ["wcag2a", "wcag2aa", "wcag21aa", "wcag22aa"]})
-        assert [(one["id"], one["nodes"][0]["html"]) for one in found["violations"]] == [], tab
-        assert page.evaluate("document.documentElement.scrollWidth") <= width, tab
+        assert_is_for_everybody(page)

@@ -7,7 +7,7 @@ import urllib.parse
 import urllib.request
 
 import pytest
-from axe_core_python.sync_playwright import Axe
+from everybody import assert_is_for_everybody
 from mesh import HOSTILE
 from playwright.sync_api import expect
 from remote_write import send, series
@@ -128,7 +128,7 @@ def test_marks_are_those_of_the_tenant(folder, open_page):
         wordy = [series({"__name__": "wordy", "text": "x" * 9000}, [(time.time(), 1.0)])]
         assert send(engram.base, wordy, {"X-Scope-OrgID": "red"}) == 400
         page = open_page(engram.base + "/ui/cluster", {"tenant": "red"})
-        page.locator("nav .mark").wait_for()
+        page.locator("nav .mark").first.wait_for()
         page.locator(".tenant .menu").click()
         page.get_by_label("Another tenant").fill("blue")
         with page.expect_response(lambda answer: "discarded" in answer.url) as answer:
@@ -306,9 +306,7 @@ def test_the_pages_of_the_night_are_for_everybody(night, open_page, scheme, widt
         (open_page(night.base + "/ui/alerts", trial, **options), "Evaluated every"),
     ):
         page.get_by_text(ready).wait_for()
-        found = Axe().run(page, options={"runOnly": ["wcag2a", "wcag2aa", "wcag21aa", "wcag22aa"]})
-        assert [(one["id"], one["nodes"][0]["html"]) for one in found["violations"]] == []
-        assert page.evaluate("document.documentElement.scrollWidth <= innerWidth"), "it scrolls sideways"
+        assert_is_for_everybody(page)
 
 
 def test_the_navigation_leads_back_to_the_last_query(night, open_page):

@@ -5,7 +5,7 @@ import urllib.request
 
 import mesh
 import pytest
-from axe_core_python.sync_playwright import Axe
+from everybody import assert_is_for_everybody
 from test_2_explore import TOTAL, drawn
 
 PAGES = ["explore", "metrics", "cardinality", "alerts", "tenants", "cluster", "queries"]
@@ -118,15 +118,8 @@ def test_a_running_query_is_listed(engram, open_page):
 
 @pytest.mark.parametrize("name", PAGES)
 def test_every_page_is_for_everybody(engram, open_page, name):
-    page = opened(open_page, engram.base, name)
     for scheme, width in (("light", 1100), ("dark", 390)):
-        page.emulate_media(color_scheme=scheme)
-        page.set_viewport_size({"width": width, "height": 800})
-        page.locator(READY[name]).first.wait_for()
-        found = Axe().run(page, options={"runOnly": ["wcag2a", "wcag2aa", "wcag21aa", "wcag22aa"]})
-        problems = [(one["id"], one["nodes"][0]["html"]) for one in found["violations"]]
-        assert problems == [], scheme
-        assert page.evaluate("document.documentElement.scrollWidth <= innerWidth"), "it scrolls sideways"
+        assert_is_for_everybody(opened(open_page, engram.base, name, width=width, color_scheme=scheme))
 
 
 def test_a_tap_shows_a_value(engram, open_page):

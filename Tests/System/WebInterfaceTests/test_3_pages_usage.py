@@ -8,7 +8,7 @@ import time
 import urllib.parse
 
 import pytest
-from axe_core_python.sync_playwright import Axe
+from everybody import assert_is_for_everybody
 from remote_write import metadata, send, series
 from servers import BUILD, Engram, environment, wait_for
 from test_4_access import tokens
@@ -43,12 +43,6 @@ def server(folder):
 
 def address(page):
     return urllib.parse.parse_qs(urllib.parse.urlsplit(page.url).fragment)
-
-
-def assert_is_for_everybody(page):
-    found = Axe().run(page, options={"runOnly": ["wcag2a", "wcag2aa", "wcag21aa", "wcag22aa"]})
-    assert [(one["id"], one["nodes"][0]["html"]) for one in found["violations"]] == []
-    assert page.evaluate("document.documentElement.scrollWidth <= innerWidth"), "it scrolls sideways"
 
 
 def test_own_metrics_and_those_of_openmetrics_have_help(server, open_page):

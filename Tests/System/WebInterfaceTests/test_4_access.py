@@ -31,7 +31,7 @@ def test_nothing_of_one_tenant_is_shown_to_another(folder, open_page):
                 page.locator(".panel").get_by_role("button", name=tenant, exact=True).click()
         page.get_by_role("link", name="only_red").wait_for()
         assert "blue" not in page.locator("main").inner_text()
-        page.get_by_role("link", name="Explore").click()
+        page.locator("nav").get_by_role("link", name="Explore").click()
         page.locator("textarea").press_sequentially("only_")
         page.get_by_role("option").first.wait_for()
         assert "blue" not in page.locator("main").inner_text()
@@ -61,13 +61,13 @@ def test_pages_about_all_tenants_ask_for_none(folder, open_page):
             page.goto(engram.base + "/ui/cluster")
         assert alerts.value.status == 401
         page.get_by_text("All is well").wait_for()
-        page.get_by_role("link", name="Tenants").click()
+        page.locator("nav").get_by_role("link", name="Tenants").click()
         red = page.get_by_role("button", name="red")
         red.wait_for()
         assert page.get_by_role("dialog").count() == 0
         red.click()
         page.get_by_text("Nothing was refused").wait_for()
-        page.get_by_role("link", name="Metrics").click()
+        page.locator("nav").get_by_role("link", name="Metrics").click()
         page.get_by_role("link", name="up", exact=True).wait_for()
     finally:
         engram.stop()
@@ -99,7 +99,7 @@ def test_a_proxy_with_basic_authentication_chooses_the_tenant(folder, open_page)
         assert page.locator(".tenant").inner_text().split() == ["Tenant", "red"]
         assert "only_blue" not in page.locator("main").inner_text()
         for name in ("Cardinality", "Tenants", "Cluster", "Queries"):
-            page.get_by_role("link", name=name, exact=True).click()
+            page.locator("nav").get_by_role("link", name=name).click()
             page.locator("main td").first.wait_for()
         assert page.get_by_role("dialog").count() == 0
         engram.stop()
@@ -180,7 +180,7 @@ def test_a_token_is_asked_for_and_kept_in_the_tab(folder, open_page):
         page.get_by_text("0 metrics").wait_for()
         assert page.locator(".tenant").inner_text().split() == ["Tenant", "red"]
         tokens(data, "revoke", first.split("_")[1])
-        page.get_by_role("link", name="Tenants").click()
+        page.locator("nav").get_by_role("link", name="Tenants").click()
         field.fill(second, timeout=60_000)
         page.keyboard.press("Enter")
         page.locator("main td").first.wait_for()
@@ -199,7 +199,7 @@ def test_all_pages_work_below_a_path_of_a_proxy(engram, folder, open_page):
         others = []
         page.on("request", lambda request: request.url.startswith((base, "data:")) or others.append(request.url))
         for name in ("Metrics", "Cardinality", "Tenants", "Cluster", "Queries"):
-            page.get_by_role("link", name=name, exact=True).click()
+            page.locator("nav").get_by_role("link", name=name).click()
             page.locator("main td").first.wait_for()
         page.goto(base + "/graph?g0.expr=istio_requests_total")
         drawn(page)

@@ -8,11 +8,11 @@ import urllib.parse
 import mesh
 import pytest
 import traffic
+from everybody import assert_is_for_everybody
 from remote_write import send, series
 from servers import Engram
 from test_2_explore import drawn
 from test_2_explore_histograms import native
-from test_3_pages_usage import assert_is_for_everybody
 from traffic import FAILED, SLOW, WEEK, Flow
 
 
@@ -22,12 +22,11 @@ def loaded(page):
     return page
 
 
-def opened(open_page, meshes, tenant, now=None, width=1280, **parameters):
+def opened(open_page, meshes, tenant, now=None, width=1280, scheme="light", **parameters):
     """Services at the time of the last samples, so that a slow machine sees the same numbers."""
     now = now or meshes.end
-    return loaded(
-        open_page(meshes.base + "/ui/services", {"tenant": tenant, "start": now - 300, "end": now, **parameters}, width)
-    )
+    address = {"tenant": tenant, "start": now - 300, "end": now, **parameters}
+    return loaded(open_page(meshes.base + "/ui/services", address, width, color_scheme=scheme))
 
 
 def table(page, name, columns=("requests", "success")):
@@ -407,7 +406,6 @@ def test_a_refused_query_is_said(meshes, open_page):
 def test_services_are_for_everybody(meshes, open_page, view):
     changed = f"failures,{meshes.end - 600},{meshes.end}"
     for scheme, width in (("light", 1280), ("dark", 390)):
-        page = opened(open_page, meshes, "incident", width=width, changed=changed, **view)
-        page.emulate_media(color_scheme=scheme)
+        page = opened(open_page, meshes, "incident", width=width, scheme=scheme, changed=changed, **view)
         page.get_by_text("Comparing…").wait_for(state="detached")
         assert_is_for_everybody(page)
