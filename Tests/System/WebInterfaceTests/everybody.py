@@ -12,5 +12,6 @@ VIOLATIONS = """() => !document.querySelector(".stale, .chart.waiting, [aria-bus
 def assert_is_for_everybody(page):
     """Open the page with its colour scheme: a change of the scheme builds it anew, at a moment that no test knows."""
     page.evaluate(AXE_SCRIPT)
-    assert page.wait_for_function(VIOLATIONS, timeout=60_000).json_value() == []
+    violations = page.wait_for_function(VIOLATIONS, timeout=60_000).json_value()
+    assert violations == [], violations
     assert page.evaluate("document.documentElement.scrollWidth <= innerWidth"), "it scrolls sideways"
