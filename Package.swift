@@ -405,6 +405,12 @@ let tools = layer("Tools") {
         ]
     )
     plain("BlockInspection", ["BlockFormat", "ClusterInterface", "MetricsModel"])
+    fast(
+        "Importing",
+        [
+            "BlockFormat", "ChunkCoding", "ClusterInterface", "Compaction", "MetricsModel",
+        ]
+    )
     plain("CapacityPlanning", ["HashRing"])
     plain(
         "Diagnosis",
@@ -432,6 +438,13 @@ let tools = layer("Tools") {
     tests(
         "BlockInspectionTests",
         ["BlockFormat", "BlockInspection", "ClusterInterface", "MetricsModel"]
+    )
+    tests(
+        "ImportingTests",
+        [
+            "BlockFormat", "ClusterInterface", "Compaction", "EmbeddedStorage", "Importing",
+            "MetricsModel", "StorageSchema",
+        ]
     )
     tests("CapacityPlanningTests", ["CapacityPlanning"])
     tests(

@@ -1,0 +1,95 @@
+package import MetricsModel
+
+/// History that can be imported, one UTC day of one tenant at a time.
+///
+/// A source only reads. The ``Importer`` selects, relabels, checks, sorts, merges and stores. One task makes all calls,
+/// one after the other.
+package protocol ImportSource: AnyObject {
+    /// What the source is, to follow "SOURCE is": `a data directory of Prometheus with 12 blocks`.
+    var description: String { get }
+
+    /// The days that may have selected samples, in any order, each of them once.
+    ///
+    /// Called once. A source that cannot be read by day reads everything here, into a ``SampleSpill``.
+    ///
+    /// - Throws: If nothing can be imported. The description of the error is shown.
+    func days(for context: ImportContext) async throws -> [SourceDay]
+
+    /// Gives the series of a day to `receive`, and reports the progress to the context.
+    ///
+    /// Series may come in any order and several times, also with the same samples. Samples outside the day are
+    /// ignored. Days are read in order of tenant and time, and some are passed over.
+    ///
+    /// - Throws: What `receive` throws, or why the day cannot be read. Nothing of the day is stored then, and the
+    ///   import goes on with the next day. To store the rest of the day, call ``ImportContext/fail(_:)`` instead.
+    func read(
+        _ day: SourceDay,
+        for context: ImportContext,
+        into receive: (SourceSeries) throws -> Void
+    ) async throws
+}
+
+/// One UTC day of one tenant in a source.
+package struct SourceDay: Sendable, Hashable {
+    /// Nil if the source does not know tenants.
+    package var tenant: TenantID?
+    /// Days since 1970-01-01; negative before.
+    package var number: Int64
+    /// How much there is to read compared with the other days, in any unit, such as bytes.
+    package var work: Int
+    /// A text that changes whenever the day's content does, such as the IDs of its blocks; nil if there is none.
+    ///
+    /// A day that was imported with the same version is not read again.
+    package var version: String?
+
+    package static let milliseconds: Int64 = 86_400_000
+
+    package init(tenant: TenantID? = nil, number: Int64, work: Int, version: String?) {
+        self.tenant = tenant
+        self.number = number
+        self.work = work
+        self.version = version
+    }
+
+    /// The number of the day that contains a time.
+    package static func number(containing time: Int64) -> Int64 {
+        time / milliseconds - (time % milliseconds < 0 ? 1 : 0)
+    }
+
+    /// The day in milliseconds, limited to the range of `Int64`.
+    package var range: TimeRange { Self.range(of: number) }
+
+    static func range(of number: Int64) -> TimeRange {
+        let start = number.multipliedReportingOverflow(by: milliseconds)
+        let end = (number + 1).multipliedReportingOverflow(by: milliseconds)
+        return TimeRange(
+            start: start.overflow ? .min : start.partialValue,
+            end: end.overflow ? .max : end.partialValue
+        )
+    }
+}
+
+/// Some samples of one series, as a source has them.
+///
+/// The importer checks all of it, and counts what it leaves out.
+package struct SourceSeries: Sendable {
+    package var labels: Labels
+    /// The labels of the server that collected the series, as Thanos has them. They replace labels of the same name.
+    package var externalLabels: Labels
+    /// Best in order of time. Of samples with the same timestamp, the first one that is received counts.
+    package var samples: SampleColumns
+    /// In any order. They are stored if the series has a sample on their day, which may come in another call.
+    package var exemplars: [Exemplar]
+
+    package init(
+        labels: Labels,
+        externalLabels: Labels = .empty,
+        samples: SampleColumns,
+        exemplars: [Exemplar] = []
+    ) {
+        self.labels = labels
+        self.externalLabels = externalLabels
+        self.samples = samples
+        self.exemplars = exemplars
+    }
+}
