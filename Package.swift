@@ -70,7 +70,7 @@ let core = layer("Core") {
 }
 
 let formats = layer("Formats") {
-    fast("RemoteWrite", ["CHashing", "CSnappy", "MetricsModel"])
+    fast("RemoteWrite", ["CHashing", "CSnappy", "CZlib", "CZstd", "MetricsModel"])
     plain("YAMLCoding", ["MetricsModel", yams])
     tests("RemoteWriteTests", ["MetricsModel", "RemoteWrite"])
     tests("YAMLCodingTests", ["MetricsModel", "YAMLCoding"])

@@ -1,6 +1,8 @@
 /// Decodes the write requests of one protocol.
 public protocol WriteRequestReader: Sendable {
     /// Size of the decompressed body in bytes; called before memory is allocated for it.
+    ///
+    /// If it is an estimate, the rest is counted after decoding.
     func decompressedSize(
         of body: UnsafeRawBufferPointer,
         limits: WriteRequestLimits

@@ -29,17 +29,26 @@ struct DecodedMessages: Sendable {
     mutating func append(_ samples: HistogramColumns, areObserved: Bool) {
         for (index, timestamp) in samples.timestamps.enumerated() {
             let start = samples.startTimestamps.isEmpty ? 0 : samples.startTimestamps[index]
-            histograms.append(
-                DecodedHistogram(
-                    timestamp: timestamp,
-                    startTimestamp: DecodedWriteRequest.start(start, at: timestamp),
-                    content: Result { () throws(HistogramFault) in
-                        try samples.values[index].check(isObserved: areObserved)
-                        return samples.values[index]
-                    }
-                )
-            )
+            append(samples.values[index], at: timestamp, start: start, isObserved: areObserved)
         }
+    }
+
+    mutating func append(
+        _ histogram: Histogram,
+        at timestamp: Int64,
+        start: Int64,
+        isObserved: Bool
+    ) {
+        histograms.append(
+            DecodedHistogram(
+                timestamp: timestamp,
+                startTimestamp: DecodedWriteRequest.start(start, at: timestamp),
+                content: Result { () throws(HistogramFault) in
+                    try histogram.check(isObserved: isObserved)
+                    return histogram
+                }
+            )
+        )
     }
 }
 

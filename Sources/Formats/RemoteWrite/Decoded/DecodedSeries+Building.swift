@@ -11,10 +11,8 @@ extension DecodedSeries {
         guard samples.hasEqualColumns else {
             throw .malformed("the timestamps and values of \(labels) differ in number")
         }
-        try check(limits, adding: labels, samples)
+        try check(limits, addingKeySize: labels.key.count, samples: samples.count)
         let first = columns.timestamps.count
-        let offset = columns.bodySize + columns.sideSize
-        labels.key.withUnsafeBytes { columns.sideBuffer.append(contentsOf: $0) }
         let starts = samples.startTimestamps
         for (index, timestamp) in samples.timestamps.enumerated() {
             let start = starts.isEmpty ? 0 : starts[index]
@@ -27,15 +25,41 @@ extension DecodedSeries {
             columns.sortSamples(from: first)
         }
         messages.append(samples.histograms, areObserved: limits.isFromClient)
-        columns.rows.append(
-            Row(
-                keyOffset: UInt32(offset),
-                keySize: UInt32(labels.key.count),
-                sampleEnd: UInt32(columns.timestamps.count),
-                histogramCount: UInt32(samples.histograms.timestamps.count),
-                isNormalised: true
-            )
-        )
+        labels.key.withUnsafeBytes {
+            appendRow(key: $0, histogramCount: samples.histograms.timestamps.count)
+        }
+    }
+
+    /// Adds a series with one float, without allocating.
+    ///
+    /// - Parameters:
+    ///   - key: Label bytes as in remote write 1.0; they cost least if they are sorted and have no empty value.
+    ///   - start: When counting began, in milliseconds; 0 is unknown.
+    package mutating func append(
+        key: UnsafeRawBufferPointer,
+        timestamp: Int64,
+        value: Double,
+        start: Int64 = 0,
+        limits: WriteRequestLimits
+    ) throws(WriteRequestError) {
+        try check(limits, addingKeySize: key.count, samples: 1)
+        columns.appendStart(DecodedWriteRequest.start(start, at: timestamp))
+        columns.timestamps.append(timestamp)
+        columns.values.append(value)
+        appendRow(key: key, histogramCount: 0)
+    }
+
+    /// Adds a series with one native histogram; one that cannot be stored is refused later.
+    package mutating func append(
+        key: UnsafeRawBufferPointer,
+        timestamp: Int64,
+        histogram: Histogram,
+        start: Int64 = 0,
+        limits: WriteRequestLimits
+    ) throws(WriteRequestError) {
+        try check(limits, addingKeySize: key.count, samples: 1)
+        messages.append(histogram, at: timestamp, start: start, isObserved: limits.isFromClient)
+        appendRow(key: key, histogramCount: 1)
     }
 
     /// Adds an exemplar to the series that was appended last; one that cannot be stored is refused later.
@@ -76,17 +100,32 @@ extension DecodedSeries {
     /// What ``refuse(samples:because:)`` was told; nil if it was not called.
     package var unreadable: UnreadableSamples? { messages.unreadable }
 
+    /// Ends the row whose samples were appended last.
+    private mutating func appendRow(key: UnsafeRawBufferPointer, histogramCount: Int) {
+        let offset = columns.bodySize + columns.sideSize
+        columns.sideBuffer.append(contentsOf: key)
+        columns.rows.append(
+            Row(
+                keyOffset: UInt32(offset),
+                keySize: UInt32(key.count),
+                sampleEnd: UInt32(columns.timestamps.count),
+                histogramCount: UInt32(histogramCount),
+                isNormalised: true
+            )
+        )
+    }
+
     private func check(
         _ limits: WriteRequestLimits,
-        adding labels: Labels,
-        _ samples: SampleColumns
+        addingKeySize keySize: Int,
+        samples: Int
     ) throws(WriteRequestError) {
         let problem: WireError.Problem
         if rows.count >= limits.maximumSeries {
             problem = .tooManySeries(limit: limits.maximumSeries)
-        } else if samples.count > limits.maximumSamples - sampleCount {
+        } else if samples > limits.maximumSamples - sampleCount {
             problem = .tooManySamples(limit: limits.maximumSamples)
-        } else if labels.key.count > limits.maximumKeyBytes - sideSize {
+        } else if keySize > limits.maximumKeyBytes - sideSize {
             problem = .keysTooLarge(limit: limits.maximumKeyBytes)
         } else {
             return

@@ -35,4 +35,16 @@ public struct ReusableBuffer: ~Copyable {
         self.count = count
         return UnsafeMutableRawBufferPointer(rebasing: memory[0..<size])
     }
+
+    /// Sets the size, and returns the memory; its first `kept` bytes stay as they were.
+    mutating func resize(to size: Int, keeping kept: Int) -> UnsafeMutableRawBufferPointer {
+        if size > memory.count {
+            let larger = UnsafeMutableRawBufferPointer.allocate(byteCount: size, alignment: 16)
+            larger.copyMemory(from: UnsafeRawBufferPointer(rebasing: memory[0..<kept]))
+            memory.deallocate()
+            memory = larger
+        }
+        count = size
+        return mutableBytes
+    }
 }

@@ -18,15 +18,12 @@ enum WriteContent {
     /// The compression of a body; snappy if the headers name none.
     static func compression(_ headers: HTTPFields) throws(Unsupported) -> BodyCompression {
         guard let encoding = headers[.contentEncoding] else { return .snappy }
-        guard
-            let compression = BodyCompression(rawValue: encoding)
-                ?? BodyCompression(rawValue: encoding.lowercased())
-        else {
+        guard BodyCompression(name: encoding) == .snappy else {
             throw Unsupported(
                 description: "unsupported Content-Encoding \"\(encoding)\", expected \"snappy\""
             )
         }
-        return compression
+        return .snappy
     }
 
     private static func version(ofType type: String) throws(Unsupported) -> WriteVersion {
