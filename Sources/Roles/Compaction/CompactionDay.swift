@@ -40,5 +40,5 @@ public struct CompactionDay: Sendable, Hashable {
         return ends.sorted { $0.size < $1.size }.reversed().map(\.day)
     }
 
-    var leaseName: String { "compaction/\(number)" }
+    package var leaseName: String { "compaction/\(number)" }
 }

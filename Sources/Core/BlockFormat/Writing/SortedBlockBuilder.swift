@@ -23,11 +23,30 @@ public struct SortedBlockBuilder: ~Copyable, Sendable {
         merging blocks: [BlockDirectory],
         compressionLevel: Int
     ) throws(BlockBuildError) {
+        try self.init(
+            range: range,
+            labelNames: blocks.lazy.flatMap(\.labelNameBytes),
+            version: blocks.map(\.version).max() ?? BlockLayout.floatsVersion,
+            compressionLevel: compressionLevel
+        )
+    }
+
+    /// Begins a block of series that come from elsewhere.
+    ///
+    /// - Parameters:
+    ///   - labelNames: All names that the series have.
+    ///   - version: A version of the format that can hold their samples.
+    package init(
+        range: TimeRange,
+        labelNames: some Sequence<[UInt8]>,
+        version: UInt8,
+        compressionLevel: Int
+    ) throws(BlockBuildError) {
         compressor = try PageCompressor(level: compressionLevel)
         encoder = SeriesEncoder(range: range)
         layout = BlockLayoutPass(
-            symbols: LabelSymbols(names: blocks.lazy.flatMap(\.labelNameBytes)),
-            version: blocks.map(\.version).max() ?? BlockLayout.floatsVersion,
+            symbols: LabelSymbols(names: labelNames),
+            version: version,
             forgetsValues: true
         )
     }

@@ -20,6 +20,8 @@ package final class ImportContext {
     package let selectors: [[LabelMatcher]]
     /// A folder for temporary files.
     package let temporaryDirectory: String
+    /// What a ``SampleSpill`` has left out of the current day.
+    var leftOut = ImportCounts()
     private let receive: (Event) -> Void
 
     package init(

@@ -1,0 +1,49 @@
+/// What became of the samples of a day or of a whole import.
+package struct ImportCounts: Sendable, Equatable {
+    /// Samples that were stored, or that a dry run would store.
+    package var samples = 0
+    package var exemplars = 0
+    /// Series with new samples, once for each day.
+    package var series = 0
+    package var blocks = 0
+    /// Bytes of the blocks.
+    package var size = 0
+    /// Of ``samples``, those that an earlier deletion request covers.
+    package var undeleted = 0
+
+    /// Samples at times for which the store already has a sample of the series.
+    package var known = 0
+    /// Samples at times for which the source has another sample of the series.
+    package var repeated = 0
+    /// Samples of replicas that fill no gap.
+    package var redundant = 0
+    /// Samples that are older than the tenant's retention.
+    package var expired = 0
+    /// Samples that are further ahead of the clock than the tenant may write.
+    package var future = 0
+    /// Samples of series whose labels are refused.
+    package var refused = 0
+    /// Histograms that no block can hold.
+    package var invalid = 0
+    /// Exemplars with invalid labels, or without a new sample of their series near them.
+    package var lostExemplars = 0
+
+    package init() {}
+
+    mutating func add(_ other: ImportCounts) {
+        samples += other.samples
+        exemplars += other.exemplars
+        series += other.series
+        blocks += other.blocks
+        size += other.size
+        undeleted += other.undeleted
+        known += other.known
+        repeated += other.repeated
+        redundant += other.redundant
+        expired += other.expired
+        future += other.future
+        refused += other.refused
+        invalid += other.invalid
+        lostExemplars += other.lostExemplars
+    }
+}

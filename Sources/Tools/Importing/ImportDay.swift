@@ -1,0 +1,49 @@
+internal import ClusterInterface
+internal import MetricsModel
+
+/// A day of a source with the tenant that gets it, and the times of it that are taken.
+struct ImportDay {
+    let source: SourceDay
+    let tenant: TenantID
+    let limits: TenantLimits
+    /// The times of the day that the user asks for.
+    let wanted: TimeRange
+    /// The times that the tenant keeps and may write.
+    let allowed: TimeRange
+
+    /// The beginning of the year 1. No tenant keeps earlier samples.
+    private static let earliestTime: Int64 = -62_135_596_800_000
+
+    /// - Parameter now: Milliseconds since the Unix epoch.
+    init(_ source: SourceDay, of tenant: TenantID, _ settings: ImportSettings, now: Int64) {
+        let limits = settings.limits.limits(for: tenant)
+        self.source = source
+        self.tenant = tenant
+        self.limits = limits
+        wanted = source.range.clamped(to: settings.range)
+        let retention = Retention(now: { now }, of: { _ in limits.retentionMilliseconds })
+        let grace = min(limits.creationGracePeriodMilliseconds, .max / 2)
+        allowed = TimeRange(
+            start: max(Self.earliestTime, retention.oldestTime(of: tenant) ?? .min),
+            end: now + grace + 1
+        )
+    }
+
+    var number: Int64 { source.number }
+
+    /// Its share in the progress; greater than 0.
+    var work: Double { Double(max(1, source.work)) }
+
+    /// The times whose samples are stored.
+    var taken: TimeRange { wanted.clamped(to: allowed) }
+
+    var expired: TimeRange { wanted.clamped(to: TimeRange(start: .min, end: allowed.start)) }
+
+    var future: TimeRange { wanted.clamped(to: TimeRange(start: allowed.end, end: .max)) }
+}
+
+extension TimeRange {
+    fileprivate func clamped(to other: TimeRange) -> TimeRange {
+        TimeRange(start: max(start, other.start), end: min(end, other.end))
+    }
+}

@@ -1,0 +1,63 @@
+package import MetricsModel
+
+/// What happens during an import.
+package enum ImportEvent: Sendable, Equatable {
+    /// The source looks for its days, and has done this part, from 0 to 1.
+    case surveyed(Double)
+    /// This part of all days that are to be read is done, from 0 to 1.
+    case progressed(Double, TenantID, day: Int64)
+    /// Another process holds the lease of the day.
+    case waiting(TenantID, day: Int64)
+    case finished(TenantID, day: Int64, ImportCounts)
+    /// Nothing more of the day is stored.
+    case failed(TenantID, day: Int64, cause: String)
+    /// Whole days that are not read: the tenant keeps no samples before the time.
+    case expired(TenantID, days: Int, before: Int64)
+    /// Whole days that are not read: the tenant may not write samples after the time.
+    case future(TenantID, days: Int, after: Int64)
+    case note(String)
+    /// Something is left out, and the rest is imported.
+    case failure(String)
+}
+
+/// The result of an import, also of one that has ended early.
+package struct ImportReport: Sendable, Equatable {
+    package var counts = ImportCounts()
+    /// Days of all tenants that were read.
+    package var days = 0
+    /// Days that were not read, because they were imported before.
+    package var passedDays = 0
+    /// Days that could not be read or stored.
+    package var failedDays = 0
+    /// All failures, also those that no event has named.
+    package var failures = 0
+
+    package init() {}
+}
+
+/// Why an import or one of its days cannot go on.
+package enum ImportError: Error, Equatable, CustomStringConvertible {
+    case noTenant
+    case writesBlocked(TenantID)
+    case pendingDeletion(Int64)
+    case tooManyReplicas(Labels, limit: Int)
+    case tooManyLabelNames(limit: Int)
+    case damagedBlock(String, cause: String)
+    case tooManyFailedDays(Int)
+
+    package var description: String {
+        switch self {
+        case .noTenant: "the source names no tenant; choose one with --tenant"
+        case .writesBlocked(let tenant):
+            "tenant \(tenant) is left out, because its writes are blocked (limits.blockWrites)"
+        case .pendingDeletion(let number):
+            "deletion request \(number) is pending and would delete the samples; repeat the import after it"
+        case .tooManyReplicas(let labels, let limit):
+            "more than \(limit) series become \(labels); drop only labels that tell replicas apart"
+        case .tooManyLabelNames(let limit): "the series have more than \(limit) label names"
+        case .damagedBlock(let id, let cause): "block \(id) in the store is damaged: \(cause)"
+        case .tooManyFailedDays(let count):
+            "\(count) days in a row have failed; --start passes over them"
+        }
+    }
+}

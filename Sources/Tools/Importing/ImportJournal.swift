@@ -1,0 +1,75 @@
+internal import ClusterInterface
+internal import Foundation
+internal import MetricsModel
+
+/// Remembers in a local file which days are imported, so that a repeated import need not read them.
+///
+/// An entry is a hash of the source's day, the settings and the blocks that the store had afterwards. Blocks are named by
+/// their content, so an entry holds for every store that has these blocks, and for no other. Without an entry, a day
+/// is read and compared with the store, which only takes longer.
+struct ImportJournal {
+    /// The file cannot be written.
+    struct Failure: Error, CustomStringConvertible {
+        let description: String
+    }
+
+    private let settings: ImportSettings
+    private var entries: Set<Fingerprint> = []
+    private var isWritable = true
+
+    /// A larger file is begun again; it has some 400,000 entries.
+    private static let maximumSize = 16 << 20
+
+    init(_ settings: ImportSettings) {
+        self.settings = settings
+        guard let path = settings.journalPath, let file = FileHandle(forReadingAtPath: path),
+            let bytes = try? file.read(upToCount: Self.maximumSize)
+        else { return }
+        if bytes.count == Self.maximumSize, !settings.isDryRun { unlink(path) }
+        for line in [UInt8](bytes).split(separator: 0x0A) {
+            let words = line.split(separator: 0x20)
+                .compactMap { UInt64(String(decoding: $0, as: UTF8.self), radix: 16) }
+            if words.count == 2 { entries.insert(Fingerprint(high: words[0], low: words[1])) }
+        }
+    }
+
+    var isEmpty: Bool { entries.isEmpty }
+
+    func has(_ day: ImportDay, in stored: DayState) -> Bool {
+        entry(day, stored).map(entries.contains) ?? false
+    }
+
+    /// - Throws: Only the first time that the file cannot be written.
+    mutating func add(_ day: ImportDay, in stored: DayState) throws(Failure) {
+        guard isWritable, let path = settings.journalPath, let entry = entry(day, stored) else {
+            return
+        }
+        try? FileManager.default.createDirectory(
+            at: URL(filePath: path).deletingLastPathComponent(),
+            withIntermediateDirectories: true
+        )
+        // One write of a whole line, because other imports append too.
+        let line = "\(String(entry.high, radix: 16)) \(String(entry.low, radix: 16))\n"
+        let descriptor = open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0o600)
+        defer { if descriptor >= 0 { close(descriptor) } }
+        guard descriptor >= 0, write(descriptor, line, line.utf8.count) >= 0 else {
+            isWritable = false
+            throw Failure(description: "cannot write \(path): \(String(cString: strerror(errno)))")
+        }
+    }
+
+    private func entry(_ day: ImportDay, _ stored: DayState) -> Fingerprint? {
+        guard let version = day.source.version else { return nil }
+        let selectors = settings.selectors.map {
+            $0.map { [$0.name, $0.operation.rawValue, $0.value] }
+        }
+        let parts: [String] = [
+            settings.sourceName, version, "\(day.taken.start) \(day.taken.end)", "\(selectors)",
+            "\(settings.droppedLabels) \(settings.addedLabels.key) \(settings.fillsGaps)",
+            "\(stored.blocks.map(\.id).sorted()) \(stored.deletions.map(\.number))",
+        ]
+        return Array("\(parts)".utf8).withUnsafeBytes {
+            Fingerprint(seed: TenantSeed(day.tenant), key: $0)
+        }
+    }
+}

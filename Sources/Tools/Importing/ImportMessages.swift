@@ -1,0 +1,28 @@
+internal import MetricsModel
+
+/// Lets each note and failure through once, and only the first ones.
+struct ImportMessages {
+    private var notes: Set<ByteString> = []
+    private var failures: Set<ByteString> = []
+
+    /// For each of the two kinds.
+    private static let maximumCount = 50
+
+    /// The event to show in place of the given one, if any.
+    mutating func shown(_ event: ImportEvent) -> ImportEvent? {
+        switch event {
+        case .note(let text): Self.admit(text, to: &notes, "notes").map { .note($0) }
+        case .failure(let text): Self.admit(text, to: &failures, "errors").map { .failure($0) }
+        default: event
+        }
+    }
+
+    private static func admit(
+        _ text: String,
+        to seen: inout Set<ByteString>,
+        _ kind: String
+    ) -> String? {
+        guard seen.count <= maximumCount, seen.insert(ByteString(text)).inserted else { return nil }
+        return seen.count <= maximumCount ? text : "further \(kind) are not shown"
+    }
+}

@@ -1,0 +1,46 @@
+package import ClusterInterface
+package import Compaction
+package import MetricsModel
+
+/// What an import takes from its source, and how it stores it.
+package struct ImportSettings: Sendable {
+    /// The tenant of a source without tenants, or the only one to take from a source with tenants.
+    package var tenant: TenantID?
+    /// Takes the place of a missing ``tenant`` for a source without tenants.
+    package var defaultTenant: TenantID?
+    package var range = TimeRange.all
+    /// A series is taken if it matches one of these with its external labels, or if there are none.
+    package var selectors: [[LabelMatcher]] = []
+    /// Series that are equal without these labels are replicas of each other.
+    package var droppedLabels: [String] = []
+    /// Added to series that have no label of the same name, after others were dropped.
+    package var addedLabels = Labels.empty
+    /// Whether the source is a replica of what is stored, even if no label is dropped.
+    package var fillsGaps = false
+    package var isDryRun = false
+
+    package var limits = LimitsTable()
+    /// Throws if a tenant with these limits may not write a series; the description of the error is shown.
+    package var checkLabels: @Sendable (Labels, TenantLimits) throws -> Void = { _, _ in }
+    /// Returns the matchers of a selector in a deletion request.
+    package var parseSelector: @Sendable (String) throws -> [LabelMatcher]
+    /// The size and compression of blocks, and the leases of days.
+    package var compaction = CompactionSettings()
+    package var temporaryDirectory: String
+    /// Bytes of compressed samples that are sorted in memory.
+    package var sortMemory = 32 << 20
+    /// The file of the ``ImportJournal``; nil for none.
+    package var journalPath: String?
+    /// Tells the source from others whose days have the same versions, such as its path.
+    package var sourceName = ""
+
+    package init(
+        temporaryDirectory: String,
+        parseSelector: @escaping @Sendable (String) throws -> [LabelMatcher]
+    ) {
+        self.temporaryDirectory = temporaryDirectory
+        self.parseSelector = parseSelector
+    }
+
+    var mergesReplicas: Bool { fillsGaps || !droppedLabels.isEmpty }
+}

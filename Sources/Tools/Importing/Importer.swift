@@ -1,0 +1,178 @@
+internal import ClusterInterface
+internal import MetricsModel
+
+/// Reads a source day by day, and stores as blocks what the store does not have yet.
+///
+/// Servers may use the store meanwhile. Memory holds a bounded part of one day and one block.
+package final class Importer {
+    package private(set) var report = ImportReport()
+
+    private let source: any ImportSource
+    private let store: (any ImportStore)?
+    private let settings: ImportSettings
+    private let now: () -> Int64
+    private let onEvent: (ImportEvent) -> Void
+    private var journal: ImportJournal
+    private var messages = ImportMessages()
+    /// Of all days, and of the day that is read.
+    private var metadata = (all: MetadataList(), day: MetadataList?.none)
+    /// Takes the progress of the current call of the source.
+    private var onProgress: (Double) -> Void = { _ in }
+
+    /// After so many failed days in a row, the source is taken to be gone.
+    private static let maximumFailedDays = 32
+    /// The share of reading in the time that a day takes, about.
+    private static let readingShare = 0.6
+
+    /// - Parameters:
+    ///   - store: Nil only for a dry run, which then counts as for an empty store.
+    ///   - now: Milliseconds since the Unix epoch.
+    ///   - onEvent: Called often; must return at once.
+    package init(
+        source: any ImportSource,
+        store: (any ImportStore)?,
+        settings: ImportSettings,
+        now: @escaping () -> Int64,
+        onEvent: @escaping (ImportEvent) -> Void
+    ) {
+        precondition(store != nil || settings.isDryRun, "an import needs a store")
+        self.source = source
+        self.store = store
+        self.settings = settings
+        self.now = now
+        self.onEvent = onEvent
+        journal = ImportJournal(settings)
+    }
+
+    /// Imports all days. A day that fails is reported, and does not affect the others.
+    ///
+    /// - Throws: If the source, the store or temporary files cannot be used at all, and `CancellationError`.
+    ///   ``report`` then says what was stored before.
+    package func run() async throws {
+        let context = ImportContext(
+            tenant: settings.tenant,
+            range: settings.range,
+            selectors: settings.selectors,
+            temporaryDirectory: settings.temporaryDirectory
+        ) { [weak self] in self?.receive($0) }
+        onProgress = { [onEvent] in onEvent(.surveyed($0)) }
+        let found = try await source.days(for: context)
+        let plan = try ImportPlan(found, settings, now: now())
+        for event in plan.events { tell(event) }
+        let days = try await unfinished(plan.days)
+        let total = days.reduce(0) { $0 + $1.work }
+        var (done, failedInRow) = (0.0, 0)
+        for day in days {
+            do {
+                try await copy(day, context) { [onEvent, done] part in
+                    onEvent(
+                        .progressed((done + part * day.work) / total, day.tenant, day: day.number)
+                    )
+                }
+                failedInRow = 0
+            } catch {
+                try Task.checkCancellation()
+                guard Self.concernsOneDay(error) else { throw error }
+                report.failedDays += 1
+                tell(.failed(day.tenant, day: day.number, cause: "\(error)"))
+                failedInRow += 1
+                guard failedInRow < Self.maximumFailedDays else {
+                    throw ImportError.tooManyFailedDays(failedInRow)
+                }
+            }
+            done += day.work
+        }
+    }
+
+    private func unfinished(_ days: [ImportDay]) async throws -> [ImportDay] {
+        guard !journal.isEmpty else { return days }
+        var rest: [ImportDay] = []
+        for day in days {
+            if day.source.version != nil,
+                journal.has(day, in: try await DayState(of: day, in: store))
+            {
+                report.passedDays += 1
+            } else {
+                rest.append(day)
+            }
+        }
+        return rest
+    }
+
+    private func copy(
+        _ day: ImportDay,
+        _ context: ImportContext,
+        progress: @escaping (Double) -> Void
+    ) async throws {
+        let failuresBefore = report.failures
+        let intake = DayIntake(day, settings) { self.tell(.failure($0)) }
+        (metadata.day, context.leftOut) = (metadata.all, ImportCounts())
+        onProgress = { progress($0 * Self.readingShare) }
+        progress(0)
+        try await source.read(day.source, for: context, into: intake.add)
+        var writer = DayWriter(
+            day: day,
+            intake: intake,
+            metadata: metadata.day?.entries ?? [],
+            settings: settings,
+            store: store,
+            lease: try await lease(of: day),
+            now: now()
+        )
+        do {
+            try await writer.write { progress(Self.readingShare + $0 * (1 - Self.readingShare)) }
+            await writer.lease?.release()
+        } catch {
+            await writer.lease?.release()
+            report.counts.add(writer.counts)
+            throw error
+        }
+        var counts = writer.counts
+        counts.add(intake.counts)
+        counts.add(context.leftOut)
+        report.counts.add(counts)
+        report.days += 1
+        onEvent(.finished(day.tenant, day: day.number, counts))
+        if counts.invalid > 0 { tell(.failure("histograms with an invalid layout are left out")) }
+        guard report.failures == failuresBefore, !settings.isDryRun, let state = writer.state else {
+            return
+        }
+        do {
+            try journal.add(day, in: state)
+        } catch {
+            tell(.note("\(error); a repeated import will read all days again"))
+        }
+    }
+
+    private func lease(of day: ImportDay) async throws -> DayLease? {
+        guard let store, !settings.isDryRun else { return nil }
+        return try await DayLease(of: day, in: store, settings.compaction) {
+            onEvent(.waiting(day.tenant, day: day.number))
+        }
+    }
+
+    private static func concernsOneDay(_ error: any Error) -> Bool {
+        if case StoreError.leaseLost = error { return true }
+        return
+            !(error is StoreError || error is TemporaryFile.Failure || error is CancellationError)
+    }
+
+    private func receive(_ event: ImportContext.Event) {
+        switch event {
+        case .progress(let part): onProgress(part > 0 ? min(1, part) : 0)
+        case .note(let text): tell(.note(text))
+        case .failure(let text): tell(.failure(text))
+        case .metadata(let entry):
+            let isKept = metadata.day?.add(entry) ?? metadata.all.add(entry)
+            if !isKept { tell(.note(MetadataList.refusal)) }
+        }
+    }
+
+    private func tell(_ event: ImportEvent) {
+        switch event {
+        case .failure, .failed: report.failures += 1
+        default: break
+        }
+        if let shown = messages.shown(event) { onEvent(shown) }
+    }
+}

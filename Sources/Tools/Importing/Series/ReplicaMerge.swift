@@ -1,0 +1,142 @@
+internal import MetricsModel
+
+/// Makes one series of those of HA replicas, which scrape the same target at different times.
+///
+/// All their samples together would double `count_over_time` and `sum_over_time`. So a replica only fills the gaps of
+/// those before it. Whether a sample fills a gap depends on its neighbours and on its own replica's interval, so
+/// merging the result with the same replicas again adds nothing.
+struct ReplicaMerge {
+    /// The times that the samples are from; what is outside is not known, and no gap.
+    let range: TimeRange
+    /// Whether the name of the series is that of a counter.
+    let isNamedAsCounter: Bool
+
+    /// The interval of a replica that has only one sample, in milliseconds.
+    fileprivate static let assumedInterval: Int64 = 60_000
+    private static let counterSuffixes = ["_total", "_count", "_sum", "_bucket"]
+
+    init(_ labels: Labels, range: TimeRange) {
+        self.range = range
+        let name = labels.name.utf8
+        isNamedAsCounter = Self.counterSuffixes.contains {
+            name.reversed().starts(with: $0.utf8.reversed())
+        }
+    }
+
+    /// The samples of the replicas that are to be added to those that are stored. All must be in order.
+    func additions(to stored: SampleColumns, from replicas: [SampleColumns]) -> SampleColumns {
+        let lines = replicas.map(Line.init)
+        var (all, added) = (stored, SampleColumns())
+        var contributors = stored.isEmpty ? 0 : 1
+        for (index, var replica) in replicas.enumerated() {
+            let failures = lines[index].markers(contradictedBy: lines, except: index)
+            if !failures.isEmpty { replica.removeAll(where: failures.has) }
+            if !all.isEmpty {
+                let times = filling(
+                    Line(all),
+                    with: failures.isEmpty ? lines[index] : Line(replica)
+                )
+                guard !times.isEmpty else { continue }
+                replica.removeAll { !times.has($0) }
+            }
+            contributors += 1
+            all.append(replica)
+            all.putInOrder { _ in }
+            added.append(replica)
+        }
+        added.putInOrder { _ in }
+        // A hint compares a histogram with the one before it in its own replica.
+        for index in added.histograms.values.indices
+        where contributors > 1 && added.histograms.values[index].resetHint != .gauge {
+            added.histograms.values[index].resetHint = .unknown
+        }
+        return added
+    }
+
+    /// The times of the replica's samples that are in gaps of the others.
+    private func filling(_ kept: Line, with replica: Line) -> [Int64] {
+        let interval = replica.interval
+        let isCounter = isNamedAsCounter || replica.isCounter
+        var times: [Int64] = []
+        for next in 0...kept.times.count {
+            let before = next > 0 ? kept.times[next - 1] : nil
+            let after = next < kept.times.count ? kept.times[next] : nil
+            let isInner = before != nil && after != nil
+            let length = (after ?? range.end) - (before ?? range.start)
+            guard length > interval + (isInner ? interval / 2 : interval / 10) else { continue }
+            // Timestamps are those of the scrapes' starts, so the order of samples that are close is not certain.
+            let first = before.map { time in
+                replica.times.partitioningIndex { $0 - time > interval / 2 }
+            }
+            let end = after.map { time in
+                replica.times.partitioningIndex { time - $0 < max(1, interval / 2) }
+            }
+            let run = (first ?? 0)..<max(first ?? 0, end ?? replica.times.count)
+            guard !run.isEmpty else { continue }
+            if isInner, isCounter,
+                replica.invents(resetWith: run, between: kept.values[next - 1], kept.values[next])
+            {
+                continue
+            }
+            times += replica.times[run]
+        }
+        return times
+    }
+}
+
+/// The samples of both kinds as numbers: a histogram is its count.
+private struct Line {
+    let times: [Int64]
+    let values: [Double]
+    private let hasCountingHistograms: Bool
+
+    init(_ samples: SampleColumns) {
+        var floats = SampleColumns(timestamps: samples.timestamps, values: samples.values)
+        for (time, histogram) in zip(samples.histograms.timestamps, samples.histograms.values) {
+            let value = histogram.isStaleMarker ? StaleMarker.value : histogram.count
+            floats.append(timestamp: time, value: value)
+        }
+        if !samples.histograms.isEmpty { floats.putInOrder { _ in } }
+        (times, values) = (floats.timestamps, floats.values)
+        hasCountingHistograms = samples.histograms.values.contains {
+            $0.resetHint != .gauge && !$0.isStaleMarker
+        }
+    }
+
+    /// The median of some distances between samples, in milliseconds.
+    var interval: Int64 {
+        let distances = stride(from: 1, to: times.count, by: max(1, times.count / 64))
+            .map { times[$0] - times[$0 - 1] }.sorted()
+        return distances.isEmpty
+            ? ReplicaMerge.assumedInterval : distances[(distances.count - 1) / 2]
+    }
+
+    /// Whether it behaves like a counter.
+    var isCounter: Bool {
+        hasCountingHistograms || !zip(values, values.dropFirst()).contains { $0 > $1 }
+    }
+
+    /// The times of staleness markers after which another replica still scraped the series.
+    func markers(contradictedBy lines: [Line], except own: Int) -> [Int64] {
+        let markers = times.indices.filter { StaleMarker.isMarker(values[$0]) }.map { times[$0] }
+        guard !markers.isEmpty else { return [] }
+        let others = lines.indices.filter { $0 != own }.map { (lines[$0], lines[$0].interval) }
+        return markers.filter { time in
+            others.contains { other, interval in
+                let next = other.times.partitioningIndex { $0 >= time }
+                return next < other.times.count && !StaleMarker.isMarker(other.values[next])
+                    && other.times[next] - time <= interval + interval / 10
+            }
+        }
+    }
+
+    /// Whether some samples would make a counter fall between two values although it did not fall in this replica.
+    ///
+    /// The replicas then count different things, as with the metrics of Prometheus itself.
+    func invents(resetWith run: Range<Int>, between before: Double, _ after: Double) -> Bool {
+        let (first, last) = (run.lowerBound, run.upperBound - 1)
+        let risesInto = first > 0 && values[first - 1] <= values[first]
+        let risesOutOf = last + 1 < values.count && values[last] <= values[last + 1]
+        return (values[first] < before && risesInto) || (after < values[last] && risesOutOf)
+    }
+}

@@ -1,0 +1,62 @@
+internal import Glibc
+
+/// A file without a name, so that it is gone however the process ends.
+final class TemporaryFile {
+    /// The file cannot be made, written or read.
+    struct Failure: Error, CustomStringConvertible {
+        let directory: String
+        let code: Int32
+
+        var description: String {
+            "cannot use a temporary file in \(directory): \(String(cString: strerror(code))); "
+                + "TMPDIR chooses another folder"
+        }
+    }
+
+    private let directory: String
+    private let descriptor: Int32
+    private(set) var size = 0
+
+    init(directory: String) throws(Failure) {
+        var path = Array((directory + "/engram-import-XXXXXX").utf8CString)
+        let descriptor = mkstemp(&path)
+        guard descriptor >= 0 else { throw Failure(directory: directory, code: errno) }
+        unlink(path)
+        self.directory = directory
+        self.descriptor = descriptor
+    }
+
+    deinit { close(descriptor) }
+
+    func append(_ bytes: [UInt8]) throws(Failure) {
+        var done = 0
+        while done < bytes.count {
+            let count = bytes[done...].withUnsafeBytes {
+                pwrite(descriptor, $0.baseAddress, $0.count, size + done)
+            }
+            done += try checked(count)
+        }
+        size += done
+    }
+
+    /// Appends some bytes of the file to an array.
+    func read(_ range: Range<Int>, into bytes: inout [UInt8]) throws(Failure) {
+        let base = bytes.count
+        bytes.append(contentsOf: repeatElement(0, count: range.count))
+        var done = 0
+        while done < range.count {
+            let count = bytes.withUnsafeMutableBytes { all in
+                let rest = UnsafeMutableRawBufferPointer(rebasing: all[(base + done)...])
+                return pread(descriptor, rest.baseAddress, rest.count, range.lowerBound + done)
+            }
+            done += try checked(count)
+        }
+    }
+
+    /// The number of bytes that a system call has moved.
+    private func checked(_ result: Int) throws(Failure) -> Int {
+        if result > 0 { return result }
+        if result < 0, errno == EINTR { return 0 }
+        throw Failure(directory: directory, code: result == 0 ? EIO : errno)
+    }
+}

@@ -1,0 +1,61 @@
+internal import ClusterInterface
+internal import Compaction
+internal import MetricsModel
+
+/// The lease that the compactor has for a day, so that neither it nor another import changes the day meanwhile.
+struct DayLease {
+    private let store: any ImportStore
+    private let lease: Lease
+    private let duration: Duration
+    private var renewed = ContinuousClock.now
+
+    /// An import that follows one that was killed waits this long.
+    private static let maximumDuration = Duration.seconds(10)
+    private static let retryInterval = Duration.milliseconds(250)
+    /// Attempts after which the user is told.
+    private static let silentAttempts = 4
+
+    /// Waits until the lease is free. That of a process that was killed expires.
+    init(
+        of day: ImportDay,
+        in store: any ImportStore,
+        _ settings: CompactionSettings,
+        onWait: () -> Void
+    ) async throws {
+        self.store = store
+        duration = min(settings.leaseDuration, Self.maximumDuration)
+        let name = CompactionDay(tenant: day.tenant, containing: day.taken.start).leaseName
+        var attempts = 0
+        while true {
+            let lease = try await store.acquireLease(
+                name,
+                of: day.tenant,
+                holder: "import",
+                lasting: duration
+            )
+            if let lease {
+                self.lease = lease
+                renewed = .now
+                return
+            }
+            attempts += 1
+            if attempts == Self.silentAttempts { onWait() }
+            try await Task.sleep(for: Self.retryInterval)
+        }
+    }
+
+    var isDue: Bool { .now - renewed > duration / 3 }
+
+    /// The work calls this itself: with one core, a task beside it would not get its turn.
+    ///
+    /// - Throws: ``StoreError/leaseLost(_:)``.
+    mutating func renew() async throws {
+        try await store.renewLease(lease, lasting: duration)
+        renewed = .now
+    }
+
+    /// Works in a cancelled task too. A lease that cannot be released expires.
+    func release() async {
+        await Task { [store, lease] in try? await store.releaseLease(lease) }.value
+    }
+}

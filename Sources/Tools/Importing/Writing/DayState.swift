@@ -1,0 +1,29 @@
+package import ClusterInterface
+internal import MetricsModel
+
+/// The protocols that the store of an import has to conform to.
+package typealias ImportStore = BlockStore & LeaseStore & DeletionStore
+
+/// What the catalog says about a day of a tenant.
+struct DayState {
+    var blocks: [BlockRecord] = []
+    /// All requests that overlap the day, processed ones included.
+    var deletions: [SeriesDeletion] = []
+    /// The newest deletion that does not concern samples that are written now.
+    var deletionsSeen: Int64 = 0
+
+    /// How many of the newest deletions are searched for one that is not pending.
+    private static let searchedDeletions = 64
+
+    /// - Parameter store: Nil for an empty one.
+    init(of day: ImportDay, in store: (any ImportStore)?) async throws {
+        guard let store else { return }
+        let newest = try await store.deletions(of: day.tenant, limit: Self.searchedDeletions)
+        if !newest.isEmpty {
+            deletions = try await store.deletions(of: day.tenant, overlapping: day.source.range)
+        }
+        deletionsSeen =
+            (newest + deletions).filter { $0.phase != .ordered }.map(\.number).max() ?? 0
+        blocks = try await store.blocks(of: day.tenant, overlapping: day.source.range)
+    }
+}

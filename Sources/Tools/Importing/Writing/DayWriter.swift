@@ -1,0 +1,133 @@
+internal import BlockFormat
+internal import ClusterInterface
+internal import Compaction
+internal import MetricsModel
+
+/// Stores the samples of a day that the store does not have yet.
+///
+/// Each block is published when it is full. A day that is cut short is therefore completed by the next import.
+struct DayWriter {
+    let day: ImportDay
+    let intake: DayIntake
+    let metadata: [MetricMetadata]
+    let settings: ImportSettings
+    /// Nil in a dry run without a store.
+    let store: (any ImportStore)?
+    /// Nil in a dry run.
+    var lease: DayLease?
+    /// Milliseconds since the Unix epoch.
+    let now: Int64
+    /// Of the blocks that are complete, and of what was left out.
+    private(set) var counts = ImportCounts()
+    /// The day in the store with the new blocks.
+    private(set) var state: DayState?
+
+    /// - Parameter onProgress: Called with a number from 0 to 1.
+    mutating func write(onProgress: (Double) -> Void) async throws {
+        var state = try await DayState(of: day, in: store)
+        let pending = state.deletions.first { $0.phase == .ordered && $0.range.overlaps(day.taken) }
+        if let pending { throw ImportError.pendingDeletion(pending.number) }
+        let deletions = try DeletionRules(state.deletions, parse: settings.parseSelector)
+        // Blocks below the level of a day are merged with the others by the compactor.
+        let isWhole =
+            state.blocks.isEmpty && day.source.range.end <= now - settings.compaction.delay
+        let level = isWhole ? CompactionPlan.dayLevel : CompactionPlan.windowLevel
+        var stored = try await StoredSeries(state.blocks, in: store, deletions: deletions)
+        var sorted = try SortedSeries(intake.sorter)
+        while let (encoded, added) = try await nextBlock(&sorted, &stored, deletions, onProgress) {
+            var block = NewBlock(encoded, of: day.tenant, level: level)
+            block.deletionsSeen = state.deletionsSeen
+            if !settings.isDryRun {
+                try await lease?.renew()
+                try await store?.publish(block)
+            }
+            state.blocks.removeAll { $0.id == block.record.id }
+            state.blocks.append(block.record)
+            counts.add(added)
+        }
+        counts.repeated += sorted.repeated
+        self.state = state
+    }
+
+    private mutating func nextBlock(
+        _ sorted: inout SortedSeries,
+        _ stored: inout StoredSeries,
+        _ deletions: DeletionRules,
+        _ onProgress: (Double) -> Void
+    ) async throws -> (EncodedBlock, ImportCounts)? {
+        var builder = try SortedBlockBuilder(
+            range: day.source.range,
+            labelNames: intake.labelNames.values,
+            version: intake.hasOtherSamples ? BlockLayout.version : BlockLayout.floatsVersion,
+            compressionLevel: settings.compaction.compressionLevel
+        )
+        let seed = TenantSeed(day.tenant)
+        var added = ImportCounts()
+        while builder.seriesCount < settings.compaction.maximumSeries,
+            builder.seriesCount == 0 || builder.size < settings.compaction.maximumBlockSize,
+            let series = try sorted.next()
+        {
+            try Task.checkCancellation()
+            if lease?.isDue == true { try await lease?.renew() }
+            onProgress(sorted.progress)
+            let (known, knownExemplars) = try await stored.find(series.labels)
+            let samples = newSamples(of: series, known: known.part(in: day.taken))
+            let exemplars = newExemplars(series.exemplars, known: knownExemplars, beside: samples)
+            guard !samples.isEmpty else { continue }
+            try builder.add(
+                labels: series.labels,
+                fingerprint: Fingerprint(seed: seed, labels: series.labels),
+                samples: samples,
+                exemplars: exemplars
+            )
+            added.exemplars += exemplars.count
+            for range in deletions.hidden(of: series.labels, in: .block(seen: 0)) {
+                added.undeleted += samples.count(in: range)
+            }
+        }
+        guard builder.seriesCount > 0 else { return nil }
+        let block = try builder.finish(metadata: metadata)
+        (added.blocks, added.size) = (1, block.body.count)
+        (added.series, added.samples) = (block.seriesCount, block.sampleCount)
+        return (block, added)
+    }
+
+    private mutating func newSamples(
+        of series: SortedSeries.Series,
+        known: SampleColumns
+    ) -> SampleColumns {
+        let unknown = series.replicas.map { replica in
+            var samples = replica
+            samples.remove(timesOf: known)
+            counts.known += replica.count - samples.count
+            return samples
+        }
+        let count = unknown.reduce(0) { $0 + $1.count }
+        guard count > 0, settings.mergesReplicas, unknown.count > 1 || !known.isEmpty else {
+            return unknown[0]
+        }
+        let samples = ReplicaMerge(series.labels, range: day.taken)
+            .additions(to: known, from: series.replicas)
+        counts.redundant += count - samples.count
+        return samples
+    }
+
+    /// A block holds an exemplar only near samples.
+    private mutating func newExemplars(
+        _ exemplars: [Exemplar],
+        known: [Exemplar],
+        beside samples: SampleColumns
+    ) -> [Exemplar] {
+        guard !exemplars.isEmpty else { return [] }
+        let known = Set(known)
+        let unknown = exemplars.filter { !known.contains($0) }
+        let times = samples.allTimestamps
+        var kept: [Exemplar] = []
+        if let first = times.first, let last = times.last {
+            let near = BlockExemplars.times(around: first...last)
+            kept = unknown.filter { near.contains($0.timestamp) }
+        }
+        counts.lostExemplars += unknown.count - kept.count
+        return kept
+    }
+}

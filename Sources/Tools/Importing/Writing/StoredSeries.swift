@@ -1,0 +1,85 @@
+internal import BlockFormat
+internal import ClusterInterface
+internal import MetricsModel
+
+/// Finds what the blocks of a day already have of series that are asked for in the order of a block.
+struct StoredSeries {
+    private struct Block {
+        let record: BlockRecord
+        var scan: BlockScan
+        /// Of the current series; nil until they are needed.
+        var labels: Labels?
+    }
+
+    private let store: (any ImportStore)?
+    private let deletions: DeletionRules
+    private var blocks: [Block] = []
+
+    init(
+        _ records: [BlockRecord],
+        in store: (any ImportStore)?,
+        deletions: DeletionRules
+    ) async throws {
+        self.store = store
+        self.deletions = deletions
+        for record in records {
+            let bytes = try await store?.read(record, ranges: [record.directory])
+            do {
+                let directory = try BlockDirectory(decoding: bytes?.first ?? [])
+                let scan = BlockScan(directory: directory, seed: TenantSeed(record.tenant))
+                blocks.append(Block(record: record, scan: scan))
+            } catch {
+                throw ImportError.damagedBlock("\(record.id)", cause: "\(error)")
+            }
+        }
+    }
+
+    /// The samples of a series that no deletion hides, in order of time, and its exemplars.
+    mutating func find(_ labels: Labels) async throws -> (SampleColumns, [Exemplar]) {
+        var (all, exemplars) = (SampleColumns(), [Exemplar]())
+        for index in blocks.indices {
+            do {
+                guard try await seek(labels, in: index) else { continue }
+                var samples = SampleColumns()
+                try blocks[index].scan.decode(into: &samples)
+                var found = blocks[index].scan.exemplars
+                let seen = blocks[index].record.deletionsSeen
+                for range in deletions.hidden(of: labels, in: .block(seen: seen)) {
+                    samples.removeAll(where: range.contains)
+                    found.removeAll { range.contains($0.timestamp) }
+                }
+                all.append(samples)
+                exemplars += found
+            } catch let error as BlockFormatError {
+                throw ImportError.damagedBlock("\(blocks[index].record.id)", cause: "\(error)")
+            }
+        }
+        all.putInOrder { _ in }
+        return (all, exemplars)
+    }
+
+    /// Passes over the series before the given one.
+    ///
+    /// - Returns: Whether the block has the series, which is then the current one.
+    private mutating func seek(_ wanted: Labels, in index: Int) async throws -> Bool {
+        while !blocks[index].scan.isAtEnd {
+            guard let series = blocks[index].scan.current else {
+                try Task.checkCancellation()
+                let ranges = blocks[index].scan.neededPages.map(\.range)
+                let pages = try await store?.read(blocks[index].record, ranges: ranges)
+                try blocks[index].scan.supply(pages ?? [])
+                continue
+            }
+            let labels = blocks[index].labels ?? series.labels
+            blocks[index].labels = labels
+            let metrics = labels.withValue(of: Labels.metricName) { own in
+                wanted.withValue(of: Labels.metricName) { compareBytes(own, $0) }
+            }
+            let order = metrics != 0 ? metrics : labels.order(to: wanted)
+            guard order < 0 else { return order == 0 }
+            try blocks[index].scan.advance()
+            blocks[index].labels = nil
+        }
+        return false
+    }
+}
