@@ -71,8 +71,10 @@ let core = layer("Core") {
 
 let formats = layer("Formats") {
     fast("RemoteWrite", ["CHashing", "CSnappy", "CZlib", "CZstd", "MetricsModel"])
+    fast("OTLP", ["CHashing", "JSONCoding", "MetricsModel", "PromQL", "RemoteWrite"])
     plain("YAMLCoding", ["MetricsModel", yams])
     tests("RemoteWriteTests", ["MetricsModel", "RemoteWrite"])
+    tests("OTLPTests", ["MetricsModel", "OTLP", "PromQL", "RemoteWrite"])
     tests("YAMLCodingTests", ["MetricsModel", "YAMLCoding"])
 }
 
@@ -490,8 +492,8 @@ let system = layer("System") {
         "FuzzTests",
         [
             "AccessControl", "BlockFormat", "ChunkCoding", "ClusterInterface", "ClusterTransport",
-            "HeadStorage", "MetricsModel", "PromQL", "RemoteWrite", "Ruling", "WriteAheadLog",
-            nioCore,
+            "HeadStorage", "MetricsModel", "OTLP", "PromQL", "RemoteWrite", "Ruling",
+            "WriteAheadLog", nioCore,
         ]
     )
     tests(

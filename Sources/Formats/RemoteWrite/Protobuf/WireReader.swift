@@ -5,23 +5,25 @@
 ///
 /// Every read is checked against `end`, which callers narrow to the message they are in; so nesting needs no
 /// stack. Offsets in errors count from the start of the bytes.
-struct WireReader {
+@usableFromInline
+package struct WireReader {
     /// Wire types that are supported.
-    enum WireType {
-        static let varint: UInt8 = 0
-        static let fixed64: UInt8 = 1
-        static let lengthDelimited: UInt8 = 2
-        static let fixed32: UInt8 = 5
+    @usableFromInline
+    package enum WireType {
+        @inlinable package static var varint: UInt8 { 0 }
+        @inlinable package static var fixed64: UInt8 { 1 }
+        @inlinable package static var lengthDelimited: UInt8 { 2 }
+        static var fixed32: UInt8 { 5 }
     }
 
-    private let base: UnsafeRawPointer
+    @usableFromInline let base: UnsafeRawPointer
     private let count: Int
-    private(set) var position: Int
+    @usableFromInline package internal(set) var position: Int
     /// Within the bytes, and never before `position`.
-    var end: Int
+    @usableFromInline package var end: Int
 
     /// Returns nil if the bytes are empty.
-    init?(_ bytes: UnsafeRawBufferPointer) {
+    package init?(_ bytes: UnsafeRawBufferPointer) {
         guard let base = bytes.baseAddress, !bytes.isEmpty else { return nil }
         self.base = base
         count = bytes.count
@@ -29,14 +31,14 @@ struct WireReader {
         end = count
     }
 
-    var isAtEnd: Bool { position >= end }
+    @inlinable package var isAtEnd: Bool { position >= end }
 
     /// The next byte; there must be one.
-    @inline(__always)
+    @inlinable @inline(__always)
     var nextByte: UInt8 { base.load(fromByteOffset: position, as: UInt8.self) }
 
-    @inline(__always)
-    mutating func varint() throws(WireError) -> UInt64 {
+    @inlinable @inline(__always)
+    package mutating func varint() throws(WireError) -> UInt64 {
         if position < end {
             let byte = nextByte
             if byte < 0x80 {
@@ -66,8 +68,8 @@ struct WireReader {
     }
 
     /// Reads up to eight bytes with one load.
-    @inline(__always)
-    private mutating func longVarint() throws(WireError) -> UInt64 {
+    @inlinable @inline(__always)
+    mutating func longVarint() throws(WireError) -> UInt64 {
         guard end - position >= 8 else { return try varintByByte() }
         let word = UInt64(
             littleEndian: base.loadUnaligned(fromByteOffset: position, as: UInt64.self)
@@ -79,7 +81,7 @@ struct WireReader {
     }
 
     /// Joins the groups of seven bits, up to the first byte without its top bit.
-    @inline(__always)
+    @inlinable @inline(__always)
     static func gather(_ word: UInt64, terminators: UInt64) -> UInt64 {
         let upToTerminator = terminators ^ (terminators &- 1)
         var bits = word & upToTerminator & 0x7f7f_7f7f_7f7f_7f7f
@@ -88,7 +90,8 @@ struct WireReader {
         return (bits & 0x0fff_ffff) | ((bits >> 4) & 0x00ff_ffff_f000_0000)
     }
 
-    private mutating func varintByByte() throws(WireError) -> UInt64 {
+    @usableFromInline
+    mutating func varintByByte() throws(WireError) -> UInt64 {
         let start = position
         var value: UInt64 = 0
         var shift: UInt64 = 0
@@ -106,8 +109,8 @@ struct WireReader {
         }
     }
 
-    @inline(__always)
-    mutating func tag() throws(WireError) -> (field: UInt32, type: UInt8) {
+    @inlinable @inline(__always)
+    package mutating func tag() throws(WireError) -> (field: UInt32, type: UInt8) {
         let start = position
         let tag = try varint()
         let field = tag >> 3
@@ -118,8 +121,8 @@ struct WireReader {
     }
 
     /// Reads the length of a field and returns its end, which is checked against ``end``.
-    @inline(__always)
-    mutating func lengthDelimitedEnd() throws(WireError) -> Int {
+    @inlinable @inline(__always)
+    package mutating func lengthDelimitedEnd() throws(WireError) -> Int {
         let start = position
         let length = try varint()
         let available = end - position
@@ -129,8 +132,8 @@ struct WireReader {
         return position + Int(length)
     }
 
-    @inline(__always)
-    mutating func fixed64() throws(WireError) -> UInt64 {
+    @inlinable @inline(__always)
+    package mutating func fixed64() throws(WireError) -> UInt64 {
         guard end - position >= 8 else { throw WireError(.truncated, at: position) }
         let value = base.loadUnaligned(fromByteOffset: position, as: UInt64.self)
         position += 8
@@ -138,14 +141,14 @@ struct WireReader {
     }
 
     /// Moves to an offset that ``lengthDelimitedEnd()`` has returned.
-    @inline(__always)
-    mutating func move(to offset: Int) {
+    @inlinable @inline(__always)
+    package mutating func move(to offset: Int) {
         assert(offset >= position && offset <= end)
         position = offset
     }
 
     /// Skips the value of a field of any type.
-    mutating func skip(_ type: UInt8) throws(WireError) {
+    package mutating func skip(_ type: UInt8) throws(WireError) {
         switch type {
         case WireType.varint: _ = try varint()
         case WireType.fixed64: try skip(count: 8)
@@ -200,8 +203,8 @@ struct WireReader {
     }
 
     /// Checks the wire type of a known field.
-    @inline(__always)
-    func expect(_ type: UInt8, found: UInt8, field: UInt32) throws(WireError) {
+    @inlinable @inline(__always)
+    package func expect(_ type: UInt8, found: UInt8, field: UInt32) throws(WireError) {
         guard type == found else {
             guard found <= 2 || found == 5 else {
                 throw WireError(.unsupportedWireType(found), at: position)

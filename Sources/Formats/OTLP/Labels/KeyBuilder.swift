@@ -1,0 +1,106 @@
+/// Makes a canonical series key from attributes and shared labels.
+///
+/// Points that follow each other usually have the same keys in the same order. Names are made and sorted only when the
+/// keys change.
+struct KeyBuilder: ~Copyable {
+    typealias Attribute = AttributeList.Attribute
+
+    /// The label that an attribute becomes.
+    private struct Slot {
+        var name: Bytes
+        /// The position of the attribute in its list.
+        var index: Int
+        /// Whether the next slot has the same name.
+        var collides = false
+    }
+
+    /// The result of ``build(_:_:)``.
+    private(set) var key = ByteBuffer()
+    private let joinsCollisions: Bool
+    private var namer: LabelNamer
+    private var names = TextArena()
+    /// The keys that the slots were made for; they are in the request.
+    private var keys: [Bytes] = []
+    /// Ascending by name, then by key.
+    private var slots: [Slot] = []
+    private var joined = ByteBuffer()
+
+    init(_ options: OTLPOptions) {
+        joinsCollisions = options.translationStrategy.escapes
+        namer = LabelNamer(options)
+    }
+
+    /// - Parameter shared: Sorted.
+    mutating func build(_ attributes: [Attribute], _ shared: [SharedLabels.Label]) throws(Fault) {
+        if !hasSlots(for: attributes) { try makeSlots(for: attributes) }
+        key.removeAll()
+        var (position, next) = (0, 0)
+        while position < slots.count {
+            let slot = slots[position]
+            var value = attributes[slot.index].value
+            if slot.collides { value = resolveCollision(at: &position, among: attributes) }
+            position += 1
+            while next < shared.count {
+                let label = shared[next]
+                let order = label.name.order(to: slot.name)
+                guard order <= 0 else { break }
+                next += 1
+                if order < 0 {
+                    key.appendLabel(label.name, label.value)
+                } else if label.overrides || value.isEmpty {
+                    value = label.value
+                }
+            }
+            key.appendLabel(slot.name, value)
+        }
+        for index in next..<shared.count {
+            key.appendLabel(shared[index].name, shared[index].value)
+        }
+    }
+
+    @inline(__always)
+    private func hasSlots(for attributes: [Attribute]) -> Bool {
+        guard attributes.count == keys.count, slots.count == keys.count else { return false }
+        for index in attributes.indices where !attributes[index].key.equals(keys[index]) {
+            return false
+        }
+        return true
+    }
+
+    @inline(never)
+    private mutating func makeSlots(for attributes: [Attribute]) throws(Fault) {
+        keys.removeAll(keepingCapacity: true)
+        slots.removeAll(keepingCapacity: true)
+        names.removeAll()
+        for (index, attribute) in attributes.enumerated() {
+            slots.append(Slot(name: try namer.name(of: attribute.key, in: &names), index: index))
+        }
+        slots.sort { left, right in
+            let order = left.name.order(to: right.name)
+            guard order == 0 else { return order < 0 }
+            return attributes[left.index].key.order(to: attributes[right.index].key) < 0
+        }
+        for position in slots.indices.dropLast() {
+            slots[position].collides = slots[position].name.equals(slots[position + 1].name)
+        }
+        for attribute in attributes { keys.append(attribute.key) }
+    }
+
+    /// The value of the attributes that have one name; `position` moves to the last of their slots.
+    ///
+    /// Values of escaped names are joined by semicolons. Otherwise a key was sent twice, and the last value counts.
+    @inline(never)
+    private mutating func resolveCollision(
+        at position: inout Int,
+        among attributes: [Attribute]
+    ) -> Bytes {
+        joined.removeAll()
+        while true {
+            if !joinsCollisions { joined.removeAll() }
+            if joined.count > 0 { joined.append(UInt8(ascii: ";")) }
+            joined.append(attributes[slots[position].index].value)
+            guard slots[position].collides else { return joined.bytes }
+            position += 1
+        }
+    }
+}

@@ -1,0 +1,100 @@
+internal import MetricsModel
+
+/// Makes the keys of the many series of one histogram or summary from the key of the point.
+struct PartKeys: ~Copyable {
+    /// The most bounds whose texts are remembered.
+    private static let maximumKnownBounds = 4096
+
+    private var point = Bytes.empty
+    /// Where the point's key has `__name__`, and its value.
+    private var nameRange = 0..<0
+    private var name = Bytes.empty
+    /// `le` or `quantile`, and where the point's key has this label or would have it.
+    private var boundName = Bytes.empty
+    private var boundRange = 0..<0
+
+    private var key = ByteBuffer()
+    private var suffixed = ByteBuffer()
+    /// Bytes of `key` before the bound.
+    private var prefixSize = 0
+
+    /// The bounds of the previous point, which the next one usually has too.
+    private var recentBounds: [(bits: UInt64, text: Bytes)] = []
+    private var knownBounds: [UInt64: Bytes] = [:]
+    private var texts = TextArena()
+
+    /// - Parameter point: A canonical key with a metric name, valid until the next call.
+    mutating func begin(point: Bytes, boundName: StaticString) {
+        self.point = point
+        self.boundName = Bytes(boundName)
+        boundRange = point.count..<point.count
+        var cursor = LabelCursor(point)
+        var start = 0
+        while let label = cursor.next() {
+            if label.name.equals("__name__") {
+                (nameRange, name) = (start..<cursor.position, label.value)
+            }
+            let order = label.name.order(to: self.boundName)
+            if order >= 0 {
+                boundRange = start..<(order == 0 ? cursor.position : start)
+                return
+            }
+            start = cursor.position
+        }
+    }
+
+    /// Chooses the suffix of the metric name for the following keys.
+    mutating func use(suffix: StaticString) {
+        suffixed.removeAll()
+        suffixed.append(name)
+        suffixed.append(literal: suffix)
+        key.removeAll()
+        key.append(Bytes(rebasing: point[..<nameRange.lowerBound]))
+        key.appendLabel(Bytes("__name__"), suffixed.bytes)
+        key.append(Bytes(rebasing: point[nameRange.upperBound..<boundRange.lowerBound]))
+        prefixSize = key.count
+    }
+
+    /// The key of `_sum` or `_count`, valid until the next one.
+    mutating func key(suffix: StaticString) -> Bytes {
+        use(suffix: suffix)
+        key.append(Bytes(rebasing: point[boundRange.lowerBound...]))
+        return key.bytes
+    }
+
+    /// The key of a bucket or a quantile, valid until the next one.
+    ///
+    /// - Parameter position: Counts the bounds of the point from 0.
+    mutating func key(
+        bound bits: UInt64,
+        position: Int,
+        budget: inout WorkBudget
+    ) throws(Fault) -> Bytes {
+        if position >= recentBounds.count || recentBounds[position].bits != bits {
+            try remember(bits, at: position, budget: &budget)
+        }
+        key.truncate(to: prefixSize)
+        key.appendLabel(boundName, recentBounds[position].text)
+        key.append(Bytes(rebasing: point[boundRange.upperBound...]))
+        return key.bytes
+    }
+
+    @inline(never)
+    private mutating func remember(
+        _ bits: UInt64,
+        at position: Int,
+        budget: inout WorkBudget
+    ) throws(Fault) {
+        var text = knownBounds[bits] ?? .empty
+        if text.isEmpty {
+            try budget.spend(WorkBudget.ofFormatting)
+            text = texts.keep(string: FloatText.plain(Double(bitPattern: bits)))
+            if knownBounds.count < Self.maximumKnownBounds { knownBounds[bits] = text }
+        }
+        if position == recentBounds.count {
+            recentBounds.append((bits, text))
+        } else {
+            recentBounds[position] = (bits, text)
+        }
+    }
+}

@@ -1,0 +1,169 @@
+/// The labels that the current resource and its current scope give their series, and those of `target_info`.
+struct Resource: ~Copyable {
+    private let options: OTLPOptions
+    private var namer: LabelNamer
+    private var attributes: AttributeList
+    private var texts = TextArena()
+    private var joined = ByteBuffer()
+    private var job = Bytes.empty
+    private var instance = Bytes.empty
+    /// Without those of the scope.
+    private var ownLabels = SharedLabels()
+
+    private var scopeAttributes: AttributeList
+    private var scopeTexts = TextArena()
+    /// Sorted; valid until the next resource or scope is read.
+    private(set) var labels = SharedLabels()
+
+    private var targetKeys: KeyBuilder
+    private var targetAttributes: [AttributeList.Attribute] = []
+    private var targetLabels = SharedLabels()
+
+    init(options: OTLPOptions, maximumAttributes: Int) {
+        self.options = options
+        namer = LabelNamer(options)
+        attributes = AttributeList(limit: maximumAttributes)
+        scopeAttributes = AttributeList(limit: maximumAttributes)
+        targetKeys = KeyBuilder(options)
+    }
+
+    /// Reads the resource of a `ResourceMetrics` message.
+    mutating func read(_ message: Message, budget: inout WorkBudget) throws(Fault) {
+        attributes.removeAll()
+        texts.removeAll()
+        var message = message
+        while let field = try message.nextField() {
+            guard field == 1 else {
+                try message.skip()
+                continue
+            }
+            var resource = try message.message()
+            while let field = try resource.nextField() {
+                if field == 1 {
+                    try attributes.add(resource.message(), budget: &budget)
+                } else {
+                    try resource.skip()
+                }
+            }
+        }
+        identify()
+        ownLabels.removeAll()
+        for attribute in attributes.items where promotes(attribute.key) {
+            guard attribute.key.contains(where: { $0 != .underscore }) else {
+                throw .refused(.invalidAttributeName(attribute.key))
+            }
+            ownLabels.add(
+                try namer.name(of: attribute.key, in: &texts),
+                attribute.value,
+                overrides: false
+            )
+        }
+        ownLabels.addUnlessEmpty("instance", instance)
+        ownLabels.addUnlessEmpty("job", job)
+        try ownLabels.sort(budget: &budget)
+        labels.replace(with: ownLabels)
+    }
+
+    /// Replaces the labels of the previous scope by those of a `ScopeMetrics` message.
+    mutating func readScope(_ message: Message, budget: inout WorkBudget) throws(Fault) {
+        scopeAttributes.removeAll()
+        scopeTexts.removeAll()
+        var message = message
+        var (name, version, schema) = (Bytes.empty, Bytes.empty, Bytes.empty)
+        while let field = try message.nextField() {
+            switch field {
+            case 1:
+                try readScope(message.message(), name: &name, version: &version, budget: &budget)
+            case 3: schema = try message.bytes()
+            default: try message.skip()
+            }
+        }
+        labels.replace(with: ownLabels)
+        if !name.isEmpty {
+            for attribute in scopeAttributes.items {
+                joined.removeAll()
+                joined.append(literal: "otel_scope_")
+                joined.append(attribute.key)
+                labels.add(
+                    try namer.name(of: scopeTexts.keep(joined.bytes), in: &scopeTexts),
+                    attribute.value
+                )
+            }
+            labels.add(Bytes("otel_scope_name"), name)
+            labels.add(Bytes("otel_scope_schema_url"), schema)
+            labels.add(Bytes("otel_scope_version"), version)
+        }
+        try labels.sort(budget: &budget)
+    }
+
+    /// The key of `target_info`, valid until the next call.
+    ///
+    /// - Returns: nil if the series would say nothing new, or if it has neither `job` nor `instance` to join on.
+    mutating func targetInfoKey(budget: inout WorkBudget) throws(Fault) -> Bytes? {
+        guard attributes.items.contains(where: { !Self.identifies($0.key) }) else { return nil }
+        targetAttributes.removeAll(keepingCapacity: true)
+        var canJoin = !job.isEmpty || !instance.isEmpty
+        for attribute in attributes.items {
+            if !attribute.value.isEmpty,
+                attribute.key.equals("job") || attribute.key.equals("instance")
+            {
+                canJoin = true
+            }
+            guard options.keepsIdentifyingResourceAttributes || !Self.identifies(attribute.key)
+            else { continue }
+            targetAttributes.append(attribute)
+        }
+        guard canJoin else { return nil }
+        targetLabels.removeAll()
+        targetLabels.addUnlessEmpty("__name__", Bytes("target_info"))
+        targetLabels.addUnlessEmpty("instance", instance)
+        targetLabels.addUnlessEmpty("job", job)
+        try targetKeys.build(targetAttributes, targetLabels.labels)
+        try budget.spend(targetKeys.key.count)
+        return targetKeys.key.bytes
+    }
+
+    private mutating func identify() {
+        instance = attributes.value(of: "service.instance.id") ?? .empty
+        let name = attributes.value(of: "service.name")
+        job = name ?? .empty
+        guard let name, let namespace = attributes.value(of: "service.namespace") else { return }
+        joined.removeAll()
+        joined.append(namespace)
+        joined.append(UInt8(ascii: "/"))
+        joined.append(name)
+        job = texts.keep(joined.bytes)
+    }
+
+    private static func identifies(_ key: Bytes) -> Bool {
+        key.equals("service.name") || key.equals("service.namespace")
+            || key.equals("service.instance.id")
+    }
+
+    private func promotes(_ key: Bytes) -> Bool {
+        func isKey(_ name: String) -> Bool {
+            name.utf8.count == key.count && name.utf8.elementsEqual(key)
+        }
+        return
+            (options.promotesAllResourceAttributes
+            || options.promotedResourceAttributes.contains(where: isKey))
+            && !options.ignoredResourceAttributes.contains(where: isKey)
+    }
+
+    private mutating func readScope(
+        _ scope: Message,
+        name: inout Bytes,
+        version: inout Bytes,
+        budget: inout WorkBudget
+    ) throws(Fault) {
+        var scope = scope
+        while let field = try scope.nextField() {
+            switch field {
+            case 1: name = try scope.bytes()
+            case 2: version = try scope.bytes()
+            case 3: try scopeAttributes.add(scope.message(), budget: &budget)
+            default: try scope.skip()
+            }
+        }
+    }
+}

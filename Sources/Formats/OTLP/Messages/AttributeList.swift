@@ -1,0 +1,87 @@
+internal import JSONCoding
+internal import MetricsModel
+
+/// The attributes of a resource, a scope, a point or an exemplar in the order sent, with their values as text.
+struct AttributeList: ~Copyable {
+    struct Attribute {
+        var key: Bytes
+        var value: Bytes
+    }
+
+    private let limit: Int
+    /// Valid until ``removeAll()``.
+    private(set) var items: [Attribute] = []
+    /// The values that were not sent as strings.
+    private var texts = TextArena()
+
+    /// - Parameter limit: The most attributes.
+    init(limit: Int) { self.limit = limit }
+
+    @inline(__always)
+    mutating func removeAll() {
+        items.removeAll(keepingCapacity: true)
+        texts.removeAll()
+    }
+
+    /// Adds a `KeyValue` message.
+    @inline(__always)
+    mutating func add(_ message: Message, budget: inout WorkBudget) throws(Fault) {
+        guard items.count < limit else { throw .refused(.tooManyAttributes(limit: limit)) }
+        let (key, value) = try AttributeValue.keyAndValue(of: message)
+        if case .string(let text) = value {
+            items.append(Attribute(key: key, value: text))
+        } else {
+            items.append(Attribute(key: key, value: try text(of: value, key: key, budget: &budget)))
+        }
+    }
+
+    /// The value of the first attribute with a key.
+    func value(of key: StaticString) -> Bytes? { items.first { $0.key.equals(key) }?.value }
+
+    @inline(never)
+    private mutating func text(
+        of value: AttributeValue,
+        key: Bytes,
+        budget: inout WorkBudget
+    ) throws(Fault) -> Bytes {
+        switch value {
+        case .none: return .empty
+        case .string(let text): return text
+        case .boolean(let isTrue): return isTrue ? Bytes("true") : Bytes("false")
+        case .integer(let integer): return keep(integer)
+        case .double(let number):
+            try budget.spend(WorkBudget.ofFormatting)
+            return texts.keep(string: AttributeValue.text(of: number))
+        case .bytes(let bytes): return texts.keep(string: AttributeValue.base64(of: bytes))
+        case .list(let content), .map(let content):
+            guard content.size <= AttributeValue.maximumNestedSize else {
+                throw .refused(.valueTooLarge(key: key))
+            }
+            try budget.spend(WorkBudget.ofNestedByte * content.size)
+            return texts.keep(
+                string: try value.json(key: key, depth: 0)?.text(escaping: Self.endsLine) ?? ""
+            )
+        }
+    }
+
+    private mutating func keep(_ integer: Int64) -> Bytes {
+        withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 20) { digits in
+            var (rest, start) = (integer.magnitude, digits.count)
+            repeat {
+                start -= 1
+                digits[start] = UInt8(ascii: "0") + UInt8(rest % 10)
+                rest /= 10
+            } while rest > 0
+            if integer < 0 {
+                start -= 1
+                digits[start] = UInt8(ascii: "-")
+            }
+            return texts.keep(Bytes(rebasing: digits[start...]))
+        }
+    }
+
+    /// The characters that Go escapes in JSON although it does not have to.
+    private static func endsLine(_ scalar: Unicode.Scalar) -> Bool {
+        scalar == "\u{2028}" || scalar == "\u{2029}"
+    }
+}

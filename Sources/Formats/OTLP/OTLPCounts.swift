@@ -1,0 +1,24 @@
+/// The size of a request in data points, which OTLP counts, and in samples, which the distributor counts.
+package struct OTLPCounts: Sendable, Equatable {
+    /// All data points of the request.
+    package internal(set) var dataPoints = 0
+    /// Those that could not be translated.
+    package internal(set) var refusedPoints = 0
+    /// The samples that were made of the others, and those of `target_info`.
+    package internal(set) var samples = 0
+    /// The first thing that was left out although no data point is lost with it, such as an exemplar.
+    package internal(set) var warning: String?
+
+    /// The number for `rejected_data_points`.
+    ///
+    /// It is exact if all samples are refused, or none but the ``refusedPoints``, or if each point is one sample.
+    /// Otherwise it is their share of the points, rounded up.
+    ///
+    /// - Parameter refusedSamples: All that the distributor has refused, including the ``refusedPoints``.
+    package func rejectedPoints(refusedSamples: Int) -> Int {
+        let refused = min(refusedSamples - refusedPoints, samples)
+        guard refused > 0 else { return refusedPoints }
+        let translated = dataPoints - refusedPoints
+        return refusedPoints + (refused * translated + samples - 1) / samples
+    }
+}

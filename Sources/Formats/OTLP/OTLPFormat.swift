@@ -1,0 +1,57 @@
+package import RemoteWrite
+internal import Synchronization
+
+/// Reads an `ExportMetricsServiceRequest` of OpenTelemetry, and makes the series that Prometheus makes of it.
+///
+/// A data point that cannot be translated is refused, and counts as one sample; the others are stored. Make a format
+/// for each request, because it keeps the ``counts``.
+package struct OTLPFormat: WriteFormat {
+    private let encoding: OTLPEncoding
+    private let options: OTLPOptions
+    private let last = LastCounts()
+
+    package init(encoding: OTLPEncoding, options: OTLPOptions) {
+        self.encoding = encoding
+        self.options = options
+    }
+
+    /// What the last request that could be read has contained.
+    package var counts: OTLPCounts { last.counts.withLock { $0 } }
+
+    package func read(
+        _ message: UnsafeRawBufferPointer,
+        limits: WriteRequestLimits,
+        into series: inout DecodedSeries
+    ) throws(WriteRequestError) {
+        switch encoding {
+        case .protobuf:
+            try translate(message, limits: limits, into: &series)
+        case .json:
+            var transcoder = JSONTranscoder(message, maximumSize: limits.maximumBodySize)
+            try transcoder.run()
+            try translate(transcoder.output.raw, limits: limits, into: &series)
+            _ = consume transcoder
+        }
+    }
+
+    private func translate(
+        _ message: UnsafeRawBufferPointer,
+        limits: WriteRequestLimits,
+        into series: inout DecodedSeries
+    ) throws(WriteRequestError) {
+        var translator = Translator(options: options, limits: limits)
+        swap(&translator.output.series, &series)
+        defer { swap(&translator.output.series, &series) }
+        do throws(Fault) {
+            if let request = Message(message) { try translator.translate(request: request) }
+        } catch {
+            throw error.requestError
+        }
+        let counts = translator.counts
+        last.counts.withLock { $0 = counts }
+    }
+
+    private final class LastCounts: Sendable {
+        let counts = Mutex(OTLPCounts())
+    }
+}

@@ -1,0 +1,47 @@
+/// How metrics of OpenTelemetry become series; the options and their defaults are those of Prometheus.
+package struct OTLPOptions: Sendable {
+    package var translationStrategy = TranslationStrategy.underscoreEscapingWithSuffixes
+    /// Attributes of a resource that become labels of all its series.
+    package var promotedResourceAttributes: [String] = []
+    package var promotesAllResourceAttributes = false
+    /// Attributes that are never promoted.
+    package var ignoredResourceAttributes: [String] = []
+    /// Whether `target_info` also has the three attributes that `job` and `instance` are made of.
+    package var keepsIdentifyingResourceAttributes = false
+    /// Whether histograms with explicit bounds become native histograms with custom buckets.
+    package var convertsHistogramsToNHCB = false
+    /// Whether the name, version, schema and attributes of a scope become labels.
+    package var promotesScopeMetadata = false
+    /// Whether the escaped label name `_a` becomes `key_a`.
+    package var sanitizesLeadingUnderscores = true
+    /// Whether the label name `a..b` is escaped as `a__b`, not `a_b`.
+    package var preservesMultipleUnderscores = true
+    /// Whether series get the labels `__type__` and `__unit__`.
+    package var addsTypeAndUnitLabels = false
+    /// Whether series of deltas get the label `__temporality__="delta"`, which Prometheus does not have.
+    package var marksDeltas = true
+    /// Whether a cumulative count that is at most five minutes old also gets a sample of zero at its start.
+    package var addsZeroAtStart = false
+    /// How far queries look back; `target_info` gets two samples in this time.
+    package var lookbackMilliseconds: Int64 = 300_000
+
+    package init() {}
+}
+
+/// What happens to the names of metrics and labels.
+package enum TranslationStrategy: String, Sendable, CaseIterable {
+    case underscoreEscapingWithSuffixes = "UnderscoreEscapingWithSuffixes"
+    case underscoreEscapingWithoutSuffixes = "UnderscoreEscapingWithoutSuffixes"
+    case noUTF8EscapingWithSuffixes = "NoUTF8EscapingWithSuffixes"
+    case noTranslation = "NoTranslation"
+
+    /// Whether characters that classic names cannot have become underscores.
+    var escapes: Bool {
+        self == .underscoreEscapingWithSuffixes || self == .underscoreEscapingWithoutSuffixes
+    }
+
+    /// Whether the unit and the type are appended to the name of a metric.
+    var addsSuffixes: Bool {
+        self == .underscoreEscapingWithSuffixes || self == .noUTF8EscapingWithSuffixes
+    }
+}

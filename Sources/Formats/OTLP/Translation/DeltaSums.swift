@@ -1,0 +1,114 @@
+internal import MetricsModel
+internal import PromQL
+internal import RemoteWrite
+
+/// Adds up the deltas of one request that have the same series and millisecond, because only one sample can be stored.
+///
+/// They come from scopes or resources that differ in nothing that becomes a label.
+struct DeltaSums: ~Copyable {
+    struct Sum {
+        var key: Bytes
+        /// Has the earliest start that is known.
+        var timing: SeriesOutput.Timing
+        /// A staleness marker until a delta has a value.
+        var value = StaleMarker.value
+        /// The position in ``DeltaSums/histograms``, if the sum is a histogram.
+        var histogram: Int?
+        var exemplars: [Exemplar] = []
+    }
+
+    private(set) var histograms: [Histogram] = []
+    private let limits: WriteRequestLimits
+    private var sums: [Sum] = []
+    /// The positions of the sums, by series, time and kind.
+    private var positions: [Fingerprint: Int] = [:]
+    private var lastPosition = 0
+    private var keys = TextArena()
+    private var keysSize = 0
+
+    init(limits: WriteRequestLimits) { self.limits = limits }
+
+    @inline(never)
+    mutating func add(
+        _ key: Bytes,
+        _ value: Double,
+        _ timing: SeriesOutput.Timing,
+        budget: inout WorkBudget
+    ) throws(Fault) {
+        try moveToSum(of: key, timing, isHistogram: false, budget: &budget)
+        guard !StaleMarker.isMarker(value) else { return }
+        let sum = sums[lastPosition].value
+        sums[lastPosition].value = StaleMarker.isMarker(sum) ? value : sum + value
+    }
+
+    mutating func add(
+        _ key: Bytes,
+        _ histogram: Histogram,
+        _ timing: SeriesOutput.Timing,
+        budget: inout WorkBudget
+    ) throws(Fault) {
+        try moveToSum(of: key, timing, isHistogram: true, budget: &budget)
+        guard let index = sums[lastPosition].histogram else {
+            sums[lastPosition].histogram = histograms.count
+            histograms.append(histogram)
+            return
+        }
+        guard !histogram.isStaleMarker else { return }
+        let sum = histograms[index]
+        try budget.spend(WorkBudget.ofBucket * sum.elementCount)
+        guard let total = sum.isStaleMarker ? histogram : try? sum.adding(histogram).histogram
+        else {
+            throw .refused(.deltasIncompatible)
+        }
+        guard total.elementCount <= Histogram.maximumElementCount else {
+            throw .refused(.tooManyBuckets(limit: Histogram.maximumElementCount))
+        }
+        histograms[index] = total
+    }
+
+    /// Adds an exemplar to the sum of the last delta.
+    mutating func add(_ exemplar: Exemplar) { sums[lastPosition].exemplars.append(exemplar) }
+
+    /// Removes the sums, and returns them ascending by time; their keys and histograms stay.
+    mutating func takeSums() -> [Sum] {
+        var taken: [Sum] = []
+        swap(&taken, &sums)
+        positions = [:]
+        if taken.indices.dropFirst().contains(where: {
+            taken[$0 - 1].timing.time > taken[$0].timing.time
+        }) {
+            taken.sort { $0.timing.time < $1.timing.time }
+        }
+        return taken
+    }
+
+    /// Sets `lastPosition` to the sum that a delta belongs to, which may be new.
+    private mutating func moveToSum(
+        of key: Bytes,
+        _ timing: SeriesOutput.Timing,
+        isHistogram: Bool,
+        budget: inout WorkBudget
+    ) throws(Fault) {
+        try budget.spend(key.count + 4 * WorkBudget.ofLabel)
+        var identity = key.fingerprint(seed: isHistogram ? 1 : 0)
+        identity.low ^= UInt64(bitPattern: timing.time)
+        if let position = positions[identity] {
+            lastPosition = position
+            let start = sums[position].timing.start
+            if timing.start != 0, start == 0 || timing.start < start {
+                sums[position].timing.start = timing.start
+            }
+            return
+        }
+        guard sums.count < limits.maximumSeries else {
+            throw .tooLarge(.tooManySeries(limit: limits.maximumSeries))
+        }
+        keysSize += key.count
+        guard keysSize <= limits.maximumKeyBytes else {
+            throw .tooLarge(.keysTooLarge(limit: limits.maximumKeyBytes))
+        }
+        lastPosition = sums.count
+        positions[identity] = lastPosition
+        sums.append(Sum(key: keys.keep(key), timing: timing))
+    }
+}

@@ -1,0 +1,131 @@
+internal import MetricsModel
+internal import RemoteWrite
+
+/// The samples and exemplars of the point that was read last.
+extension Translator {
+    private typealias Timing = SeriesOutput.Timing
+
+    /// Milliseconds, as in Mimir; an older series has been sent before.
+    private static var maximumAgeForZero: Int64 { 300_000 }
+
+    /// Adds all samples of the point, or none if it is refused.
+    mutating func addPoint(of metric: Metric) throws(Fault) {
+        try budget.spend(metricLabels.work)
+        try keys.build(point.attributes.items, metricLabels.labels)
+        if !exemplars.isEmpty { exemplars.removeAll(keepingCapacity: true) }
+        if !point.exemplars.isEmpty { try readExemplars(of: metric) }
+        var timing = Timing(time: point.time, start: point.start, isDelta: metric.isDelta)
+        timing.addsZero = options.addsZeroAtStart && hasJustBegunCounting(metric)
+        switch metric.kind {
+        case .gauge, .sum: try add(keys.key.bytes, point.value, timing)
+        case .exponentialHistogram: try add(point.exponentialHistogram(), timing)
+        case .histogram where options.convertsHistogramsToNHCB:
+            try add(point.customHistogram(), timing)
+        case .histogram: return try addClassicHistogram(timing)
+        case .summary: return try addSummary(timing)
+        }
+        for index in exemplars.indices { output.add(exemplars[index].exemplar) }
+    }
+
+    private func hasJustBegunCounting(_ metric: Metric) -> Bool {
+        metric.type != .gauge && !metric.isDelta && !point.isStale && point.start != 0
+            && (1...Self.maximumAgeForZero).contains(point.time - point.start)
+    }
+
+    @inline(__always)
+    private mutating func add(_ key: Bytes, _ value: Double, _ timing: Timing) throws(Fault) {
+        try output.add(key, point.isStale ? StaleMarker.value : value, timing, budget: &budget)
+    }
+
+    private mutating func add(_ histogram: Histogram, _ timing: Timing) throws(Fault) {
+        var histogram = histogram
+        if timing.isDelta { histogram.resetHint = .gauge }
+        // A count of one byte becomes twelve bytes that stay in memory.
+        try budget.spend(WorkBudget.ofBucket * histogram.elementCount)
+        try output.add(keys.key.bytes, histogram, timing, budget: &budget)
+    }
+
+    private mutating func addClassicHistogram(_ timing: Timing) throws(Fault) {
+        // Deltas of a bound that occurs twice would be added up.
+        guard !timing.isDelta || point.hasAscendingBounds else { throw .refused(.invalidBounds) }
+        partKeys.begin(point: keys.key.bytes, boundName: "le")
+        if let sum = point.sum { try add(partKeys.key(suffix: "_sum"), sum, timing) }
+        try add(partKeys.key(suffix: "_count"), Double(point.count), timing)
+        partKeys.use(suffix: "_bucket")
+        let boundCount = min(point.bounds.count, point.counts.count)
+        if !exemplars.isEmpty { sortExemplars(intoBuckets: boundCount) }
+        let infinity = Double.infinity.bitPattern
+        var (below, nextExemplar) = (0.0, 0)
+        for bucket in 0...boundCount {
+            let bound = bucket < boundCount ? point.bounds[bucket] : infinity
+            below = bucket < boundCount ? below + Double(point.counts[bucket]) : Double(point.count)
+            try add(partKeys.key(bound: bound, position: bucket, budget: &budget), below, timing)
+            // A client may name the last bound itself.
+            let isLast = bound == infinity
+            while nextExemplar < exemplars.count, isLast || exemplars[nextExemplar].bucket == bucket
+            {
+                output.add(exemplars[nextExemplar].exemplar)
+                nextExemplar += 1
+            }
+            if isLast { break }
+        }
+    }
+
+    private mutating func addSummary(_ timing: Timing) throws(Fault) {
+        partKeys.begin(point: keys.key.bytes, boundName: "quantile")
+        try add(partKeys.key(suffix: "_sum"), point.sum ?? 0, timing)
+        try add(partKeys.key(suffix: "_count"), Double(point.count), timing)
+        partKeys.use(suffix: "")
+        // Quantiles do not count up from zero.
+        let quantileTiming = Timing(time: timing.time, start: timing.start)
+        for position in point.bounds.indices {
+            let key = try partKeys.key(
+                bound: point.bounds[position],
+                position: position,
+                budget: &budget
+            )
+            try add(key, point.quantileValues[position], quantileTiming)
+        }
+    }
+
+    @inline(never)
+    private mutating func readExemplars(of metric: Metric) throws(Fault) {
+        if point.hasTooManyExemplars {
+            warn(
+                "metric \(metric.name.quoted): only \(DataPoint.maximumExemplars) exemplars of a point are stored"
+            )
+        }
+        for message in point.exemplars {
+            let limit = limits.maximumExemplars
+            guard exemplarCount < limit else {
+                return warn("only \(limit) exemplars of a request are stored")
+            }
+            exemplarCount += 1
+            do {
+                exemplars.append(
+                    (0, try exemplarReader.read(message, pointTime: point.time, budget: &budget))
+                )
+            } catch {
+                let refusal = try error.refusal()
+                warn("metric \(metric.name.quoted): an exemplar is left out: \(refusal)")
+            }
+        }
+    }
+
+    /// Finds for each exemplar the first bound that is not below its value; clients send them in any order.
+    private mutating func sortExemplars(intoBuckets boundCount: Int) {
+        for index in exemplars.indices {
+            var (low, high) = (0, boundCount)
+            while low < high {
+                let middle = (low + high) / 2
+                if exemplars[index].exemplar.value <= Double(bitPattern: point.bounds[middle]) {
+                    high = middle
+                } else {
+                    low = middle + 1
+                }
+            }
+            exemplars[index].bucket = low
+        }
+        exemplars.sort { $0.bucket < $1.bucket }
+    }
+}

@@ -1,0 +1,127 @@
+internal import MetricsModel
+internal import RemoteWrite
+
+/// Turns one request into series: its resources, their scopes, their metrics and their points, in the order sent.
+///
+/// Each level adds its labels to those of the level above. Texts stay in the request if they need no change, and all
+/// buffers are used again for the next point.
+struct Translator: ~Copyable {
+    /// A metric as Prometheus knows it; resources of one request usually have the same ones.
+    struct Family {
+        var name: Bytes
+        var unit: Bytes
+        var hasMetadata = false
+    }
+
+    let options: OTLPOptions
+    let limits: WriteRequestLimits
+    var output: SeriesOutput
+    var counts = OTLPCounts()
+    var budget: WorkBudget
+
+    var resource: Resource
+    var targetInfo: TargetInfo
+    /// The earliest and the latest point of the current resource.
+    var span: ClosedRange<Int64>?
+
+    var metricNamer: MetricNamer
+    var families: [Family] = []
+    var familyNumbers: [Fingerprint: Int] = [:]
+    var familyTexts = TextArena()
+    var metricLabels = SharedLabels()
+
+    var point: DataPoint
+    var keys: KeyBuilder
+    var partKeys = PartKeys()
+    var exemplarReader: ExemplarReader
+    /// Those of the current point, with the position of their bucket.
+    var exemplars: [(bucket: Int, exemplar: Exemplar)] = []
+    var exemplarCount = 0
+
+    init(options: OTLPOptions, limits: WriteRequestLimits) {
+        self.options = options
+        self.limits = limits
+        output = SeriesOutput(limits: limits)
+        budget = WorkBudget(limits)
+        resource = Resource(options: options, maximumAttributes: limits.maximumLabels)
+        targetInfo = TargetInfo(lookbackMilliseconds: options.lookbackMilliseconds, limits: limits)
+        metricNamer = MetricNamer(options.translationStrategy)
+        point = DataPoint(maximumAttributes: limits.maximumLabels)
+        keys = KeyBuilder(options)
+        exemplarReader = ExemplarReader(maximumAttributes: limits.maximumLabels)
+    }
+
+    /// Translates an `ExportMetricsServiceRequest`.
+    mutating func translate(request: Message) throws(Fault) {
+        var request = request
+        while let field = try request.nextField() {
+            if field == 1 {
+                try translate(resourceMetrics: request.message())
+            } else {
+                try request.skip()
+            }
+        }
+        try output.finish()
+        try targetInfo.finish(into: &output, budget: &budget)
+        counts.samples = output.series.sampleCount
+    }
+
+    /// Notes something that is left out although no data point is lost; the client is told the first.
+    mutating func warn(_ warning: @autoclosure () -> String) {
+        if counts.warning == nil { counts.warning = warning() }
+    }
+
+    private mutating func translate(resourceMetrics: Message) throws(Fault) {
+        var refusal: Refusal?
+        do { try resource.read(resourceMetrics, budget: &budget) } catch {
+            refusal = try error.refusal()
+        }
+        span = nil
+        // Clients from before version 0.15 of the protocol have their scopes in field 1000.
+        for scopeField: UInt32 in [2, 1000] {
+            var (fields, hasScopes) = (resourceMetrics, false)
+            while let field = try fields.nextField() {
+                guard field == scopeField else {
+                    try fields.skip()
+                    continue
+                }
+                hasScopes = true
+                try translate(scopeMetrics: fields.message(), refusal: refusal)
+            }
+            if hasScopes { break }
+        }
+        if refusal == nil, let span { try addTargetInfo(during: span) }
+    }
+
+    /// - Parameter refusal: Why none of the points can be translated; they are still counted.
+    private mutating func translate(scopeMetrics: Message, refusal: Refusal?) throws(Fault) {
+        var refusal = refusal
+        if refusal == nil, options.promotesScopeMetadata {
+            do { try resource.readScope(scopeMetrics, budget: &budget) } catch {
+                refusal = try error.refusal()
+            }
+        }
+        var fields = scopeMetrics
+        while let field = try fields.nextField() {
+            if field == 2 {
+                try translate(metric: fields.message(), refusal: refusal)
+            } else {
+                try fields.skip()
+            }
+        }
+    }
+
+    private mutating func addTargetInfo(during span: ClosedRange<Int64>) throws(Fault) {
+        do {
+            guard let key = try resource.targetInfoKey(budget: &budget) else { return }
+            if try !targetInfo.add(key, during: span) {
+                warn(
+                    "the points of a resource span a long time, and target_info has only its last \(TargetInfo.maximumSamples) samples"
+                )
+            }
+        } catch {
+            let refusal = try error.refusal()
+            warn("target_info is left out: \(refusal)")
+        }
+    }
+}
