@@ -73,6 +73,11 @@ let formats = layer("Formats") {
     fast("RemoteWrite", ["CHashing", "CSnappy", "CZlib", "CZstd", "MetricsModel"])
     fast("OTLP", ["CHashing", "JSONCoding", "MetricsModel", "PromQL", "RemoteWrite"])
     plain("YAMLCoding", ["MetricsModel", yams])
+    fast("PrometheusBlocks", ["ChunkCoding", "JSONCoding", "MetricsModel", "RemoteWrite"])
+    tests(
+        "PrometheusBlocksTests",
+        ["ChunkCoding", "CZstd", "MetricsModel", "PrometheusBlocks", "RemoteWrite"]
+    )
     tests("RemoteWriteTests", ["MetricsModel", "RemoteWrite"])
     tests("OTLPTests", ["MetricsModel", "OTLP", "PromQL", "RemoteWrite"])
     tests("YAMLCodingTests", ["MetricsModel", "YAMLCoding"])
@@ -492,8 +497,8 @@ let system = layer("System") {
         "FuzzTests",
         [
             "AccessControl", "BlockFormat", "ChunkCoding", "ClusterInterface", "ClusterTransport",
-            "HeadStorage", "MetricsModel", "OTLP", "PromQL", "RemoteWrite", "Ruling",
-            "WriteAheadLog", nioCore,
+            "HeadStorage", "MetricsModel", "OTLP", "PromQL", "PrometheusBlocks", "RemoteWrite",
+            "Ruling", "WriteAheadLog", nioCore,
         ]
     )
     tests(

@@ -1,8 +1,8 @@
-internal import MetricsModel
+package import MetricsModel
 
 extension Histogram {
     /// Checks what holds for every histogram of observations, in whatever format a client sends it.
-    func checkValues() throws(HistogramFault) {
+    package func checkValues() throws(HistogramFault) {
         guard !(zeroCount < 0), !(count < 0) else { throw .negativeCount }
         guard zeroThreshold >= 0 else { throw .invalidZeroThreshold(zeroThreshold) }
         guard usesCustomBounds else {

@@ -1,4 +1,4 @@
-internal import MetricsModel
+package import MetricsModel
 
 /// The fields of a `Histogram` message, unchecked.
 struct HistogramFields {
@@ -192,7 +192,7 @@ struct HistogramFields {
 
 extension Histogram {
     /// Merges pairs of buckets until the schema is supported and the buckets are few enough.
-    fileprivate mutating func reduceResolution() {
+    package mutating func reduceResolution() {
         guard !usesCustomBounds else { return }
         while schema > 8 || (elementCount > Self.maximumElementCount && schema > -4) {
             schema -= 1

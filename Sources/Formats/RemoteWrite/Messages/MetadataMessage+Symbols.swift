@@ -1,4 +1,4 @@
-internal import MetricsModel
+package import MetricsModel
 
 extension MetadataMessage {
     private enum SymbolField {
@@ -43,7 +43,7 @@ extension MetadataMessage {
         let kind = Self.kind(kindNumber)
         try self.init(
             kind: kind,
-            name: owner.isOfHistograms ? name : Self.family(of: name, kind),
+            name: owner.isOfHistograms ? name : kind.family(of: name),
             help: try Self.text(help, in: body, symbols),
             unit: try Self.text(unit, in: body, symbols)
         )
@@ -63,16 +63,15 @@ extension MetadataMessage {
         }
         return text
     }
+}
 
+extension MetricMetadata.Kind {
     /// The name of the metric that a series belongs to: the series' name without the suffix of the metric's kind.
     ///
     /// The name of a counter stays as it is, because the series does not tell whether `_total` belongs to it.
-    private static func family(
-        of name: UnsafeRawBufferPointer,
-        _ kind: MetricMetadata.Kind
-    ) -> UnsafeRawBufferPointer {
+    package func family(of name: UnsafeRawBufferPointer) -> UnsafeRawBufferPointer {
         let suffixes: [StaticString] =
-            switch kind {
+            switch self {
             case .histogram: ["_bucket", "_count", "_sum"]
             case .gaugeHistogram: ["_bucket", "_gcount", "_gsum"]
             case .summary: ["_count", "_sum"]

@@ -1,0 +1,93 @@
+package import MetricsModel
+
+/// Reads the samples of a block series by series, in memory that does not depend on the block's size.
+package struct PrometheusBlockReader {
+    /// A series or a chunk that cannot be read.
+    package struct Damage: Equatable {
+        package let error: PrometheusFormatError
+        /// Nil if the entry of the series is damaged.
+        package let labels: Labels?
+        package let chunk: IndexedSeries.Chunk?
+    }
+
+    private let index: IndexReader
+    private let tombstones: Tombstones
+    private var chunkFiles: ChunkFiles
+    private var series = IndexedSeries()
+    private var samples = SampleColumns()
+
+    /// A series is handed over in pieces when it has so many floats, or so many buckets.
+    static let pieceSize = 1 << 18
+
+    /// - Parameter openChunks: Opens the chunk file with a number from 0.
+    /// - Throws: If no series of the block can be trusted.
+    package init(
+        index: any ByteSource,
+        tombstones: (any ByteSource)?,
+        openChunks: @escaping (Int) throws(PrometheusFormatError) -> any ByteSource
+    ) throws(PrometheusFormatError) {
+        self.index = try IndexReader(index)
+        try self.index.loadSymbols()
+        self.tombstones = try tombstones.map(Tombstones.init) ?? Tombstones()
+        chunkFiles = ChunkFiles(open: openChunks)
+    }
+
+    package var seriesCount: Int { index.seriesCount }
+
+    /// Hands over the samples of a series that lie in a range and are not deleted, if there are any.
+    ///
+    /// Chunks outside the range are not touched. Samples are in the order of their chunks, which overlap in the blocks
+    /// of some faulty versions.
+    ///
+    /// - Parameters:
+    ///   - number: Below ``seriesCount``.
+    ///   - report: Is told of what is left out; the other chunks are still read.
+    package mutating func read(
+        _ number: Int,
+        within range: TimeRange,
+        where isWanted: (Labels) -> Bool = { _ in true },
+        report: (Damage) -> Void,
+        receive: (Labels, SampleColumns) throws -> Void
+    ) rethrows {
+        func touches(_ chunk: IndexedSeries.Chunk) -> Bool {
+            chunk.maxTime >= range.start && chunk.minTime < range.end
+        }
+        let labels: Labels
+        do {
+            try index.read(number, into: &series)
+            guard series.chunks.contains(where: touches) else { return }
+            labels = try index.labels(of: series)
+        } catch {
+            return report(Damage(error: error, labels: nil, chunk: nil))
+        }
+        guard isWanted(labels) else { return }
+        let deleted = tombstones.times(of: series.reference)
+        samples.removeAll()
+        var bucketCount = 0
+        for chunk in series.chunks where touches(chunk) {
+            let known = samples.histograms.values.count
+            do {
+                try chunkFiles.decode(chunk.reference, within: range, into: &samples)
+            } catch {
+                report(Damage(error: error, labels: labels, chunk: chunk))
+            }
+            for index in known..<samples.histograms.values.count {
+                bucketCount += samples.histograms.values[index].elementCount
+            }
+            guard samples.count + bucketCount >= Self.pieceSize else { continue }
+            try handOver(labels, without: deleted, to: receive)
+            bucketCount = 0
+        }
+        try handOver(labels, without: deleted, to: receive)
+    }
+
+    private mutating func handOver(
+        _ labels: Labels,
+        without deleted: DeletedTimes?,
+        to receive: (Labels, SampleColumns) throws -> Void
+    ) rethrows {
+        deleted?.remove(from: &samples)
+        if !samples.isEmpty { try receive(labels, samples) }
+        samples.removeAll()
+    }
+}

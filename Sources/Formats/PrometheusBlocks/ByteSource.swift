@@ -1,0 +1,30 @@
+/// A file, or other bytes that can be read at any place.
+package protocol ByteSource {
+    /// What errors call it.
+    var name: String { get }
+    var size: Int { get }
+
+    /// Fills the memory completely.
+    ///
+    /// - Precondition: The bytes lie within ``size``.
+    func read(
+        at offset: Int,
+        into memory: UnsafeMutableRawBufferPointer
+    ) throws(PrometheusFormatError)
+}
+
+extension ByteSource {
+    /// All bytes, if there are at most `limit`.
+    func contents(limit: Int) throws(PrometheusFormatError) -> [UInt8] {
+        guard size <= limit else {
+            throw failure("the file has \(size) bytes, the limit is \(limit)", at: 0)
+        }
+        let window = SourceWindow(self)
+        defer { withExtendedLifetime(window) {} }
+        return Array(try window.bytes(at: 0, count: size))
+    }
+
+    func failure(_ reason: String, at offset: Int) -> PrometheusFormatError {
+        PrometheusFormatError(reason, file: name, offset: offset)
+    }
+}

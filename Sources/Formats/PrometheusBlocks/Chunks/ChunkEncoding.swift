@@ -1,0 +1,10 @@
+/// The encodings of Prometheus' chunks, with its numbers.
+package enum ChunkEncoding: UInt8, Sendable, CaseIterable {
+    case xor = 1
+    case histogram = 2
+    case floatHistogram = 3
+    /// Floats, with start timestamps.
+    case xor2 = 4
+    case histogramWithStart = 5
+    case floatHistogramWithStart = 6
+}

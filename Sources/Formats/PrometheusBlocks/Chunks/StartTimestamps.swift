@@ -1,0 +1,27 @@
+/// Reads the start timestamps of a chunk; each follows its sample.
+struct StartTimestamps {
+    private let firstHasOne: Bool
+    /// The number of the first sample whose start timestamp may differ from the one before; 0 if there is none.
+    private let firstChange: Int
+    /// From the start timestamp to the time of the sample before.
+    private var distance: Int64 = 0
+    /// 0 if unknown.
+    private(set) var current: Int64 = 0
+
+    /// - Parameter header: The byte of the chunk's header; 0 for encodings without start timestamps.
+    init(header: UInt64) {
+        firstHasOne = header & 0x80 != 0
+        firstChange = Int(header & 0x7f)
+    }
+
+    /// - Parameter number: Of the sample in its chunk, from 0.
+    @inline(__always)
+    mutating func read(from bits: inout BitReader, number: Int, time: Int64, previousTime: Int64) {
+        if number == 0 {
+            if firstHasOne { current = time &- bits.signedVarint() }
+        } else if firstChange > 0, number >= firstChange {
+            distance &+= bits.variableSigned()
+            current = previousTime &- distance
+        }
+    }
+}

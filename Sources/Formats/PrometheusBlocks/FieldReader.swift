@@ -1,0 +1,36 @@
+internal import MetricsModel
+
+/// Reads the fields of Prometheus' files.
+typealias FieldReader = ByteReader<PrometheusFormatError>
+
+extension ByteReader<PrometheusFormatError> {
+    /// Reads a number in its own width, most significant byte first.
+    @inline(__always)
+    mutating func bigEndian<Number: FixedWidthInteger & BitwiseCopyable>(
+        _: Number.Type
+    ) throws(PrometheusFormatError) -> Number {
+        Number(bigEndian: try take(MemoryLayout<Number>.size).loadUnaligned(as: Number.self))
+    }
+
+    mutating func double() throws(PrometheusFormatError) -> Double {
+        Double(bitPattern: try bigEndian(UInt64.self))
+    }
+
+    /// Reads the length of a list whose elements take at least a byte each, so that it is safe to allocate.
+    mutating func count(of elements: StaticString) throws(PrometheusFormatError) -> Int {
+        let count = try varint()
+        guard count <= UInt64(remaining) else {
+            throw failure("\(count) \(elements) cannot be in the \(remaining) bytes that are left")
+        }
+        return Int(count)
+    }
+
+    /// Reads a length, and returns as many bytes without copying them.
+    mutating func text() throws(PrometheusFormatError) -> UnsafeBufferPointer<UInt8> {
+        try take(try count(of: "bytes")).assumingMemoryBound(to: UInt8.self)
+    }
+
+    func failure(_ reason: String) -> PrometheusFormatError {
+        PrometheusFormatError(reason, offset: offset)
+    }
+}
