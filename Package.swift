@@ -72,6 +72,7 @@ let core = layer("Core") {
 let formats = layer("Formats") {
     fast("RemoteWrite", ["CHashing", "CSnappy", "CZlib", "CZstd", "MetricsModel"])
     fast("OTLP", ["CHashing", "JSONCoding", "MetricsModel", "PromQL", "RemoteWrite"])
+    fast("TextFormats", ["MetricsModel", "RemoteWrite"])
     plain("YAMLCoding", ["MetricsModel", yams])
     fast("PrometheusBlocks", ["ChunkCoding", "JSONCoding", "MetricsModel", "RemoteWrite"])
     tests(
@@ -80,6 +81,7 @@ let formats = layer("Formats") {
     )
     tests("RemoteWriteTests", ["MetricsModel", "RemoteWrite"])
     tests("OTLPTests", ["MetricsModel", "OTLP", "PromQL", "RemoteWrite"])
+    tests("TextFormatsTests", ["MetricsModel", "RemoteWrite", "TextFormats"])
     tests("YAMLCodingTests", ["MetricsModel", "YAMLCoding"])
 }
 
@@ -267,6 +269,7 @@ let network = layer("Network") {
             "AccessControl", "CZlib", "CZstd", "ChunkCoding", "ClusterInterface", "Compaction",
             "Distribution", "HashRing", "Ingestion", "JSONCoding", "Limits", "MetricsModel",
             "PromQL", "Querying", "RemoteWrite", "Ruling", "Scheduling", "Telemetry",
+            "TextFormats",
             "WebInterface", httpTypes, hummingbird, hummingbirdCore, hummingbirdHTTP2, lifecycle,
             logging, metrics, nioCore, nioHTTP1, nioHTTP2, nioTLS,
         ]

@@ -1,5 +1,6 @@
 package import MetricsModel
 package import NIOCore
+internal import TextFormats
 
 /// Writes JSON text straight into a byte buffer; the caller places commas and brackets.
 package struct JSONBuffer {
@@ -98,11 +99,11 @@ package struct JSONBuffer {
             let end = min(first + 10_000, timestamps.count)
             if first > 0 { raw(",") }
             bytes.writeWithUnsafeMutableBytes(
-                minimumWritableBytes: (end - first) * PointText.maximumSize
+                minimumWritableBytes: (end - first) * NumberText.maximumSize
             ) { target in
                 target.withMemoryRebound(to: UInt8.self) { target in
                     guard let base = target.baseAddress else { return 0 }
-                    var text = PointText(base)
+                    var text = NumberText(base)
                     for index in first..<end { text.point(timestamps[index], values[index]) }
                     return text.count
                 }

@@ -3,6 +3,7 @@ internal import NIOCore
 internal import PromQL
 internal import Querying
 internal import RemoteWrite
+internal import TextFormats
 
 /// Writes samples as messages `io.prometheus.client.MetricFamily`, each after its length.
 struct ExpositionMessages: ExpositionWriter {

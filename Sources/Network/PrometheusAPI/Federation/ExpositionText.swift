@@ -2,6 +2,7 @@ internal import MetricsModel
 internal import NIOCore
 internal import PromQL
 internal import Querying
+internal import TextFormats
 
 /// Writes samples in the text format of Prometheus, or in that of OpenMetrics.
 ///
@@ -51,11 +52,7 @@ struct ExpositionText: ExpositionWriter {
             ["_bucket", "_count", "_sum"].contains { ByteString(histogram + $0) == metric }
         }
         guard !isDeclared else { return }
-        bytes.writeString("# TYPE \(Self.text(name, as: .metric)) \(type)\n")
-    }
-
-    private static func text(_ name: String, as kind: ExpositionFormat.NameKind) -> String {
-        ExpositionFormat.isPlain(name, as: kind) ? name : quoted(name)
+        bytes.writeString("# TYPE \(MetricsSyntax.text(name, as: .metric)) \(type)\n")
     }
 
     private mutating func line(
@@ -64,10 +61,12 @@ struct ExpositionText: ExpositionWriter {
         _ value: Double,
         bound: String? = nil
     ) {
-        let isPlain = ExpositionFormat.isPlain(name, as: .metric)
-        bytes.writeString(isPlain ? "\(name){" : "{\(Self.quoted(name)),")
+        let isPlain = MetricsSyntax.isPlain(name, as: .metric)
+        bytes.writeString(isPlain ? "\(name){" : "{\(MetricsSyntax.quoted(name)),")
         for (label, value) in sample.labels.pairs where label != Labels.metricName {
-            bytes.writeString("\(Self.text(label, as: .label))=\(Self.quoted(value)),")
+            bytes.writeString(
+                "\(MetricsSyntax.text(label, as: .label))=\(MetricsSyntax.quoted(value)),"
+            )
         }
         if let bound { bytes.writeString("le=\"\(bound)\",") }
         // Otherwise the client would add its own `instance`.
@@ -84,37 +83,5 @@ struct ExpositionText: ExpositionWriter {
     private static func seconds(_ milliseconds: Int64) -> String {
         let fraction = String(1000 + milliseconds.magnitude % 1000).dropFirst()
         return "\(milliseconds < 0 ? "-" : "")\(milliseconds.magnitude / 1000).\(fraction)"
-    }
-
-    private static func quoted(_ text: String) -> String {
-        var result = "\""
-        for scalar in text.unicodeScalars {
-            switch scalar {
-            case "\\": result += "\\\\"
-            case "\"": result += "\\\""
-            case "\n": result += "\\n"
-            default: result.unicodeScalars.append(scalar)
-            }
-        }
-        return result + "\""
-    }
-}
-
-extension Histogram {
-    /// The upper bounds of the buckets, +Inf last, each with the number of observations up to it.
-    ///
-    /// Only for histograms with custom bounds.
-    var cumulativeCounts: [(bound: Double, count: Double)] {
-        var total = 0.0
-        var next = 0
-        var result: [(bound: Double, count: Double)] = []
-        for (index, bound) in customBounds.enumerated() {
-            while next < positive.indexes.count, positive.indexes[next] <= index {
-                total += positive.counts[next]
-                next += 1
-            }
-            result.append((bound, total))
-        }
-        return result + [(.infinity, count)]
     }
 }

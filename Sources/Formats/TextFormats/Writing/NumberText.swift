@@ -1,20 +1,21 @@
 internal import MetricsModel
 
-/// Writes the points of a series as JSON, `[seconds,"value"]` with commas between, into memory that is large enough.
+/// Writes times and values into memory that is large enough.
 ///
 /// About 30 ns a point for whole numbers and short decimals, 130 ns for others.
-struct PointText {
+package struct NumberText {
     /// Most bytes that one point takes: 22 for the time, 26 for the value, and the punctuation.
-    static let maximumSize = 64
+    package static var maximumSize: Int { 64 }
 
     private let base: UnsafeMutablePointer<UInt8>
-    private(set) var count = 0
+    package private(set) var count = 0
 
-    init(_ base: UnsafeMutablePointer<UInt8>) {
+    package init(_ base: UnsafeMutablePointer<UInt8>) {
         self.base = base
     }
 
-    mutating func point(_ timestamp: Int64, _ value: Double) {
+    /// A point of a query's result, `[seconds,"value"]`, after a comma unless it is the first.
+    package mutating func point(_ timestamp: Int64, _ value: Double) {
         if count > 0 { byte(UInt8(ascii: ",")) }
         byte(UInt8(ascii: "["))
         time(timestamp)
@@ -26,7 +27,7 @@ struct PointText {
     }
 
     /// Milliseconds as seconds, with three decimals unless they are zero.
-    private mutating func time(_ milliseconds: Int64) {
+    mutating func time(_ milliseconds: Int64) {
         if milliseconds < 0 { byte(UInt8(ascii: "-")) }
         let magnitude = milliseconds.magnitude
         integer(magnitude / 1000)
@@ -36,15 +37,16 @@ struct PointText {
         decimals(fraction)
     }
 
-    private mutating func value(_ value: Double) {
+    /// The shortest exact decimal, `NaN`, `+Inf` or `-Inf`.
+    mutating func value(_ value: Double) {
         let magnitude = value.magnitude
-        guard magnitude < 1e12 else { return text(FloatText.api(value)) }
+        guard magnitude < 0x1p53 else { return text(FloatText.api(value)) }
         if value.sign == .minus { byte(UInt8(ascii: "-")) }
         let whole = magnitude.rounded(.towardZero)
         if whole == magnitude { return integer(UInt64(magnitude)) }
         // If thousandths are exact, they are the shortest form.
         let thousandths = (magnitude * 1000).rounded()
-        if thousandths / 1000 == magnitude {
+        if magnitude < 1e12, thousandths / 1000 == magnitude {
             let number = UInt64(thousandths)
             integer(number / 1000)
             byte(UInt8(ascii: "."))
@@ -73,6 +75,11 @@ struct PointText {
         byte(UInt8(ascii: "0") + UInt8(truncatingIfNeeded: number % 10))
     }
 
+    mutating func integer(_ number: Int64) {
+        if number < 0 { byte(UInt8(ascii: "-")) }
+        integer(number.magnitude)
+    }
+
     private mutating func integer(_ number: UInt64) {
         var rest = number
         var digits = 1
@@ -95,5 +102,24 @@ struct PointText {
     private mutating func byte(_ byte: UInt8) {
         base[count] = byte
         count += 1
+    }
+}
+
+extension [UInt8] {
+    /// Appends at most ``NumberText/maximumSize`` bytes.
+    @inline(__always)
+    mutating func appendNumber(_ write: (inout NumberText) -> Void) {
+        withUnsafeTemporaryAllocation(of: UInt8.self, capacity: NumberText.maximumSize) { room in
+            guard let base = room.baseAddress else { return }
+            var text = NumberText(base)
+            write(&text)
+            append(contentsOf: TextBytes(start: base, count: text.count))
+        }
+    }
+
+    @inline(__always)
+    mutating func append(text: String) {
+        var text = text
+        text.withUTF8 { append(contentsOf: $0) }
     }
 }

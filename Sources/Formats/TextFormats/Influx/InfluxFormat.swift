@@ -1,0 +1,114 @@
+package import MetricsModel
+package import RemoteWrite
+internal import Synchronization
+
+/// The body of one request in InfluxDB's line protocol.
+///
+/// Each field is a sample of the metric `measurement_field`, and tags are its labels. As in Mimir, a field `value` has
+/// the name of the measurement alone, and punctuation in names becomes `_`. Letters beyond ASCII stay, or all names in
+/// such letters would be the same. Booleans are 1 and 0.
+package final class InfluxFormat: WriteFormat {
+    /// Fields that were left out because they are strings.
+    package struct SkippedStrings: Sendable, Equatable {
+        package var count: Int
+        /// The line of the first one, from 1.
+        package let line: Int
+
+        /// One line of ASCII for the client.
+        package var note: String {
+            "string fields cannot be stored: skipped \(count), the first in line \(line)"
+        }
+    }
+
+    private let precision: InfluxPrecision
+    private let now: Int64
+    private let extraLabels: Labels
+    private let skipped = Mutex<SkippedStrings?>(nil)
+
+    /// - Parameters:
+    ///   - precision: nil is ``InfluxPrecision/automatic``.
+    ///   - now: The time of lines that have none, in milliseconds since the Unix epoch.
+    ///   - extraLabels: Added to each series; they replace tags of the same names.
+    package init(precision: InfluxPrecision?, now: Int64, extraLabels: Labels = .empty) {
+        self.precision = precision ?? .automatic
+        self.now = now
+        self.extraLabels = extraLabels
+    }
+
+    /// Of the body that was read; nil if it had none.
+    ///
+    /// They are not refused, because the usual inputs of Telegraf have some in every batch.
+    package var skippedStrings: SkippedStrings? { skipped.withLock { $0 } }
+
+    package func read(
+        _ message: UnsafeRawBufferPointer,
+        limits: WriteRequestLimits,
+        into series: inout DecodedSeries
+    ) throws(WriteRequestError) {
+        try TextBody.withText(of: message) { text throws(WriteRequestError) in
+            try read(lines: text, limits: limits, into: &series)
+            TextBody.refuseLoneComment(text, in: &series)
+        }
+    }
+
+    private func read(
+        lines text: TextBytes,
+        limits: WriteRequestLimits,
+        into series: inout DecodedSeries
+    ) throws(WriteRequestError) {
+        var parser = InfluxLineParser(
+            precision: precision,
+            extraLabels: extraLabels,
+            maximumLabels: limits.maximumLabels
+        )
+        var (cursor, number) = (TextCursor(text), 1)
+        var (name, key): ([UInt8], [UInt8]) = ([], [])
+        var strings: SkippedStrings?
+        while !cursor.isAtEnd {
+            defer {
+                cursor.position = cursor.lineEnd + 1
+                number += 1 + parser.innerLineFeeds
+            }
+            do throws(LineFault) {
+                try parser.read(&cursor)
+            } catch {
+                let line = number + parser.innerLineFeeds
+                series.refuse(
+                    samples: 1,
+                    because: error.message(line: line, in: text) + TextBody.advice(for: text)
+                )
+                continue
+            }
+            for field in parser.fields {
+                guard let value = field.value else {
+                    strings = SkippedStrings(
+                        count: (strings?.count ?? 0) + 1,
+                        line: strings?.line ?? number
+                    )
+                    continue
+                }
+                name.removeAll(keepingCapacity: true)
+                name.append(contentsOf: parser.measurement)
+                if !field.name.equals("value") {
+                    name.append(UInt8(ascii: "_"))
+                    name.append(contentsOf: field.name)
+                }
+                key.removeAll(keepingCapacity: true)
+                name.withUnsafeBufferPointer {
+                    SeriesKey.copy(parser.key, setting: LabelList.metricName, to: $0, behind: &key)
+                }
+                // The limit on the label bytes of a request also bounds what tags times fields expand to.
+                try key.withUnsafeBufferPointer { key throws(WriteRequestError) in
+                    try series.append(
+                        key: UnsafeRawBufferPointer(key),
+                        timestamp: parser.timestamp ?? now,
+                        value: value,
+                        start: 0,
+                        limits: limits
+                    )
+                }
+            }
+        }
+        skipped.withLock { [strings] in $0 = strings }
+    }
+}

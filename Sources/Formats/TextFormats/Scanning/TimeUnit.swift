@@ -1,0 +1,45 @@
+/// The units in which programs count the time since 1970, told apart by the size of the number.
+enum TimeUnit {
+    case seconds
+    case milliseconds
+    case microseconds
+    case nanoseconds
+
+    /// The unit in which a number is a time before the year 5138, and after 1973 unless it is seconds.
+    init(sizeOf number: Int64) {
+        self =
+            switch number.magnitude {
+            case ..<100_000_000_000: .seconds
+            case ..<100_000_000_000_000: .milliseconds
+            case ..<100_000_000_000_000_000: .microseconds
+            default: .nanoseconds
+            }
+    }
+
+    /// The unit in which a number is a time from 2000 to 2100; nil if there is none.
+    init?(evidentFrom number: Int64) {
+        self.init(sizeOf: number)
+        guard let time = milliseconds(number), Self.century.contains(time) else { return nil }
+    }
+
+    /// The years 2000 to 2099, in milliseconds.
+    static var century: Range<Int64> { 946_684_800_000..<4_102_444_800_000 }
+
+    /// Cuts off what is less than a millisecond; nil if the result does not fit.
+    func milliseconds(_ number: Int64) -> Int64? {
+        switch self {
+        case .seconds: number.multiplied(by: 1000)
+        case .milliseconds: number
+        case .microseconds: number / 1000
+        case .nanoseconds: number / 1_000_000
+        }
+    }
+}
+
+extension Int64 {
+    /// The product; nil if it does not fit.
+    func multiplied(by factor: Int64) -> Int64? {
+        let (product, overflow) = multipliedReportingOverflow(by: factor)
+        return overflow ? nil : product
+    }
+}

@@ -1,0 +1,38 @@
+package import MetricsModel
+
+/// Writes series as the text of a file.
+package protocol SeriesTextWriter {
+    /// What was written; the caller may take it out after any call.
+    var bytes: [UInt8] { get set }
+    /// What the format cannot hold.
+    var omitted: OmittedData { get }
+
+    /// Adds some samples of a series, which may be added again with others.
+    ///
+    /// - Parameter exemplars: In order of time.
+    mutating func add(_ labels: Labels, _ samples: SampleColumns, exemplars: [Exemplar])
+    mutating func add(_ metadata: MetricMetadata)
+    /// Writes the end.
+    mutating func finish()
+}
+
+/// Counts of what a ``SeriesTextWriter`` has left out.
+package struct OmittedData: Sendable, Equatable {
+    package var staleMarkers = 0
+    /// Native histograms with exponential buckets.
+    package var histograms = 0
+    package var startTimestamps = 0
+    package var exemplars = 0
+
+    package init() {}
+
+    /// A sentence for each count that is not 0.
+    package var notes: [String] {
+        [
+            (staleMarkers, "stale markers"), (histograms, "native histograms"),
+            (startTimestamps, "start timestamps"), (exemplars, "exemplars"),
+        ]
+        .filter { $0.0 > 0 }
+        .map { "\($1) that OpenMetrics cannot hold were left out: \($0); JSON holds them" }
+    }
+}

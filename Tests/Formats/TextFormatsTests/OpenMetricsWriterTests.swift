@@ -1,0 +1,109 @@
+import Foundation
+import MetricsModel
+import TestSupport
+import Testing
+import TextFormats
+
+@Suite struct OpenMetricsWriterTests {
+    private static let time: Int64 = 1_700_000_000_000
+
+    /// Has everything that the writer knows.
+    private static var example: OpenMetricsWriter {
+        var writer = OpenMetricsWriter()
+        writer.add(
+            MetricMetadata(name: "a_seconds", kind: .gauge, help: "A\n\"b\"", unit: "seconds")
+        )
+        writer.add(MetricMetadata(name: "a_seconds", kind: .counter))
+        writer.add(MetricMetadata(name: "b", kind: .counter, unit: "bytes"))
+        let exemplars = (0..<3).map {
+            Exemplar(labels: ["id": "\($0)"], timestamp: time + $0, value: 1)
+        }
+        let floats = SampleColumns(
+            timestamps: [time, time + 10, time + 20],
+            values: [1, .nan, StaleMarker.value],
+            startTimestamps: [0, time, 0]
+        )
+        writer.add(["__name__": "a_seconds"], floats, exemplars: exemplars)
+        writer.add(["__name__": "b_total", "x": "1"], floats, exemplars: exemplars)
+        let classic = Histogram(
+            schema: Histogram.customSchema,
+            count: 3,
+            sum: 4,
+            positive: .init(indexes: [0, 1], counts: [1, 2]),
+            customBounds: [1]
+        )
+        let histograms = HistogramColumns(
+            timestamps: [time, time + 1, time + 2],
+            values: [classic, Histogram(), .staleMarker]
+        )
+        writer.add(["__name__": "c"], SampleColumns(histograms: histograms), exemplars: [])
+        writer.finish()
+        return writer
+    }
+
+    @Test func `what the format cannot hold is counted`() {
+        let writer = Self.example
+        #expect(
+            String(decoding: writer.bytes, as: UTF8.self) == #"""
+                # TYPE a_seconds gauge
+                # UNIT a_seconds seconds
+                # HELP a_seconds A\n\"b\"
+                # TYPE b counter
+                a_seconds 1 1700000000
+                a_seconds NaN 1700000000.010
+                b_total{x="1"} 1 1700000000 # {id="0"} 1 1700000000
+                b_total{x="1"} NaN 1700000000.010 # {id="1"} 1 1700000000.001
+                c_bucket{le="1.0"} 1 1700000000
+                c_bucket{le="+Inf"} 3 1700000000
+                c_count 3 1700000000
+                c_sum 4 1700000000
+                # EOF
+
+                """#
+        )
+        let omitted = writer.omitted
+        #expect(omitted.staleMarkers == 3 && omitted.histograms == 1)
+        #expect(omitted.startTimestamps == 2 && omitted.exemplars == 4)
+        #expect(omitted.notes.count == 4)
+    }
+
+    @Test(.enabled(if: Command.find("promtool") != nil, "promtool is not installed"))
+    func `promtool makes a block of it`() throws {
+        let folder = FileManager.default.temporaryDirectory.appending(path: "engram-test-\(UUID())")
+        try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
+        defer { try? FileManager.default.removeItem(at: folder) }
+        try Data(Self.example.bytes).write(to: folder.appending(path: "text"))
+        let table = try Command.run([
+            "promtool", "tsdb", "create-blocks-from", "openmetrics", folder.path + "/text",
+            folder.path + "/blocks",
+        ])
+        // Samples, chunks and series.
+        let counts = table.split(whereSeparator: \.isWhitespace).suffix(4).prefix(3)
+        #expect(counts.joined(separator: " ") == "8 6 6", "\(table)")
+    }
+
+    @Test func `random series are read back bit for bit, also by multiplying floats`() throws {
+        var random = SeededGenerator(seed: 2)
+        for round in 0..<300 {
+            let name = round.isMultiple(of: 2) ? "a:b" : String.random(using: &random)
+            let labels = Labels.random(named: name, using: &random)
+            // In 2004 and 2038, the product of the seconds and 1000 may be too small.
+            let first = [Self.time, 1_080_000_000_000, 2_150_000_000_000][round % 3]
+            let samples = SampleColumns(
+                timestamps: (0..<10).map { first + $0 * 1000 + Int64(random.next() % 1000) },
+                values: (0..<10).map { _ in .random(using: &random) }
+            )
+            var writer = OpenMetricsWriter()
+            writer.add(labels, samples, exemplars: [])
+            writer.finish()
+            let reading = try Reading(writer.bytes, MetricsTextFormat(dialect: nil, now: 0))
+            #expect(reading.labels == Array(repeating: labels, count: 10), "\(reading.reason)")
+            #expect(reading.timestamps == samples.timestamps)
+            #expect(reading.values.map(\.bitPattern) == samples.values.map(\.bitPattern))
+            let seconds = writer.bytes.split(separator: 0x0a).dropLast().map {
+                Double(String(decoding: $0.split(separator: 0x20).last ?? [], as: UTF8.self)) ?? 0
+            }
+            #expect(seconds.map { Int64($0 * 1000) } == samples.timestamps)
+        }
+    }
+}
