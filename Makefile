@@ -38,8 +38,9 @@ LINTERS := .build-tools/linters
 .PHONY: help dependencies test-dependencies web-tools build run demo build-tests test test-web docs cluster cluster-stop \
 	build-shared install package test-package test-kubernetes \
 	nightly example fuzz simulate chaos outage sanitize lint lint-swift lint-web lint-others format bench bench-web bench-costs \
-	bench-secure bench-neighbour bench-flood bench-ingest bench-queries bench-series bench-months bench-rules \
-	bench-tracing
+	bench-import: ## CPU time and memory of engram import, for each kind of source
+bench-secure bench-neighbour bench-flood bench-ingest bench-queries bench-series bench-months bench-rules \
+	bench-tracing bench-import
 
 help:
 	@grep -E '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -187,7 +188,7 @@ bench-ingest: ## writes beside the same servers
 bench-months: ## range queries over a month of 20,000 series
 bench-rules: ## 10,000 recording rules beside the writes that they read
 bench-secure bench-neighbour bench-flood bench-series bench-months bench-ingest bench-queries bench-rules \
-    bench-tracing: dependencies
+    bench-tracing bench-import: dependencies
 	swift build $(RELEASE) --product engram
 	Benchmarks/Serving/run $(@:bench-%=%)
 

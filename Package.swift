@@ -434,8 +434,8 @@ let tools = layer("Tools") {
         [
             "AccessControl", "Assembly", "BlockInspection", "CHashing", "CapacityPlanning",
             "ClusterInterface", "Compaction", "ConfigurationText", "Credentials", "Diagnosis",
-            "Distribution", "EmbeddedStorage", "HashRing", "Limits", "Machine", "MetricsModel",
-            "PostgresStorage",
+            "Distribution", "EmbeddedStorage", "HashRing", "Importing", "Limits", "Machine",
+            "MetricsModel", "PostgresStorage",
             "PromQL", "QueryClient", "QueryScripts", "Querying", "RemoteWrite", "RuleScripts",
             "Ruling", "Services", "Settings", "StorageSchema", argumentParser, logging,
         ]

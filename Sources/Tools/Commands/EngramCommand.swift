@@ -8,7 +8,7 @@ public struct EngramCommand: AsyncParsableCommand {
         commandName: "engram",
         subcommands: [
             ServeCommand.self, DemoCommand.self, QueryCommand.self, StatusCommand.self,
-            CompareCommand.self,
+            CompareCommand.self, ImportCommand.self,
             BlocksCommand.self,
             TenantsCommand.self,
             TokensCommand.self, DoctorCommand.self, RingCommand.self, LossesCommand.self,
@@ -83,7 +83,7 @@ public struct EngramCommand: AsyncParsableCommand {
 
     /// The first words of the commands that no server can do.
     private static let storeCommands = [
-        ["blocks"], ["tokens"], ["ring"], ["losses"], ["compact"], ["migrate"],
+        ["blocks"], ["tokens"], ["ring"], ["losses"], ["compact"], ["migrate"], ["import"],
         ["tenants", "overrides"],
     ]
 

@@ -231,6 +231,12 @@ import Testing
             ["tokens", "create", "--scope", "read", "--tenant", "a", "--expires-in", "soon"],
             "--expires-in: \"soon\" is not a duration such as 90d"
         ),
+        (["import"], "Missing expected argument '<source>'"),
+        (["import", "x", "--add-label", "a"], "--add-label: \"a\" is not NAME=VALUE"),
+        (["import", "x", "--drop-label", "a,b"], "--drop-label needs the name of one label"),
+        (["import", "x", "--match", "a{"], "is invalid for '--match"),
+        (["import", "x", "--start", "now", "--end", "-1h"], "--end is before --start"),
+        (["import", "x", "--url", "http://127.0.0.1:1"], "import works on the store"),
         (["tokens", "revoke"], "Missing expected argument '<id>'"),
         (["blocks"], "blocks needs a command; commands are list, verify and dump"),
         (["blocks", "look"], "\"look\" is not a command; commands are list, verify and dump"),

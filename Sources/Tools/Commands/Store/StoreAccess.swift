@@ -81,6 +81,8 @@ struct StoreAccess: Sendable {
         await access.opened.close()
     }
 
+    var settings: ServiceSettings { configuration.settings }
+
     /// The URL of the store; its description has no password.
     var url: StoreURL { configuration.settings.store.url }
 
@@ -96,7 +98,7 @@ struct StoreAccess: Sendable {
 
     var accessTokens: any AccessTokenStore { opened.kind }
 
-    /// The limits in the configuration and the overrides file, without those in the store.
+    /// The limits in the configuration and the overrides file; those in the store after ``loadLimits()``.
     var limits: LimitsTable { limitsInForce.table }
 
     /// Changes limits in the store; every limit may be changed.
@@ -130,11 +132,8 @@ struct StoreAccess: Sendable {
         return try await (opened.kind as? PostgresStore)?.acceptAsRestored() ?? 0
     }
 
-    /// A compactor that knows the retention of each tenant.
-    func compactor(
-        onEvent: @escaping @Sendable (CompactionEvent) -> Void
-    ) async throws -> Compactor {
-        let settings = configuration.settings
+    /// Checks the schema, and adds the limits in the store to ``limits``.
+    func loadLimits() async throws {
         try await opened.check()
         try await StoredOverrides(
             store: opened.kind,
@@ -142,6 +141,13 @@ struct StoreAccess: Sendable {
             interval: settings.overrides.reloadInterval,
             logger: telemetry.logger
         ).load()
+    }
+
+    /// A compactor that knows the retention of each tenant.
+    func compactor(
+        onEvent: @escaping @Sendable (CompactionEvent) -> Void
+    ) async throws -> Compactor {
+        try await loadLimits()
         return Compactor(
             settings: settings.roles.compactor,
             store: opened.kind,

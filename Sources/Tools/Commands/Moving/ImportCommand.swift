@@ -1,0 +1,190 @@
+internal import ArgumentParser
+internal import ClusterInterface
+internal import Distribution
+internal import Foundation
+internal import Importing
+internal import Machine
+internal import MetricsModel
+internal import PromQL
+
+/// `engram import`.
+struct ImportCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "import",
+        abstract: "Store the history of Prometheus or another store.",
+        discussion: """
+            \(ImportCommand.sources)
+
+            The command writes blocks into the store, also beside running servers. It can be
+            stopped and repeated: samples that the store has stay as they are. Temporary
+            files are in TMPDIR, or in /var/tmp.
+
+            \(TimeText.explanation)
+            """
+    )
+
+    static let sources = """
+        A source is the data directory or a snapshot of Prometheus; a folder with blocks
+        of Thanos, Cortex or Mimir; a file of OpenMetrics or of VictoriaMetrics' JSON
+        lines; or the URL of a server with remote read.
+        """
+
+    @Argument(help: "A folder, a file or a URL.", completion: .file())
+    var source: String
+
+    @Option(
+        parsing: .unconditional,
+        help: "The tenant that gets the samples; of a folder with tenants, the only one to take.",
+        transform: TenantID.init
+    )
+    var tenant: TenantID?
+
+    @Option(
+        parsing: .unconditional,
+        help: ArgumentHelp("Only samples at this time or later.", valueName: "time"),
+        transform: TimeText.time
+    )
+    var start: Int64?
+
+    @Option(
+        parsing: .unconditional,
+        help: ArgumentHelp("Only samples at this time or earlier.", valueName: "time"),
+        transform: TimeText.time
+    )
+    var end: Int64?
+
+    @Option(
+        parsing: .unconditionalSingleValue,
+        help: ArgumentHelp(
+            "Only series that match this or another --match.",
+            valueName: "selector"
+        ),
+        transform: Self.matchers
+    )
+    var match: [[LabelMatcher]] = []
+
+    @Option(
+        parsing: .unconditionalSingleValue,
+        help: ArgumentHelp("Add a label to series that do not have it.", valueName: "name=value")
+    )
+    var addLabel: [String] = []
+
+    @Option(
+        parsing: .unconditionalSingleValue,
+        help: ArgumentHelp(
+            "Remove a label. Series that become equal are replicas, which fill each other's gaps.",
+            valueName: "name"
+        )
+    )
+    var dropLabel: [String] = []
+
+    @Flag(help: "Take the source for a replica of what is stored, and only fill gaps.")
+    var fillGaps = false
+
+    @Flag(help: "Count what would be stored, and change nothing.")
+    var dryRun = false
+
+    @OptionGroup var flags: ConfigurationFlags
+
+    func validate() throws {
+        if let start, let end, end < start { throw ValidationError("--end is before --start") }
+        let names = try addedLabels.map(\.0)
+        guard names.distinctByBytes().count == names.count else {
+            throw ValidationError("--add-label has the same name twice")
+        }
+        if dropLabel.contains(where: { $0.isEmpty || $0.contains("=") || $0.contains(",") }) {
+            throw ValidationError("--drop-label needs the name of one label; repeat it for more")
+        }
+        if dropLabel.contains(Labels.metricName) {
+            throw ValidationError("--drop-label cannot remove the name of the metric")
+        }
+    }
+
+    func run() async throws {
+        try await Interruption.cancelling(message: "stopped; the same command goes on from here") {
+            let source = try openSource()
+            try await StoreAccess.openForImport(flags.arguments, isDryRun: dryRun) { target in
+                print("\(TerminalText.field(shownSource)) is \(source.description)")
+                try await run(source, into: target)
+            }
+        }
+    }
+
+    /// A URL may have a password.
+    private var shownSource: String { isURL ? "the source" : source }
+
+    private var isURL: Bool { source.lowercased().starts(with: /https?:\/\//) }
+
+    private func openSource() throws -> any ImportSource {
+        guard source == "-" || access(source, R_OK) == 0 else {
+            throw CommandFailure("cannot read \(shownSource): \(String(cString: strerror(errno)))")
+        }
+        throw CommandFailure("\(shownSource) is not a source that can be imported\n\(Self.sources)")
+    }
+
+    private func run(_ source: any ImportSource, into target: ImportTarget) async throws {
+        let display = ImportDisplay(isDryRun: dryRun)
+        let importer = Importer(
+            source: source,
+            store: target.store,
+            settings: try settings(for: target),
+            now: SystemClock.now,
+            onEvent: display.show
+        )
+        do {
+            try await importer.run()
+        } catch {
+            display.end(importer.report, isComplete: false)
+            throw error
+        }
+        display.end(importer.report, isComplete: true)
+        guard importer.report.failures == 0 else {
+            throw CommandFailure("the import is not complete; see the errors above")
+        }
+    }
+
+    private func settings(for target: ImportTarget) throws -> ImportSettings {
+        let environment = ProcessInfo.processInfo.environment.filter { !$0.value.isEmpty }
+        // Unlike /tmp, it is rarely in memory.
+        let temporary =
+            environment["TMPDIR"] ?? (access("/var/tmp", W_OK) == 0 ? "/var/tmp" : "/tmp")
+        var settings = ImportSettings(temporaryDirectory: temporary, parseSelector: Self.matchers)
+        settings.tenant = tenant
+        settings.defaultTenant = target.hasTenants ? nil : .anonymous
+        settings.range = TimeRange(start: start ?? .min, end: end.map { $0 + 1 } ?? .max)
+        settings.selectors = match
+        settings.addedLabels = Labels(try addedLabels)
+        settings.droppedLabels = dropLabel
+        settings.fillsGaps = fillGaps
+        settings.isDryRun = dryRun
+        settings.limits = target.limits
+        settings.compaction = target.compaction
+        settings.checkLabels = { labels, limits in
+            try labels.key.withUnsafeBytes { try WriteValidation(limits: limits).check($0) }
+        }
+        let cache = environment["XDG_CACHE_HOME"] ?? environment["HOME"].map { $0 + "/.cache" }
+        settings.journalPath = cache.map { $0 + "/engram/imported-days" }
+        settings.sourceName = isURL ? source : URL(filePath: source).resolvingSymlinksInPath().path
+        return settings
+    }
+
+    private var addedLabels: [(String, String)] {
+        get throws {
+            try addLabel.map { text in
+                let parts = text.split(
+                    separator: "=",
+                    maxSplits: 1,
+                    omittingEmptySubsequences: false
+                )
+                guard parts.count == 2, !parts[0].isEmpty, !parts[1].isEmpty else {
+                    throw ValidationError("--add-label: \"\(text)\" is not NAME=VALUE")
+                }
+                return (String(parts[0]), String(parts[1]))
+            }
+        }
+    }
+
+    @Sendable private static func matchers(_ selector: String) throws -> [LabelMatcher] {
+        try Parser.parseSelector(selector).matchers
+    }
+}

@@ -1,0 +1,54 @@
+internal import Assembly
+internal import ClusterInterface
+internal import Compaction
+internal import ConfigurationText
+internal import Importing
+internal import Limits
+internal import Services
+internal import Settings
+internal import StorageSchema
+
+/// The store that an import writes to, and what the configuration says about it.
+struct ImportTarget {
+    /// Nil in a dry run if there is no store yet.
+    let store: (any ImportStore)?
+    let limits: LimitsTable
+    let compaction: CompactionSettings
+    /// Whether requests name a tenant.
+    let hasTenants: Bool
+
+    fileprivate init(_ store: (any ImportStore)?, _ settings: ServiceSettings, limits: LimitsTable)
+    {
+        self.store = store
+        self.limits = limits
+        compaction = settings.roles.compactor
+        hasTenants = settings.auth.mode != .none
+    }
+}
+
+extension StoreAccess {
+    /// Runs `body` with the store of the configuration, which is created if there is none, except in a dry run.
+    static func openForImport(
+        _ arguments: [String],
+        isDryRun: Bool,
+        _ body: (ImportTarget) async throws -> Void
+    ) async throws {
+        func use(_ access: StoreAccess) async throws {
+            if !isDryRun { try await access.prepareIfEmpty() }
+            let isEmpty = try await access.database.schemaVersion() == 0
+            if !isEmpty { try await access.loadLimits() }
+            let store: (any ImportStore)? = isEmpty ? nil : access.database
+            try await body(ImportTarget(store, access.settings, limits: access.limits))
+        }
+        do {
+            // Only the main writer of an SQLite file keeps its write-ahead log short.
+            try await open(arguments, isNew: !isDryRun, compacts: !isDryRun, use)
+        } catch is Compacted {
+            try await open(arguments, use)
+        } catch is Missing {
+            let configuration = ServiceMain.load(.engram, arguments)
+            let limits = LimitsInForce(configuration.overrides).table
+            try await body(ImportTarget(nil, configuration.settings, limits: limits))
+        }
+    }
+}

@@ -1,0 +1,58 @@
+internal import Glibc
+internal import Machine
+
+/// Shows on standard error how far long work is, and how much time is left.
+///
+/// A terminal has one line that is written again; elsewhere a line is added now and then.
+struct ProgressLine {
+    private let isTerminal: Bool
+    private let began: ContinuousClock.Instant
+    private var shown: ContinuousClock.Instant
+    private var isVisible = false
+
+    init(isTerminal: Bool = isatty(STDERR_FILENO) == 1, now: ContinuousClock.Instant = .now) {
+        self.isTerminal = isTerminal
+        began = now
+        shown = now
+    }
+
+    /// Cheap enough to be called for each series.
+    ///
+    /// - Parameter done: From 0 to 1.
+    mutating func show(_ done: Double, _ subject: @autoclosure () -> String) {
+        let text = text(done, subject(), at: .now)
+        if !text.isEmpty { StandardError.write(text) }
+    }
+
+    /// Removes the line from a terminal, so that other output can follow.
+    mutating func clear() {
+        if isVisible { StandardError.write("\r\u{1B}[K") }
+        isVisible = false
+    }
+
+    /// What is written at a time; mostly nothing.
+    mutating func text(
+        _ done: Double,
+        _ subject: @autoclosure () -> String,
+        at now: ContinuousClock.Instant
+    ) -> String {
+        guard now - shown >= (isTerminal ? .milliseconds(200) : .seconds(10)) else { return "" }
+        shown = now
+        isVisible = isTerminal
+        let done = done > 0 ? min(1, done) : 0
+        var text = "\(Int(done * 100)) % · \(TerminalText.field(subject()))"
+        let seconds = (now - began) / .seconds(1)
+        // The first moments say little about the speed.
+        if done > 0.0001, seconds >= 1 {
+            text += " · \(Self.time(seconds * (1 - done) / done)) left"
+        }
+        return isTerminal ? "\r\u{1B}[K" + text : text + "\n"
+    }
+
+    /// `40 s`, `12 min` or `3 h 5 min`.
+    static func time(_ seconds: Double) -> String {
+        guard seconds > 90 else { return "\(Int(seconds.rounded(.up))) s" }
+        let minutes = Int((seconds / 60).rounded())
+        return minutes < 90 ? "\(minutes) min" : "\(minutes / 60) h \(minutes % 60) min"
+    }
+}
