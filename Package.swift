@@ -418,7 +418,8 @@ let tools = layer("Tools") {
     fast(
         "Importing",
         [
-            "BlockFormat", "ChunkCoding", "ClusterInterface", "Compaction", "MetricsModel",
+            "BlockFormat", "BlockInspection", "ChunkCoding", "ClusterInterface", "Compaction",
+            "MetricsModel", "PrometheusBlocks", "RemoteWrite",
         ]
     )
     plain("CapacityPlanning", ["HashRing"])

@@ -1,0 +1,169 @@
+internal import MetricsModel
+internal import PrometheusBlocks
+
+/// The blocks and the log in one folder, by tenant and day.
+///
+/// Its server may run. The log is read first and the blocks are listed afterwards, so that samples which move from
+/// one to the other are in at least one. A block that vanishes is replaced by those into which it was merged.
+final class DataFolder {
+    private struct Key: Hashable {
+        let tenant: TenantID?
+        let day: Int64
+    }
+
+    private struct Day {
+        var blocks: [(block: SourceBlock, work: Int)] = []
+        var log: SourceDay?
+    }
+
+    private let path: String
+    /// The tenant that the name of the folder gives.
+    private let tenant: TenantID?
+    private var log: PrometheusLog?
+    private var content: [Key: Day] = [:]
+
+    /// About the bytes of a chunk, since the work for the log is counted in bytes.
+    private static let workOfChunk = 200
+    /// How often a block may be merged again while it is read.
+    private static let maximumMerges = 4
+
+    /// Reads the log and the indexes.
+    ///
+    /// - Parameter progress: Is called with the part of this that is done.
+    init(
+        path: String,
+        tenant: TenantID?,
+        context: ImportContext,
+        progress: (Double) -> Void
+    ) throws {
+        self.path = path
+        self.tenant = tenant
+        var listing = try BlockListing(path: path)
+        let logShare = try Folder(path)?.hasLog == true ? 0.8 : 0
+        if logShare > 0 {
+            log = try PrometheusLog(in: path, from: listing.endOfBlocks, context: context) {
+                progress($0 * logShare)
+            }
+            for day in log?.days ?? [] {
+                content[Key(tenant: tenant, day: day.number), default: Day()].log = day
+            }
+            listing = try BlockListing(path: path)
+        }
+        listing.report(to: context)
+        let blocks = owners(of: listing.raw, context: context)
+        var listed = Set(listing.raw.map { ByteString($0.path) })
+        for (number, (block, owner)) in blocks.enumerated() {
+            progress(logShare + (1 - logShare) * Double(number) / Double(blocks.count))
+            try visit(block, visited: &listed, context: context) { block in
+                try add(block, of: owner, within: context.range)
+            }
+        }
+    }
+
+    var days: [SourceDay] {
+        content.map { key, day in
+            let versions = day.blocks.map(\.block.version) + [day.log?.version].compactMap(\.self)
+            // A deletion in the log changes none of its samples.
+            let deletions = day.log == nil ? [] : ["\(log?.deletionCount ?? 0)"]
+            return SourceDay(
+                tenant: key.tenant,
+                number: key.day,
+                work: day.blocks.reduce(day.log?.work ?? 0) { $0 + $1.work },
+                version: (versions + deletions).joined(separator: " ")
+            )
+        }
+    }
+
+    func read(
+        _ day: SourceDay,
+        for context: ImportContext,
+        into receive: (SourceSeries) throws -> Void
+    ) throws {
+        guard let content = content[Key(tenant: day.tenant, day: day.number)] else { return }
+        let range = TimeRange(
+            start: max(day.range.start, context.range.start),
+            end: min(day.range.end, context.range.end)
+        )
+        let total = Double(max(1, day.work))
+        var done = 0.0
+        var visited = Set(content.blocks.map { ByteString($0.block.path) })
+        for (block, work) in content.blocks {
+            try visit(block, visited: &visited, context: context) { block in
+                try block.read(
+                    within: range,
+                    selectors: context.selectors,
+                    progress: { context.progress((done + $0 * Double(work)) / total) },
+                    into: receive
+                )
+            }
+            done += Double(work)
+        }
+        if let logDay = content.log { try log?.read(logDay, for: context, into: receive) }
+    }
+
+    /// Does something with a block and reports its faults; if it has vanished, with its successors.
+    private func visit(
+        _ block: SourceBlock,
+        visited: inout Set<ByteString>,
+        context: ImportContext,
+        merges: Int = 0,
+        _ body: (SourceBlock) throws -> [String]
+    ) throws {
+        let faults = try body(block)
+        guard !faults.isEmpty, block.isGone else { return faults.forEach(context.fail) }
+        let successors = try BlockListing(path: path).successors(of: block)
+        guard !successors.isEmpty, merges < Self.maximumMerges else {
+            return context.fail("block \(block.meta.id) was removed before it could be read")
+        }
+        for next in successors where visited.insert(ByteString(next.path)).inserted {
+            try visit(next, visited: &visited, context: context, merges: merges + 1, body)
+        }
+    }
+
+    /// - Returns: Why the block is left out, if it is.
+    private func add(
+        _ block: SourceBlock,
+        of owner: TenantID?,
+        within range: TimeRange
+    ) throws -> [String] {
+        guard range == .all || block.meta.range.overlaps(range) else { return [] }
+        do {
+            for (day, count) in try block.chunkCounts(within: range) {
+                content[Key(tenant: owner, day: day), default: Day()].blocks
+                    .append((block, count * Self.workOfChunk))
+            }
+            return []
+        } catch  where !(error is CancellationError) {
+            return [SourceBlock.lost(block.path, error)]
+        }
+    }
+
+    /// The wanted blocks, each with its tenant.
+    ///
+    /// Outside a bucket, labels may name the tenant: `__org_id__` of Cortex, or `tenant_id` of Thanos. A tenant that
+    /// the user names gets all blocks, unless that would mix tenants of Cortex, whose series do not have the label.
+    private func owners(
+        of blocks: [SourceBlock],
+        context: ImportContext
+    ) -> [(SourceBlock, TenantID?)] {
+        func label(_ name: String, _ block: SourceBlock) -> ByteString? {
+            block.meta.thanosLabels.value(of: name).map { ByteString($0) }
+        }
+        let isMixed = Set(blocks.compactMap { label("__org_id__", $0) }).count > 1
+        guard tenant == nil, context.tenant == nil || isMixed else {
+            return blocks.map { ($0, tenant) }
+        }
+        return blocks.compactMap { block in
+            guard let name = label("__org_id__", block) ?? label("tenant_id", block) else {
+                return (block, nil)
+            }
+            if let wanted = context.tenant, ByteString(wanted.name) != name { return nil }
+            do {
+                return (block, try TenantID(name.string))
+            } catch {
+                context.fail(SourceBlock.lost(block.path, error))
+                return nil
+            }
+        }
+    }
+}

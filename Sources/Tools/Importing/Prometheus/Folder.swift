@@ -1,0 +1,67 @@
+internal import Glibc
+internal import PrometheusBlocks
+
+/// The names in a folder at one moment.
+struct Folder {
+    /// Why a folder cannot be imported.
+    struct Failure: Error, CustomStringConvertible {
+        let description: String
+    }
+
+    let path: String
+    /// Sorted.
+    let names: [String]
+
+    /// Lists a folder; nil if there is none at the path.
+    init?(_ path: String) throws(Failure) {
+        guard let folder = opendir(path) else {
+            guard errno == ENOENT || errno == ENOTDIR else { throw Self.lastError(path) }
+            return nil
+        }
+        defer { closedir(folder) }
+        var names: [String] = []
+        errno = 0
+        while let entry = readdir(folder) {
+            // An entry is only as long as its name, so it must not be copied as a whole.
+            let offset = MemoryLayout<dirent>.offset(of: \.d_name) ?? 0
+            let name = String(
+                cString: (UnsafeRawPointer(entry) + offset).assumingMemoryBound(to: CChar.self)
+            )
+            if name != ".", name != ".." { names.append(name) }
+            errno = 0
+        }
+        guard errno == 0 else { throw Self.lastError(path) }
+        self.path = path.count > 1 && path.hasSuffix("/") ? String(path.dropLast()) : path
+        self.names = names.sorted()
+    }
+
+    var name: String { String(path.split(separator: "/").last ?? "") }
+
+    /// The names of its blocks; those of unfinished and half removed ones have a suffix such as `.tmp`.
+    var blockNames: [String] { names.filter(BlockLayout.isBlockName) }
+
+    var hasLog: Bool { names.contains(PrometheusLog.folderName) }
+
+    /// Whether it has the files of a block itself.
+    var isBlock: Bool {
+        names.contains(BlockLayout.metaFile)
+            || names.contains(BlockLayout.chunksFolder)
+                && names.contains(BlockLayout.indexFile)
+    }
+
+    var hasData: Bool { hasLog || names.contains(where: BlockLayout.isBlockName) }
+
+    subscript(name: String) -> String { path + "/" + name }
+
+    /// The size of a file; nil if there is none.
+    static func size(of path: String) -> Int? {
+        var status = stat()
+        return stat(path, &status) == 0 ? status.st_size : nil
+    }
+
+    static func exists(_ path: String) -> Bool { size(of: path) != nil }
+
+    private static func lastError(_ path: String) -> Failure {
+        Failure(description: "\(path): " + String(cString: strerror(errno)).lowercased())
+    }
+}

@@ -1,0 +1,124 @@
+internal import MetricsModel
+internal import PrometheusBlocks
+internal import RemoteWrite
+
+/// Applies the records of a log as Prometheus does at its start, and gives the samples to a spill.
+///
+/// It keeps the labels and the latest samples of each series of the log, which is less than their server has kept.
+struct LogReplay {
+    private struct Series {
+        let labels: Labels
+        /// Of the samples that came in order.
+        var newest: Int64?
+        var pending = SampleColumns()
+    }
+
+    private(set) var deletions: [Labels: [ClosedRange<Int64>]] = [:]
+    private(set) var metadata: Set<MetricMetadata> = []
+    /// Samples of series that no record has defined.
+    private(set) var orphanCount = 0
+    private(set) var hasTooMuchMetadata = false
+    private let spill: SampleSpill
+    private let endOfBlocks: Int64
+    private let range: TimeRange
+    private var series: [Series] = []
+    /// A series gets another reference after a restart, or when it returns.
+    private var byReference: [UInt64: Int] = [:]
+    private var byLabels: [Labels: Int] = [:]
+
+    /// A log has one sample of each series after the other, and the spill writes the labels with each piece.
+    private static let floatsPerPiece = 28
+    private static let histogramsPerPiece = 4
+    static let maximumMetadataCount = 100_000
+
+    /// - Parameters:
+    ///   - endOfBlocks: Earlier samples are dropped, unless they came late.
+    ///   - range: Other samples are dropped.
+    init(into spill: SampleSpill, endOfBlocks: Int64, range: TimeRange) {
+        self.spill = spill
+        self.endOfBlocks = endOfBlocks
+        self.range = range
+    }
+
+    /// - Parameter isLate: Whether the record is from the log of out-of-order samples.
+    mutating func apply(_ record: borrowing LogRecord, isLate: Bool) throws {
+        for (reference, labels) in record.series { define(reference, labels) }
+        for entry in record.floats {
+            guard let index = accept(entry.reference, entry.timestamp, isLate) else { continue }
+            series[index].pending
+                .append(timestamp: entry.timestamp, value: entry.value, start: entry.start)
+            if series[index].pending.timestamps.count >= Self.floatsPerPiece { try flush(index) }
+        }
+        for entry in record.histograms {
+            guard let index = accept(entry.reference, entry.timestamp, isLate) else { continue }
+            series[index].pending.histograms
+                .append(timestamp: entry.timestamp, value: entry.value, start: entry.start)
+            if series[index].pending.histograms.timestamps.count >= Self.histogramsPerPiece {
+                try flush(index)
+            }
+        }
+        for (reference, exemplar) in record.exemplars where range.contains(exemplar.timestamp) {
+            guard let index = byReference[reference] else { continue }
+            let labels = series[index].labels
+            try spill.add(SourceSeries(labels: labels, samples: .init(), exemplars: [exemplar]))
+        }
+        for (reference, times) in record.deletions { delete(times, of: reference) }
+        for (reference, described) in record.metadata { add(described, of: reference) }
+    }
+
+    /// Gives the spill the samples that it does not have yet.
+    mutating func flush() throws {
+        for index in series.indices where !series[index].pending.isEmpty { try flush(index) }
+    }
+
+    private mutating func flush(_ index: Int) throws {
+        try spill.add(SourceSeries(labels: series[index].labels, samples: series[index].pending))
+        series[index].pending.removeAll()
+    }
+
+    private mutating func define(_ reference: UInt64, _ labels: Labels) {
+        let index = byLabels[labels] ?? series.count
+        if index == series.count {
+            series.append(Series(labels: labels))
+            byLabels[labels] = index
+        }
+        byReference[reference] = index
+    }
+
+    /// The series of a sample; nil if the sample is dropped.
+    ///
+    /// The log also has samples that the server then refused as out of order.
+    private mutating func accept(_ reference: UInt64, _ time: Int64, _ isLate: Bool) -> Int? {
+        guard isLate || time >= endOfBlocks else { return nil }
+        guard let index = byReference[reference] else {
+            if range.contains(time) { orphanCount += 1 }
+            return nil
+        }
+        if !isLate {
+            if let newest = series[index].newest, time <= newest { return nil }
+            series[index].newest = time
+        }
+        return range.contains(time) ? index : nil
+    }
+
+    private mutating func delete(_ times: ClosedRange<Int64>, of reference: UInt64) {
+        guard let index = byReference[reference] else { return }
+        var times = times
+        // All times stand for a series that has left the head for a block; it may come back with later samples.
+        if times == .min ... .max { times = .min...(series[index].newest ?? .min) }
+        deletions[series[index].labels, default: []].append(times)
+    }
+
+    private mutating func add(_ described: MetricMetadata, of reference: UInt64) {
+        guard let index = byReference[reference] else { return }
+        var described = described
+        described.name = series[index].labels.withValue(of: Labels.metricName) {
+            String(decoding: described.kind.family(of: UnsafeRawBufferPointer($0)), as: UTF8.self)
+        }
+        if metadata.count < Self.maximumMetadataCount {
+            metadata.insert(described)
+        } else if !metadata.contains(described) {
+            hasTooMuchMetadata = true
+        }
+    }
+}

@@ -1,0 +1,56 @@
+/// The files of a log of Prometheus in the order of replay: the newest checkpoint, and the segments after it.
+struct LogSegments {
+    struct Segment {
+        let path: String
+        let size: Int
+        /// Whether its server may have stopped in the middle of a record.
+        var isNewest = false
+    }
+
+    private(set) var segments: [Segment] = []
+    /// Messages about segments that are missing between the others.
+    private(set) var gaps: [String] = []
+
+    private static let checkpointPrefix = "checkpoint."
+
+    /// Empty if there is no such folder.
+    init(path: String) throws(Folder.Failure) {
+        guard let folder = try Folder(path) else { return }
+        let checkpoint = Self.numbered(folder, prefix: Self.checkpointPrefix).last
+        if let checkpoint, let inner = try Folder(folder[checkpoint.name]) {
+            add(inner, after: nil)
+        }
+        let first = segments.count
+        add(folder, after: checkpoint?.number)
+        // A server begins a new segment at each start, before it repairs the one before.
+        if let newest = segments[first...].lastIndex(where: { $0.size > 0 }) {
+            segments[newest].isNewest = true
+        }
+    }
+
+    var size: Int { segments.reduce(0) { $0 + $1.size } }
+
+    private mutating func add(_ folder: Folder, after checkpoint: UInt32?) {
+        var previous = checkpoint
+        for (number, name) in Self.numbered(folder, prefix: "") {
+            if let previous {
+                guard number > previous else { continue }
+                if number - previous > 1 {
+                    gaps.append("\(folder.path): the log lacks the segment before \(name)")
+                }
+            }
+            segments.append(Segment(path: folder[name], size: Folder.size(of: folder[name]) ?? 0))
+            previous = number
+        }
+    }
+
+    /// The names that are a prefix and a number, by number; unfinished checkpoints end with `.tmp`.
+    private static func numbered(
+        _ folder: Folder,
+        prefix: String
+    ) -> [(number: UInt32, name: String)] {
+        folder.names.filter { $0.hasPrefix(prefix) }
+            .compactMap { name in UInt32(name.dropFirst(prefix.count)).map { ($0, name) } }
+            .sorted(by: <)
+    }
+}

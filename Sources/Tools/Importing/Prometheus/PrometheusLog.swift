@@ -1,0 +1,132 @@
+internal import BlockInspection
+internal import MetricsModel
+internal import PrometheusBlocks
+
+/// The newest hours of a Prometheus, which only its log has.
+///
+/// The log is complete without `chunks_head` and snapshots of the head, which only let the server start faster.
+struct PrometheusLog {
+    let days: [SourceDay]
+    let deletionCount: Int
+    private let spill: SampleSpill
+    private let deletions: [Labels: DeletedTimes]
+    private let metadata: Set<MetricMetadata>
+
+    static let folderName = "wal"
+    /// The log of samples that came out of order.
+    private static let lateFolderName = "wbl"
+    /// How often the log is read if its server replaces segments by a checkpoint meanwhile.
+    private static let maximumAttempts = 3
+
+    /// Reads the log of a data directory into a temporary file.
+    ///
+    /// - Parameter progress: Is called with the part of this that is done.
+    init(
+        in directory: String,
+        from endOfBlocks: Int64,
+        context: ImportContext,
+        progress: (Double) -> Void
+    ) throws {
+        spill = try SampleSpill(directory: context.temporaryDirectory)
+        var replay = LogReplay(into: spill, endOfBlocks: endOfBlocks, range: context.range)
+        let path = directory + "/" + Self.folderName
+        try Self.replay(path, isLate: false, into: &replay, context: context, progress: progress)
+        let late = directory + "/" + Self.lateFolderName
+        try Self.replay(late, isLate: true, into: &replay, context: context) { _ in }
+        try replay.flush()
+        days = try spill.finish()
+        deletions = replay.deletions.mapValues(DeletedTimes.init)
+        deletionCount = replay.deletions.values.reduce(0) { $0 + $1.count }
+        metadata = replay.metadata
+        if replay.orphanCount > 0 {
+            let samples = replay.orphanCount.of("sample")
+            context.note("\(path): left out \(samples) of series that the log does not name")
+        }
+        if replay.hasTooMuchMetadata {
+            let limit = LogReplay.maximumMetadataCount
+            context.note("\(path): only the metadata of the first \(limit) metrics is imported")
+        }
+    }
+
+    func read(
+        _ day: SourceDay,
+        for context: ImportContext,
+        into receive: (SourceSeries) throws -> Void
+    ) throws {
+        metadata.forEach(context.add)
+        try spill.read(day, for: context) { series in
+            guard !deletions.isEmpty, let deleted = deletions[series.labels] else {
+                return try receive(series)
+            }
+            var rest = series
+            deleted.remove(from: &rest.samples)
+            rest.exemplars.removeAll { deleted.contains($0.timestamp) }
+            if !rest.samples.isEmpty || !rest.exemplars.isEmpty { try receive(rest) }
+        }
+    }
+
+    private static func replay(
+        _ path: String,
+        isLate: Bool,
+        into replay: inout LogReplay,
+        context: ImportContext,
+        progress: (Double) -> Void
+    ) throws {
+        attempts: for _ in 0..<maximumAttempts {
+            let log = try LogSegments(path: path)
+            let total = Double(max(1, log.size))
+            var done = 0
+            for segment in log.segments {
+                progress(Double(done) / total)
+                // What a vanished segment had is now in a checkpoint or in a block.
+                guard try read(segment, isLate: isLate, into: &replay, context: context) else {
+                    continue attempts
+                }
+                done += segment.size
+            }
+            return log.gaps.forEach(context.fail)
+        }
+        context.fail("\(path): segments of the log vanish faster than they can be read")
+    }
+
+    /// - Returns: False if the segment has vanished.
+    private static func read(
+        _ segment: LogSegments.Segment,
+        isLate: Bool,
+        into replay: inout LogReplay,
+        context: ImportContext
+    ) throws -> Bool {
+        let file: OpenFile
+        do {
+            guard let present = try OpenFile.ifPresent(segment.path) else { return false }
+            file = present
+        } catch {
+            context.fail("a segment of the log is left out: \(error)")
+            return true
+        }
+        var reader = LogSegmentReader(file, isNewest: segment.isNewest)
+        var record = LogRecord()
+        while true {
+            try Task.checkCancellation()
+            do {
+                guard try reader.next(into: &record) else { break }
+            } catch {
+                context.fail("a part of the log is left out: \(error)")
+                continue
+            }
+            if let type = record.unknownType {
+                context.fail("\(file.name): records of the unknown type \(type) are left out")
+            }
+            if let refusal = record.refusal {
+                context.fail("\(file.name): left out, since \(refusal)")
+            }
+            try replay.apply(record, isLate: isLate)
+        }
+        if reader.isTorn {
+            context.note(
+                "\(file.name) ends within a record, as is usual while Prometheus runs or after a crash"
+            )
+        }
+        return true
+    }
+}

@@ -1,0 +1,168 @@
+internal import BlockInspection
+internal import MetricsModel
+internal import PrometheusBlocks
+
+/// A block of Prometheus in a folder; its files are open only while it is read.
+struct SourceBlock {
+    let path: String
+    let meta: BlockMeta
+
+    /// The most days with samples in a block; servers make blocks of a month at most.
+    static let maximumDayCount = 4000
+    /// How many faults of a block are named one by one.
+    private static let maximumNamedFaults = 3
+    /// After so many series, progress is reported and cancellation is noticed.
+    private static let seriesPerStep = 1024
+
+    /// Nil if there is no `meta.json`.
+    init?(path: String) throws(PrometheusFormatError) {
+        guard let file = try OpenFile.ifPresent(path + "/" + BlockLayout.metaFile) else {
+            return nil
+        }
+        self.path = path
+        meta = try BlockMeta(file)
+    }
+
+    /// Whether its server has removed it since it was listed.
+    var isGone: Bool { !Folder.exists(file(BlockLayout.metaFile)) }
+
+    /// The size of its deletions; nil without a file for them.
+    var tombstonesSize: Int? { Folder.size(of: file(BlockLayout.tombstonesFile)) }
+
+    /// Changes with the samples: only deletions are added to a block.
+    var version: String { "\(meta.id):\(tombstonesSize ?? 0)" }
+
+    /// For each day with samples in a range, the number of its chunks.
+    ///
+    /// The index says this, because the times in `meta.json` do not always include all chunks.
+    func chunkCounts(within range: TimeRange) throws -> [Int64: Int] {
+        let index = try IndexReader(OpenFile.required(file(BlockLayout.indexFile)))
+        var series = IndexedSeries()
+        var counts: [Int64: Int] = [:]
+        // Neighbouring chunks mostly have the same day, and are counted together.
+        var run: (day: Int64, count: Int) = (0, 0)
+        var hasDamage = false
+        for number in 0..<index.seriesCount {
+            if number % Self.seriesPerStep == 0 { try Task.checkCancellation() }
+            do { try index.read(number, into: &series) } catch {
+                hasDamage = true
+                continue
+            }
+            for chunk in series.chunks {
+                guard let days = try days(chunk.minTime, chunk.maxTime, range) else { continue }
+                for day in days {
+                    if day != run.day {
+                        if run.count > 0 { counts[run.day, default: 0] += run.count }
+                        guard counts.count <= Self.maximumDayCount else { throw tooManyDays }
+                        run = (day, 0)
+                    }
+                    run.count += 1
+                }
+            }
+        }
+        if run.count > 0 { counts[run.day, default: 0] += run.count }
+        // Reading names the damage, so it must happen for each day that may have lost something.
+        if hasDamage, !meta.range.isEmpty,
+            let days = try days(meta.range.start, meta.range.end - 1, range)
+        {
+            for day in days { counts[day, default: 0] += 1 }
+        }
+        return counts
+    }
+
+    /// Hands over the selected series with their samples in a range.
+    ///
+    /// - Parameter progress: Is called with the part of the block that is done.
+    /// - Returns: Messages about what is damaged and left out.
+    func read(
+        within range: TimeRange,
+        selectors: [[LabelMatcher]],
+        progress: (Double) -> Void,
+        into receive: (SourceSeries) throws -> Void
+    ) throws -> [String] {
+        var reader: PrometheusBlockReader
+        do { reader = try open() } catch { return [Self.lost(path, error)] }
+        let external = meta.externalLabels
+        let selectors = Self.selectors(selectors, forSeriesWith: external)
+        var faults: [String] = []
+        var faultCount = 0
+        for number in 0..<reader.seriesCount {
+            if number % Self.seriesPerStep == 0 {
+                try Task.checkCancellation()
+                progress(Double(number) / Double(reader.seriesCount))
+            }
+            try reader.read(number, within: range) { labels in
+                selectors.contains { $0.allMatch(labels) }
+            } report: { damage in
+                faultCount += 1
+                if faultCount <= Self.maximumNamedFaults { faults.append(message(damage)) }
+            } receive: { labels, samples in
+                try receive(
+                    SourceSeries(labels: labels, externalLabels: external, samples: samples)
+                )
+            }
+        }
+        guard faultCount > faults.count else { return faults }
+        let more = "\(faultCount - faults.count) more chunks or series are damaged"
+        return faults + ["block \(meta.id): \(more) and left out \(Self.text(range))"]
+    }
+
+    static func lost(_ path: String, _ error: any Error) -> String {
+        "block \(path.split(separator: "/").last ?? "") is left out: \(error)"
+    }
+
+    static func text(_ range: TimeRange) -> String {
+        "from \(UTCTime.text(range.start)) to \(UTCTime.text(range.end))"
+    }
+
+    private func open() throws(PrometheusFormatError) -> PrometheusBlockReader {
+        // The index comes last: if it is still there, missing deletions were not removed with the block.
+        let tombstones = try OpenFile.ifPresent(file(BlockLayout.tombstonesFile))
+        let index = try OpenFile.required(file(BlockLayout.indexFile))
+        return try PrometheusBlockReader(index: index, tombstones: tombstones) {
+            number throws(PrometheusFormatError) in
+            try OpenFile.required(file(BlockLayout.chunkFile(number: number)))
+        }
+    }
+
+    /// The selectors that the external labels fit, without the matchers for these.
+    private static func selectors(
+        _ selectors: [[LabelMatcher]],
+        forSeriesWith external: Labels
+    ) -> [[LabelMatcher]] {
+        guard !selectors.isEmpty else { return [[]] }
+        return selectors.compactMap { matchers in
+            let isExternal = { (matcher: LabelMatcher) in external.value(of: matcher.name) != nil }
+            guard matchers.filter(isExternal).allMatch(external) else { return nil }
+            return matchers.filter { !isExternal($0) }
+        }
+    }
+
+    private func message(_ damage: PrometheusBlockReader.Damage) -> String {
+        var what = "a series is"
+        if let labels = damage.labels, let chunk = damage.chunk {
+            let times = Self.text(TimeRange(start: chunk.minTime, end: chunk.maxTime))
+            what = "the samples of \(labels) \(times) are"
+        }
+        return "block \(meta.id): \(what) left out: \(damage.error)"
+    }
+
+    /// The days from one time to another, as far as they are in a range.
+    private func days(
+        _ first: Int64,
+        _ last: Int64,
+        _ range: TimeRange
+    ) throws(Folder.Failure) -> ClosedRange<Int64>? {
+        guard !range.isEmpty, last >= range.start, first < range.end else { return nil }
+        let firstDay = SourceDay.number(containing: max(first, range.start))
+        let lastDay = SourceDay.number(containing: min(last, range.end - 1))
+        guard lastDay - firstDay < Self.maximumDayCount else { throw tooManyDays }
+        return firstDay...lastDay
+    }
+
+    private var tooManyDays: Folder.Failure {
+        .init(description: "it has more than \(Self.maximumDayCount) days; import a shorter range")
+    }
+
+    private func file(_ name: String) -> String { path + "/" + name }
+}
