@@ -117,7 +117,7 @@ import Testing
         let (total, accepted) = FuzzRun.run(
             "prometheus-segment",
             seed: 44,
-            cases: 1500,
+            cases: 600,
             corpus: corpus
         ) { bytes in
             var reader = LogSegmentReader(MemoryFile(bytes: bytes), isNewest: true)

@@ -2,11 +2,11 @@ internal import MetricsModel
 
 /// The chunk files of a block, of which one is open at a time.
 struct ChunkFiles {
-    private let open: (Int) throws(PrometheusFormatError) -> any ByteSource
+    private let openFile: (Int) throws(PrometheusFormatError) -> any ByteSource
     /// A file that cannot be opened is remembered too, since the next chunks are in it as well.
     private var current: (number: Int, window: Result<SourceWindow, PrometheusFormatError>)?
 
-    init(open: @escaping (Int) throws(PrometheusFormatError) -> any ByteSource) { self.open = open }
+    init(open: @escaping (Int) throws(PrometheusFormatError) -> any ByteSource) { openFile = open }
 
     /// Verifies a chunk, and appends its samples that lie in a range.
     mutating func decode(
@@ -34,7 +34,7 @@ struct ChunkFiles {
     private mutating func window(_ number: Int) throws(PrometheusFormatError) -> SourceWindow {
         if let current, current.number == number { return try current.window.get() }
         let opened = Result { () throws(PrometheusFormatError) in
-            let window = SourceWindow(try open(number))
+            let window = SourceWindow(try openFile(number))
             _ = try window.version(afterMagic: BlockLayout.chunksMagic, known: 1...1)
             return window
         }

@@ -27,6 +27,7 @@ struct BlockListing {
             }
             guard folder.hasData || !folder.isBlock else {
                 add(folder.path, isMarked: false)
+                if partial.popLast() != nil { faults.append("\(path) has no meta.json") }
                 return
             }
             for name in folder.blockNames {

@@ -23,9 +23,8 @@ struct LogSegments {
         let first = segments.count
         add(folder, after: checkpoint?.number)
         // A server begins a new segment at each start, before it repairs the one before.
-        if let newest = segments[first...].lastIndex(where: { $0.size > 0 }) {
-            segments[newest].isNewest = true
-        }
+        let newest = segments[first...].lastIndex { $0.size > 0 } ?? first
+        for index in newest..<segments.count { segments[index].isNewest = true }
     }
 
     var size: Int { segments.reduce(0) { $0 + $1.size } }

@@ -49,7 +49,10 @@ struct SourceBlock {
                 continue
             }
             for chunk in series.chunks {
-                guard let days = try days(chunk.minTime, chunk.maxTime, range) else { continue }
+                // In the snapshots of old versions, a chunk that was still open has no end.
+                let last =
+                    chunk.maxTime == .max ? max(chunk.minTime, meta.range.end) : chunk.maxTime
+                guard let days = try days(chunk.minTime, last, range) else { continue }
                 for day in days {
                     if day != run.day {
                         if run.count > 0 { counts[run.day, default: 0] += run.count }

@@ -38,12 +38,27 @@ import Testing
 
     @Test func `a block with impossible times is named`() throws {
         var chunk = MadeUpBlock.Chunk(at: 0, 1)
-        chunk.times = .min ... .max
+        chunk.times = .min...(.max - 1)
         try MadeUpBlock([.init([("__name__", "up")], [chunk])]).write(1, to: folder.url)
         let content = try FolderContent(folder.url)
         #expect(
             content.days.isEmpty && content.failures.first?.contains("more than 4000 days") == true
         )
+    }
+
+    @Test func `a chunk without an end ends with its block`() throws {
+        var chunk = MadeUpBlock.Chunk(at: 5, 1)
+        chunk.times = 5 ... .max
+        var block = MadeUpBlock([.init([("__name__", "up")], [chunk])])
+        block.range = (0, 10)
+        let content = try FolderContent(block.write(1, to: folder.url))
+        #expect(content.lines == ["up 5"] && content.days.count == 1 && content.failures == [])
+    }
+
+    @Test func `a block that is given without its meta file is a failure`() throws {
+        let block = try folder.block(1, "up", [1])
+        try folder.remove(MadeUpBlock.id(1) + "/meta.json")
+        #expect(try FolderContent(block).failures == ["\(block.path) has no meta.json"])
     }
 
     @Test func `range and selectors apply, with external labels`() throws {
