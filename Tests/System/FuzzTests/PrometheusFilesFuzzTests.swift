@@ -84,7 +84,10 @@ import Testing
             }
             guard var reader = opened else { return false }
             for number in 0..<reader.seriesCount {
-                reader.read(number, within: .all, report: { _ in }) { labels, samples in
+                reader.read(number, within: .all) { _ in
+                    true
+                } report: { _ in
+                } receive: { labels, samples in
                     #expect(samples.values.allSatisfy { labels == ["a": "\(Int($0))"] })
                 }
             }

@@ -21,7 +21,11 @@ import Testing
         ) { MemoryFile(name: BlockLayout.chunkFile(number: $0), bytes: block.chunkFiles[$0]) }
         var (samples, damage, pieceCount) = ([String](), [PrometheusBlockReader.Damage](), 0)
         for number in 0..<reader.seriesCount {
-            reader.read(number, within: range, report: { damage.append($0) }) { labels, piece in
+            reader.read(number, within: range) { _ in
+                true
+            } report: {
+                damage.append($0)
+            } receive: { labels, piece in
                 samples += zip(piece.timestamps, piece.values).map { "\(labels) \($0)=\($1)" }
                 pieceCount += 1
             }
@@ -133,7 +137,13 @@ import Testing
             MemoryFile(name: "", bytes: block.chunkFiles[$0])
         }
         var counts: [Int] = []
-        reader.read(0, within: .all, report: { Issue.record($0.error) }) { counts.append($1.count) }
+        reader.read(0, within: .all) { _ in
+            true
+        } report: {
+            Issue.record($0.error)
+        } receive: {
+            counts.append($1.count)
+        }
         #expect(counts == [300_000, 1])
     }
 }
