@@ -81,8 +81,8 @@ def check_alerts() -> None:
     """Rules ask for metrics that the program has, and each alert has a section in docs/alerts.md."""
     sections = re.findall(r"^### (\w+)$", (ROOT / "docs/alerts.md").read_text(), re.MULTILINE)
     names: list[str] = []
-    for path in sorted((DEPLOY / "alerts").glob("*.yml")):
-        rules = [rule for group in load(path)["groups"] for rule in group["rules"]]
+    for path in sorted([*(DEPLOY / "alerts").glob("*.yml"), *(DEPLOY / "rules").glob("*.yml")]):
+        rules = [rule for group in load(path)["groups"] for rule in group["rules"] if "alert" in rule]
         check_metrics(path.name, [rule["expr"] for rule in rules])
         names += [rule["alert"] for rule in rules]
         for rule in rules:

@@ -97,6 +97,7 @@ groups:
             {{ $value | humanizePercentage }} of the requests to
             {{ with $labels.destination_service }}{{ . }}{{ else -}}
             {{ $labels.destination_workload_namespace }}/{{ $labels.destination_workload }}{{ end }} fail
+          runbook_url: docs/alerts.md#istiorequestsfail
       - alert: IstioRequestsSlow
         expr: workload:istio_request_duration_milliseconds:p99_rate5m > 1000
         for: 10m
@@ -107,3 +108,4 @@ groups:
             {{ with $labels.destination_service }}{{ . }}{{ else -}}
             {{ $labels.destination_workload_namespace }}/{{ $labels.destination_workload }}{{ end }} takes more than
             {{ $value | printf "%.0f" }} ms
+          runbook_url: docs/alerts.md#istiorequestsslow

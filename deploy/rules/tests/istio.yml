@@ -35,6 +35,7 @@ tests:
           - exp_labels: {severity: critical, destination_workload: cart, destination_workload_namespace: shop}
             exp_annotations:
               summary: 2% of the requests to shop/cart fail
+              runbook_url: docs/alerts.md#istiorequestsfail
 
   - name: slow requests
     interval: 1m
@@ -54,6 +55,7 @@ tests:
           - exp_labels: {severity: warning, destination_workload: cart, destination_workload_namespace: shop}
             exp_annotations:
               summary: One of a hundred requests to shop/cart takes more than 1980 ms
+              runbook_url: docs/alerts.md#istiorequestsslow
 
   - name: a healthy mesh counts each request once and raises nothing
     interval: 1m
@@ -118,9 +120,11 @@ tests:
           - exp_labels: {severity: critical, destination_workload: unknown, destination_workload_namespace: unknown, destination_service: cart.shop.svc}
             exp_annotations:
               summary: 100% of the requests to cart.shop.svc fail
+              runbook_url: docs/alerts.md#istiorequestsfail
           - exp_labels: {severity: critical, destination_workload: unknown, destination_workload_namespace: unknown, destination_service: pay.shop.svc}
             exp_annotations:
               summary: 100% of the requests to pay.shop.svc fail
+              runbook_url: docs/alerts.md#istiorequestsfail
 
   - name: failures without a workload are a share of all requests to the service
     interval: 1m
@@ -154,6 +158,7 @@ tests:
           - exp_labels: {severity: critical, destination_workload: unknown, destination_workload_namespace: unknown, destination_service: cart.shop.svc}
             exp_annotations:
               summary: 25% of the requests to cart.shop.svc fail
+              runbook_url: docs/alerts.md#istiorequestsfail
 
   - name: a failed attempt does not count if its retry succeeds
     interval: 1m
@@ -195,6 +200,7 @@ tests:
           - exp_labels: {severity: critical, destination_workload: cart, destination_workload_namespace: shop}
             exp_annotations:
               summary: 10% of the requests to shop/cart fail
+              runbook_url: docs/alerts.md#istiorequestsfail
 
   - name: a waypoint counts after the source and before the destination
     interval: 1m
@@ -220,6 +226,7 @@ tests:
           - exp_labels: {severity: critical, destination_workload: cart, destination_workload_namespace: shop}
             exp_annotations:
               summary: 30% of the requests to shop/cart fail
+              runbook_url: docs/alerts.md#istiorequestsfail
 
   - name: gRPC calls fail by their status
     interval: 1m
@@ -264,6 +271,7 @@ tests:
           - exp_labels: {severity: critical, destination_workload: pay, destination_workload_namespace: shop}
             exp_annotations:
               summary: 20% of the requests to shop/pay fail
+              runbook_url: docs/alerts.md#istiorequestsfail
 
   - name: code 0 and refused connections are failures, 4xx is not
     interval: 1m
@@ -290,6 +298,7 @@ tests:
           - exp_labels: {severity: critical, destination_workload: cart, destination_workload_namespace: shop}
             exp_annotations:
               summary: 15% of the requests to shop/cart fail
+              runbook_url: docs/alerts.md#istiorequestsfail
 
   - name: workloads of the same name in other namespaces and clusters
     interval: 1m
@@ -323,9 +332,11 @@ tests:
           - exp_labels: {severity: critical, destination_workload: cart, destination_workload_namespace: shop}
             exp_annotations:
               summary: 2.5% of the requests to shop/cart fail
+              runbook_url: docs/alerts.md#istiorequestsfail
           - exp_labels: {severity: critical, destination_workload: cart, destination_workload_namespace: staging}
             exp_annotations:
               summary: 100% of the requests to staging/cart fail
+              runbook_url: docs/alerts.md#istiorequestsfail
 
   - name: callers in two namespaces have the same name
     interval: 1m
@@ -380,6 +391,7 @@ tests:
           - exp_labels: {severity: critical, destination_workload: unknown, destination_workload_namespace: unknown, destination_service: ads.example}
             exp_annotations:
               summary: 100% of the requests to ads.example fail
+              runbook_url: docs/alerts.md#istiorequestsfail
 
   - name: reporters that name different services still count once
     interval: 1m
@@ -441,9 +453,11 @@ tests:
           - exp_labels: {severity: warning, destination_workload: cart, destination_workload_namespace: shop}
             exp_annotations:
               summary: One of a hundred requests to shop/cart takes more than 1975 ms
+              runbook_url: docs/alerts.md#istiorequestsslow
           - exp_labels: {severity: warning, destination_workload: unknown, destination_workload_namespace: unknown, destination_service: bank.example}
             exp_annotations:
               summary: One of a hundred requests to bank.example takes more than 1990 ms
+              runbook_url: docs/alerts.md#istiorequestsslow
 
   - name: TCP bytes count once
     interval: 1m
