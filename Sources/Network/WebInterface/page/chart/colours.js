@@ -3,16 +3,21 @@ export const lineColours = 8;
 
 /** @type {HTMLElement | undefined} */
 let probe;
+/** By theme and name; to read a colour, the browser has to compute the styles of the page. */
+/** @type {Record<string, string>} */
+const known = {};
 
 /**
  * A colour of the style sheet, in the theme that is shown.
  * @param {string} name Such as `--grey`.
  */
 export function colour(name) {
+  const key = `${document.documentElement.dataset.theme} ${matchMedia("(prefers-color-scheme: dark)").matches} ${name}`;
+  if (known[key]) return known[key];
   probe ??= Object.assign(document.createElement("span"), { hidden: true });
   if (!probe.isConnected) document.body.append(probe);
   probe.style.color = `var(${name})`;
-  return getComputedStyle(probe).color;
+  return known[key] = getComputedStyle(probe).color;
 }
 
 /** The colours of all lines. */

@@ -58,8 +58,8 @@ function tell(next) {
 
 /** @param {AbortSignal} signal */
 async function look(signal) {
-  // The pages that appear at the same moment share one look.
-  await new Promise((resolve) => setTimeout(resolve, 100));
+  // The pages that appear at the same moment share one look. The marks of the header alone let the page load first.
+  await new Promise((resolve) => setTimeout(resolve, listeners.size > 1 ? 100 : 1000));
   if (signal.aborted || followCaller()) return;
   const options = { signal, isOptional: true, isOverview: true };
   /** @type {string[]} */

@@ -2,7 +2,7 @@ import { forgetQueries } from "../explore/history.js";
 import { h } from "./elements.js";
 import { facts } from "./facts.js";
 import { menu } from "./menu.js";
-import { change, current } from "./settings.js";
+import { browserZone, change, current } from "./settings.js";
 import { toggle } from "./toggle.js";
 import { setToken, token } from "./token.js";
 
@@ -10,9 +10,8 @@ import { setToken, token } from "./token.js";
 export function settingsMenu() {
   return menu("Settings", () => {
     const { zone, theme, raw } = current();
-    const own = Intl.DateTimeFormat().resolvedOptions().timeZone;
     const zones = [
-      ["", `Browser (${own})`],
+      ["", `Browser (${browserZone})`],
       ["UTC", "UTC"],
       ...Intl.supportedValuesOf("timeZone").map((name) => [name, name]),
     ];

@@ -25,8 +25,10 @@ function read() {
 /** @returns {Readonly<Settings>} */
 export const current = () => settings;
 
+export const browserZone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+
 /** The time zone in which times are shown. */
-export const zone = () => settings.zone || Intl.DateTimeFormat().resolvedOptions().timeZone;
+export const zone = () => settings.zone || browserZone;
 
 /** @param {Partial<Settings>} change */
 export function change(change) {
