@@ -18,10 +18,7 @@ export function startHeader() {
   const tenant = tenantMenu();
   part(".account").append(tenant.element, settingsMenu());
   document.addEventListener("click", follow);
-  watch((report) => {
-    links.forEach((link, index) => mark(link, names[index], report));
-    showCurrent();
-  });
+  watch((report) => links.forEach((link, index) => mark(link, names[index], report)));
   /** What Explore showed last, and for whom. */
   let explored = { tenant: "", parameters: new URLSearchParams() };
   return {
@@ -38,17 +35,9 @@ export function startHeader() {
         if (isInNavigation && names[index] === page) link.setAttribute("aria-current", "page");
         else link.removeAttribute("aria-current");
       });
-      showCurrent();
       tenant.update(page);
     },
   };
-}
-
-/** Scrolls the links sideways, which do not fit on a phone. */
-function showCurrent() {
-  const nav = part("nav");
-  const link = /** @type {HTMLElement | null} */ (nav.querySelector("[aria-current]"));
-  if (link) nav.scrollLeft = link.offsetLeft - nav.offsetLeft - (nav.clientWidth - link.offsetWidth) / 2;
 }
 
 /**
