@@ -26,6 +26,8 @@ test("a query is taken apart into series that have all their labels", () => {
     "topk(3, sum(a or on (x) b) without (pod))": [["a or on (x) b", undefined]],
     "100 * (sum(a) or vector(0)) / on (job) group_left sum(b)": [["a", "b"]],
     "1 - (sum(a) - sum(b)) / ignoring (x) group_left (y) (sum(a))": [["a -b", "a"]],
+    "sum(a) ^ 2": [["sum(a) ^ 2", undefined]],
+    "sum(a) OR ON () vector(0)": [["a", undefined], ["vector(0)", undefined]],
     "a / b": [["a", "b"]],
     "avg by (job) (a)": [["a", "(a) * 0 + 1"]],
     "histogram_count(sum(rate(h[5m])))": [["histogram_count(rate(h[5m]))", undefined]],

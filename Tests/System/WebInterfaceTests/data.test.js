@@ -83,6 +83,11 @@ test("an address has the whole state, and links of Prometheus are understood", (
   assert.deepEqual(gridOf({ start: 95, end: 131 }, 10), { start: 100, step: 10, count: 4 });
 });
 
+test("long steps end with the range, unless somebody chose them", () => {
+  assert.deepEqual(gridOf({ start: 100, end: 21_000.5 }, 7200), { start: 13_800, step: 7200, count: 2 });
+  assert.equal(gridOf({ start: 100, end: 21_000.5 }, 7200, true).start, 7200);
+});
+
 test("words that begin with what is typed come first", () => {
   assert.deepEqual(best(["xab", "x_ab", "abc", "ab", "b"], "ab"), ["abc", "x_ab", "xab"]);
 });

@@ -112,3 +112,21 @@ test("a search in Jaeger names the app, has microseconds, and needs a link of Ja
     assert.equal(searchAddress(link, search), undefined);
   }
 });
+
+test("a call through a waypoint is one edge, unless its connections fail", () => {
+  /** @type {(from: string, to: string, more?: object) => any} */
+  const reading = (from, to, more) => ({
+    labels: { source_workload: from, destination_workload: to, ...more },
+    value: 1,
+  });
+  const readings = {
+    requests: [reading("web", "cart", { reporter: "waypoint" })],
+    bytes: [reading("web", "way"), reading("way", "cart"), reading("web", "pool"), reading("pool", "store")],
+  };
+  /** @type {(more: object, find?: string) => string} */
+  const names = (more, find = "") =>
+    overviewGraph(meshOf(istio, { ...readings, ...more }), { find }).boxes.map(({ name }) => name).join(" ");
+  assert.equal(names({}), "web cart pool store");
+  assert.equal(names({}, "way"), "way");
+  assert.match(names({ connections: [reading("web", "way", { response_flags: "UF" })] }), /way/);
+});

@@ -236,6 +236,9 @@ def test_a_refused_query_has_one_message_and_no_graph_in_colour(engram, open_pag
     page.go_back()
     drawn(page)
     assert page.locator(".outdated").count() == 0 and page.locator("#query-error").is_hidden()
+    page.locator("textarea").fill('"up"')
+    page.get_by_role("button", name="Run").click()
+    page.get_by_text("A text in quotes has no graph").wait_for()
 
 
 def test_a_long_range_says_what_its_window_leaves_out(engram, open_page):
@@ -245,6 +248,8 @@ def test_a_long_range_says_what_its_window_leaves_out(engram, open_page):
     page.get_by_role("button", name="Look at all 2 h").click()
     sentence.wait_for(state="hidden")
     assert "[2h]" in page.locator("textarea").input_value()
+    # The last point is now, whatever the time of day is.
+    drawn(page, "4 series")
 
 
 def test_a_click_on_a_line_shows_its_labels_in_sight_and_they_stay(engram, open_page):

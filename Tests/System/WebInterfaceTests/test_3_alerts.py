@@ -154,6 +154,8 @@ def test_the_list_is_dense_and_its_filter_is_in_the_address(night, open_page):
     assert parameters(page) == {"find": "requests", "state": "firing"}
     phone = open_page(night.base + "/ui/alerts", width=390)
     phone.locator("tbody a").first.wait_for()
+    for name in ("Alerts", "Tenants"):
+        expect(phone.locator("nav a", has_text=name).locator(".mark")).to_be_in_viewport(ratio=1)
     # The table counts on these heights.
     heights = [one.locator("tbody tr").nth(1).bounding_box()["height"] for one in (page, phone)]
     assert heights == [29, 57]
@@ -212,6 +214,22 @@ def test_an_alert_that_has_ended_has_its_history(night, open_page):
     assert int(parameters(page)["start"]) == night.hour - 1800
 
 
+def test_a_limit_of_the_length_of_queries_shortens_the_history(folder, open_page):
+    (folder / "limited-rules").mkdir()
+    groups = {"groups": [{"name": "shop", "rules": [{"alert": "Past", "expr": "nothing"}]}]}
+    (folder / "limited-rules/rules.yml").write_text(json.dumps(groups))
+    engram = Engram(
+        folder / "limited", "--rules-directory", folder / "limited-rules", "--limits-max-query-length", "7d"
+    )
+    try:
+        fired = series({"__name__": "ALERTS", "alertname": "Past", "alertstate": "firing"}, [(time.time() - 7200, 1.0)])
+        assert send(engram.base, [fired]) == 204
+        history = open_page(engram.base + "/ui/alerts", {"rule": "Past"}).get_by_role("region", name="History")
+        expect(history).to_contain_text(re.compile("In the last 7 days it fired once.*Earlier days.*exceeds the limit"))
+    finally:
+        engram.stop()
+
+
 def test_an_impossible_range_gives_the_usual_one(night, open_page):
     for asked in ({"range": "99999999y"}, {"start": "1", "end": "9" * 30}):
         page = open_page(night.base + "/ui/alerts", {"rule": "Ours", **asked})
@@ -248,7 +266,7 @@ def test_hostile_alerts_stay_text(night, open_page):
 def test_an_expression_opens_its_rule_or_else_a_table(night, open_page):
     page = open_page(night.base + "/ui/alerts", {"expr": FAILS.replace(" ", "")})
     page.get_by_text("2 firing").wait_for()
-    expect(page.get_by_role("region", name="History")).to_contain_text("it fired 3 times")
+    expect(page.get_by_role("region", name="History")).to_contain_text("it fired 3 times, some at the same time")
     other = open_page(night.base + "/ui/alerts", {"expr": "heat"})
     other.wait_for_url("**/ui/explore#*")
     expect(other.locator("textarea")).to_have_value("heat")
@@ -261,7 +279,7 @@ def test_a_rule_is_replayed_with_its_times(night, open_page):
     page.get_by_text("It would have fired once, for 31 min.").wait_for()
     page.get_by_role("link", name=re.compile(f"{clock(night.hour + 600)} – {clock(night.hour + 41 * 60)}")).wait_for()
     page.get_by_text("Evaluated every 1 min").wait_for()
-    page.get_by_text("heat has samples only since about").wait_for()
+    page.get_by_text("heat has samples only since the hour before").wait_for()
     page.get_by_role("link", name="Try it with changes").click()
     for pending, keep, answer in (
         ("2m", "", "It would have fired 3 times, for 32 min in all."),

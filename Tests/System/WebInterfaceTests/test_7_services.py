@@ -163,6 +163,8 @@ def test_a_fixed_range_counts_all_of_its_time_and_none_of_the_future(meshes, ope
     traffic.write(meshes.base, flows, meshes.end, "past", 4 * 3600, 60)
     page = opened(open_page, meshes, "past", start=meshes.end - 3 * 3600)
     assert table(page, "Workload")[0] == ("cart", "4/s", "75 %")
+    query = urllib.parse.unquote(page.locator("tbody .success a").first.get_attribute("href"))
+    assert "[3h]" in query and "[5m]" not in query
     page = opened(open_page, meshes, "past", start=meshes.end - 3 * 3600, end=meshes.end + 5 * 86_400)
     assert "of the requests to cart failed" in page.locator("h1").inner_text()
     page = loaded(
@@ -331,9 +333,9 @@ def rising(names, rate, end):
 
 
 def test_the_kinds_of_opentelemetry_are_offered_and_never_added(meshes, open_page):
-    def spans(kind, status, rate):
+    def spans(kind, status, rate, name="pay"):
         names = {"service_name": "cart", "span_kind": f"SPAN_KIND_{kind}", "status_code": f"STATUS_CODE_{status}"}
-        return rising({"__name__": "traces_span_metrics_calls_total", **names}, rate, meshes.end)
+        return rising({"__name__": "traces_span_metrics_calls_total", "span_name": name, **names}, rate, meshes.end)
 
     def graph(metric, rate):
         return rising(
@@ -345,7 +347,7 @@ def test_the_kinds_of_opentelemetry_are_offered_and_never_added(meshes, open_pag
         "service_name": "cart",
         "span_kind": "SPAN_KIND_SERVER",
     }
-    parts = [spans("SERVER", "UNSET", 3), spans("CONSUMER", "ERROR", 1), spans("CLIENT", "ERROR", 9)]
+    parts = [spans("SERVER", "UNSET", 3, "GET /"), spans("CONSUMER", "ERROR", 1), spans("CLIENT", "ERROR", 9)]
     parts += [
         rising({"__name__": "calls_total", "service_name": "old", "span_kind": "SPAN_KIND_SERVER"}, 1, meshes.end)
     ]
@@ -359,6 +361,10 @@ def test_the_kinds_of_opentelemetry_are_offered_and_never_added(meshes, open_pag
     page = opened(open_page, meshes, "telemetry")
     assert table(page, "Workload", ["requests", "success", "p50"]) == [("cart", "4/s", "75 %", "100 ms")]
     assert "From spans" in page.locator(".footnote").inner_text() and page.get_by_role("tab", name="Map").is_hidden()
+    page.locator("tbody").get_by_role("link", name="cart").click()
+    page.get_by_role("heading", name="Operations").wait_for()
+    assert table(loaded(page), "Operation") == [("pay", "1/s", "0 %"), ("GET /", "3/s", "100 %")]
+    page.get_by_role("link", name="All services").click()
     page.get_by_role("combobox", name="Metrics").select_option("Spans: calls_total")
     assert "no failure can be seen" in loaded(page).locator(".footnote").inner_text()
     page.get_by_role("combobox", name="Metrics").select_option("HTTP servers")
@@ -376,6 +382,14 @@ def test_a_tenant_without_requests_begins_with_explore(meshes, open_page):
     page.wait_for_url("**/explore#tenant=empty")
     assert page.get_by_role("link", name="Services", exact=True).is_hidden()
     assert "ratings" not in page.locator("body").inner_text()
+
+
+def test_services_are_offered_and_say_why_if_the_metrics_cannot_be_listed(meshes, open_page):
+    page = open_page(meshes.base + "/live")
+    page.route("**/label/__name__/values?*", lambda route: route.fulfill(status=503, json={"error": "no ingester"}))
+    page.goto(meshes.base + "/ui/start#tenant=incident")
+    page.locator("nav").get_by_role("link", name="Services").click()
+    page.locator(".services > .message", has_text="no ingester").wait_for()
 
 
 def test_names_stay_text_in_pages_and_queries(meshes, open_page):

@@ -1,6 +1,7 @@
 """What changed? The label values that account for a bump in a graph."""
 
 import re
+import urllib.parse
 
 import pytest
 import traffic
@@ -61,6 +62,16 @@ def test_a_shift_between_lines_is_named_although_their_sum_stays(meshes, open_pa
         r"The sum stayed the same, but cart-v2 rose from .* to 8/s, and cart-v1 fell from .* to 0/s\.", answer(page)
     )
 
+    def refuse_the_lines(route):
+        is_lines = "by (destination_workload)" in urllib.parse.unquote_plus(
+            route.request.post_data or route.request.url
+        )
+        route.fulfill(status=422, json={"error": "too many samples"}) if is_lines else route.continue_()
+
+    page.route(re.compile(r"/api/v1/query(\?|$)"), refuse_the_lines)
+    page.reload()
+    page.get_by_text("The single lines are not compared: too many samples").wait_for()
+
 
 def test_a_native_histogram_is_explained_too(meshes, open_page):
     parts = [native("latency_seconds", meshes.end, {"job": job}, 1800, slow) for job, slow in (("a", 0), ("b", 600))]
@@ -80,5 +91,8 @@ def test_a_drag_over_a_graph_of_a_workload_explains_it_and_each_label_opens_as_a
     page.mouse.move(box["x"] + box["width"], box["y"] + 50)
     page.mouse.up()
     assert answer(page).endswith("503, UF: 100 % of the rise")
+    page.locator(".changes").get_by_role("button", name="Close").click()
+    assert "changed" not in page.url
+    page.go_back()
     page.locator(".changes").get_by_role("link", name="response_flags").click()
     drawn(page, "1 series")

@@ -44,7 +44,10 @@ let shownTenant = "";
 const main = /** @type {HTMLElement} */ (document.querySelector("main"));
 const servicesLink = /** @type {HTMLElement} */ (document.querySelector('nav a[href="services"]'));
 const problems = problemList();
-/** Whether the tenant has metrics for Services. @type {Promise<boolean> | undefined} */
+/**
+ * Whether the tenant has metrics for Services; the answer is undefined if the server does not tell.
+ * @type {Promise<boolean | undefined> | undefined}
+ */
 let services;
 /** @type {ReturnType<typeof startHeader>} */
 let header;
@@ -83,16 +86,15 @@ async function show() {
   page.show(place().parameters);
 }
 
-/** Offers Services if the tenant has metrics for it. */
+/** Offers Services if the tenant has metrics for it, and after an error, which that page then shows. */
 async function showServicesLink() {
-  const own = services ??= (async () => {
-    const end = Date.now() / 1000;
-    return (await findSources({ start: end - 86_400, end }, { isOptional: true }).catch(() => [])).length > 0;
-  })();
+  const end = Date.now() / 1000;
+  const own = services ??= findSources({ start: end - 86_400, end }, { isOptional: true })
+    .then((found) => found.length > 0, (error) => error.status === 401 ? false : undefined);
   const hasServices = await own;
   // The first metrics may still come.
   if (!hasServices) setTimeout(() => services === own && (services = undefined), 30_000);
-  servicesLink.hidden = !hasServices && place().page !== "services";
+  servicesLink.hidden = hasServices === false && place().page !== "services";
   return hasServices;
 }
 

@@ -34,16 +34,12 @@ export const between = (start, end) => ({ range: "", start: String(Math.floor(st
  */
 export function ruleGraph(change) {
   const chart = createChart({ zoom: select }, "alert-graph");
-  const changes = changesPanel();
-  /** The times of the graph, and those that somebody has dragged over. */
-  let [drawn, dragged] = [{ start: 0, end: 0 }, { start: 0, end: 0 }];
-  const zoom = () => change({ ...between(dragged.start, dragged.end), changed: "" });
-  changes.element.prepend(h(
-    "div.actions",
-    {},
-    h("button.plain", { type: "button", click: zoom }, "Zoom in"),
-    h("button.plain", { type: "button", click: () => change({ changed: "" }) }, "Close"),
-  ));
+  const changes = changesPanel(
+    () => change({ changed: "" }),
+    (start, end) => change({ ...between(start, end), changed: "" }),
+  );
+  /** The times of the graph. */
+  let drawn = { start: 0, end: 0 };
   const colours = colourKeeper();
   const buttons = ranges.map((range) => {
     return h(
@@ -137,7 +133,6 @@ export function ruleGraph(change) {
       fill(fixed, `${clock(shown.start)} – ${clock(shown.end)}`);
       link.href = addressOf("explore", writeState({ ...state, queries: [watched(choice).query] }));
       const [start, end] = (parameters.get("changed") ?? "").split(",").map(Number);
-      dragged = { start, end };
       if (0 < start && start < end && end < 2 * now) changes.show({ query: watched(choice).query, start, end });
       else changes.hide();
       const subject = [choice.rule.name, choice.rule.query, choice.labels, state.range, state.start, state.end];

@@ -1,3 +1,4 @@
+import { ServerError } from "../data/client.js";
 import { fill, h, renew } from "../frame/elements.js";
 import { addressOf } from "../frame/router.js";
 import { ruleParameters } from "./choice.js";
@@ -9,6 +10,9 @@ import { howOften, month, timeline } from "./timeline.js";
 /** Seconds; a month of these is within the 11,000 steps of a query. */
 const step = 300;
 
+/** Days that are read; a limit of the tenant may refuse the longer times. */
+const lengths = [30, 7, 1];
+
 /** When an alert, or the alerts of a rule, fired in the last month. */
 export function firingHistory() {
   const element = h("div");
@@ -17,18 +21,32 @@ export function firingHistory() {
   /**
    * @param {import("./choice.js").Choice} choice
    * @param {AbortSignal} signal
+   * @param {number[]} [choices] The numbers of days that are left to try.
+   * @param {string} [refusal] Why no more days are read.
+   * @returns {Promise<void>}
    */
-  async function load(choice, signal) {
+  async function load(choice, signal, choices = lengths, refusal = "") {
+    const [days, ...fewer] = choices;
     const end = Date.now() / 1000;
     const whole = { start: end - month, end };
-    const { lanes, isCut } = await fired(choice, whole, step, signal);
+    let found;
+    try {
+      // The window of the first step counts for a limit too.
+      found = await fired(choice, { start: end - days * 86400 + step, end }, step, signal);
+    } catch (error) {
+      if (!(error instanceof ServerError) || fewer.length === 0 || ![400, 422].includes(error.status)) throw error;
+      return load(choice, signal, fewer, error.message);
+    }
     if (signal.aborted) return;
+    const { lanes, isCut } = found;
+    const period = days > 1 ? `the last ${days} days` : "the last day";
     const rounding = ` Past times are rounded outward to ${spokenDuration(step)}.`;
     renew(
       element,
       lanes.length === 0
-        ? h("p", {}, "The series ALERTS has no time in the last 30 days at which it fired.")
-        : h("p", {}, `In the last 30 days it fired ${howOften(lanes)}.`, h("span.grey", {}, rounding)),
+        ? h("p", {}, `The series ALERTS has no time in ${period} at which it fired.`)
+        : h("p", {}, `In ${period} it fired ${howOften(lanes)}.`, h("span.grey", {}, rounding)),
+      refusal && h("p.red", {}, `Earlier days cannot be read: ${refusal}`),
       isCut && h("p.red", {}, `The rule had more alerts; only ${mostAlerts} of them are counted.`),
       timeline(lanes, whole, (labels, range) => {
         return addressOf("alerts", { ...ruleParameters(choice.rule), labels: JSON.stringify(labels), ...range });

@@ -153,7 +153,7 @@ async function missingData(query, { start, end }, signal) {
       const { result } = await data("query_range", parameters, { method: "POST", signal, isOverview: true });
       const first = result[0]?.values[0][0];
       if (first === undefined) sentences.push(`Looked at once an hour, ${text} has no samples in this time.`);
-      else if (first > start + 3600) sentences.push(`${text} has samples only since about ${clock(first)}.`);
+      else if (first > start + 3600) sentences.push(`${text} has samples only since the hour before ${clock(first)}.`);
     } catch (error) {
       if (!(error instanceof ServerError)) throw error;
       sentences.push(`It is not known how far ${text} goes back: ${error.message}`);

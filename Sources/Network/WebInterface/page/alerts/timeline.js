@@ -21,8 +21,10 @@ const fewSpans = 5;
  */
 export function howOften(lanes) {
   const spans = lanes.flatMap((lane) => lane.spans);
-  const total = length(merged(spans, 0).reduce((sum, { start, end }) => sum + end - start, 0));
-  return spans.length === 1 ? `once, for ${total}` : `${count(spans.length)} times, for ${total} in all`;
+  const joined = merged(spans, 0);
+  const total = length(joined.reduce((sum, { start, end }) => sum + end - start, 0));
+  const overlap = joined.length < spans.length ? ", some at the same time" : "";
+  return spans.length === 1 ? `once, for ${total}` : `${count(spans.length)} times${overlap}, for ${total} in all`;
 }
 
 /** @param {number} seconds */

@@ -57,13 +57,16 @@ export async function compare({ query, start, end }, signal) {
     const factor = form.whole ? 1 : form.factor ?? 1;
     const shown = (/** @type {number} */ value) => form.whole && form.isRest ? 1 - value : value * factor;
     const isMean = form.whole?.[0].series.endsWith("* 0 + 1");
+    const lines = isNoChange && await reader.means([{ series: query + "\n", sign: 1 }]).catch((error) => {
+      reader.warnings.add(`The single lines are not compared: ${error.message}`);
+    });
     return {
       before: shown(before),
       after: shown(after),
       meaning: isShare
         ? { unit: "ratio", isRate: false }
         : unitOf(isMean ? form.part[0].series : factor === 1 ? added(form) : ""),
-      moves: isNoChange ? movedLines(await reader.means([{ series: query + "\n", sign: 1 }]).catch(() => [])) : [],
+      moves: lines ? movedLines(lines) : [],
       bound: bound === undefined ? undefined : { value: bound, unit },
       kind: isMean ? "mean" : form.whole ? "ratio" : "sum",
       isUsual: isNoChange,

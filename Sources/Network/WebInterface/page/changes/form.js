@@ -1,4 +1,5 @@
 import { aggregations } from "../promql/functions.js";
+import { lastOperation } from "../promql/operations.js";
 import { meaningful, tokens } from "../promql/tokens.js";
 
 /**
@@ -15,9 +16,6 @@ import { meaningful, tokens } from "../promql/tokens.js";
  * @property {number} [factor] What the graph multiplies a sum by.
  * @property {boolean} [isRest] Whether the graph is what the ratio leaves, as in `1 - failures / requests`.
  */
-
-/** The operators of PromQL, those that bind least first. */
-const levels = [/^or$/i, /^(and|unless)$/i, /^(==|!=|[<>]=?)$/, /^[+-]$/, /^[*/]$/];
 
 /** Functions that leave the shape of a graph as it is, and which of their arguments is the graph. */
 const wrappers = /^(round|ceil|floor|abs|clamp(_min|_max)?|sort\w*|label_replace|label_join|scalar|(top|bottom)k)$/;
@@ -129,24 +127,13 @@ function bare(expression = "") {
 }
 
 /**
- * The operation that is done last, without its modifiers.
+ * The operation that is done last, without its modifiers; undefined if it changes the shape of a graph.
  * @param {string} text
  */
 function operation(text) {
-  const words = outerWords(text);
-  const isOperator = (/** @type {number} */ index) => levels.some((level) => level.test(words[index].text));
-  for (const level of levels) {
-    // A sign after another operator belongs to what follows.
-    const index = words.findLastIndex(({ text }, index) => index > 0 && level.test(text) && !isOperator(index - 1));
-    if (index < 0) continue;
-    let next = index + 1;
-    while (/^(bool|on|ignoring|group_left|group_right)$/i.test(words[next]?.text ?? "")) {
-      const hasList = words[next].text !== "bool" && words[next + 1]?.text === "(" && next + 2 < words.length;
-      next += hasList ? 2 : 1;
-    }
-    const right = text.slice(words[next]?.from ?? text.length);
-    return { left: text.slice(0, words[index].from), operator: words[index].text.toLowerCase(), right };
-  }
+  const last = lastOperation(text);
+  const operator = meaningful(last?.operator ?? "")[0]?.text.toLowerCase();
+  return last && !/%|\^|atan2/.test(operator) ? { ...last, operator } : undefined;
 }
 
 /**

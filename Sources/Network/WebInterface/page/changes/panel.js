@@ -13,10 +13,19 @@ import { compare } from "./comparison.js";
 /** Most labels in the table. */
 const maximumRows = 6;
 
-/** Says which label values account for the change of a graph in a range. */
-export function changesPanel() {
+/**
+ * Says which label values account for the change of a graph in a range.
+ * @param {() => void} close Takes the range out of the address.
+ * @param {(start: number, end: number) => void} [zoom] Makes it the range of the graph.
+ */
+export function changesPanel(close, zoom) {
+  /** @type {(label: string, click: () => void) => HTMLButtonElement} */
+  const button = (label, click) => h("button.plain", { type: "button", click }, label);
+  const closeButton = button("Close", close);
+  let last = { start: 0, end: 0 };
+  const actions = h("div.actions", {}, zoom && button("Zoom in", () => zoom(last.start, last.end)), closeButton);
   const body = h("div", { role: "status" });
-  const element = h("section.changes", { hidden: true }, h("h2", {}, "What changed?"), body);
+  const element = h("section.changes", { hidden: true }, actions, h("h2", {}, "What changed?"), body);
   /** @type {AbortController | undefined} */
   let running;
   let shown = "";
@@ -31,10 +40,10 @@ export function changesPanel() {
   async function show(range) {
     if (shown === JSON.stringify(range)) return;
     hide();
-    shown = JSON.stringify(range);
+    shown = JSON.stringify(last = range);
     const { signal } = running = new AbortController();
     element.hidden = false;
-    fill(body, h("p.grey", {}, "Comparing… ", h("button.plain", { type: "button", click: hide }, "Cancel")));
+    fill(body, h("p.grey", {}, "Comparing… ", button("Cancel", close)));
     try {
       const found = await compare(range, signal);
       if (signal.aborted) return;
@@ -49,7 +58,7 @@ export function changesPanel() {
     }
   }
 
-  return { element, show, hide };
+  return { element, closeButton, show, hide };
 }
 
 /**

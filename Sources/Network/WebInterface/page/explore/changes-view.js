@@ -6,18 +6,14 @@ import { h } from "../frame/elements.js";
  * @param {(isOpen: boolean) => void} change Writes it into the address.
  */
 export function changesView(change) {
-  const panel = changesPanel();
+  const panel = changesPanel(() => toggle(false));
   const open = h("button.plain", { type: "button", hidden: true, click: () => toggle(true) }, "What changed?");
-  const close = h("button.plain", { type: "button", click: () => toggle(false) }, "Close");
-  panel.element.prepend(h("div.actions", {}, close));
-  // The panel hides itself when somebody cancels it.
-  panel.element.addEventListener("click", ({ target }) => target !== close && panel.element.hidden && toggle(false));
   /** @type {HTMLElement | undefined} The button that takes the focus from the one that was pressed. */
   let successor;
 
   /** @param {boolean} isOpen */
   function toggle(isOpen) {
-    successor = isOpen ? close : open;
+    successor = isOpen ? panel.closeButton : open;
     change(isOpen);
   }
 

@@ -189,13 +189,13 @@ export function explorePage() {
     showControls();
     if (!query) return hint.clear();
     hint.show(query, shownSpan());
-    const plan = await planOf(query, gridOf(shownSpan(), stepOf())).catch(() => undefined);
+    const plan = await planOf(query, shownGrid()).catch(() => undefined);
     if (plan && query === fields.values[first()]) hint.showCost(costOf(plan.fetches));
   }
 
-  function stepOf() {
+  function shownGrid() {
     const { start, end } = shownSpan();
-    return state.step || stepFor(end - start, result.clientWidth || innerWidth);
+    return gridOf({ start, end }, state.step || stepFor(end - start, result.clientWidth || innerWidth), state.step > 0);
   }
 
   /** @param {string} text */
@@ -210,7 +210,7 @@ export function explorePage() {
     cancel();
     const controller = running = new AbortController();
     const { signal } = controller;
-    const grid = gridOf(shownSpan(), stepOf());
+    const grid = shownGrid();
     const shown = writtenState();
     let isAnswered = false;
     try {

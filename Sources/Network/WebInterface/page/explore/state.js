@@ -127,12 +127,14 @@ export function span(state, now) {
 }
 
 /**
- * The times that a graph asks for: multiples of the step, so that the next graph has the same.
+ * The times that a graph asks for: multiples of the step, so that the next graph has the same. Long steps end with the
+ * range instead, as its last hours would be missing.
  * @param {{start: number, end: number}} span
  * @param {number} step
+ * @param {boolean} [isChosen] Whether somebody chose the step, whose multiples then stay.
  */
-export function gridOf({ start, end }, step) {
+export function gridOf({ start, end }, step, isChosen) {
   const first = Math.ceil(start / step) * step;
   const count = Math.max(2, Math.min(11_000, Math.floor((end - first) / step) + 1));
-  return { start: first, step, count };
+  return { start: step > 300 && !isChosen ? Math.floor(end) - (count - 1) * step : first, step, count };
 }

@@ -7,6 +7,9 @@
  * @returns {{index: number | undefined, reason: string}}
  */
 export function located(message, query) {
+  if (message.includes('"string" for range query')) {
+    return { index: undefined, reason: "A text in quotes has no graph. Write the name of a metric without them." };
+  }
   const match = message.match(/(\d+):(\d+): (?:parse error: )?([^]*)$/);
   if (!match) return { index: undefined, reason: message };
   const [, line, column, reason] = match;

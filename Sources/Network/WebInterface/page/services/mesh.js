@@ -191,3 +191,15 @@ export function mainFailure(calls, amount = ({ failures, refusals }) => failures
  */
 export const servedHosts = ({ hostLabel = "" }, { calls }) =>
   Map.groupBy(calls.filter(({ to }) => to.type === "workload"), ({ labels }) => labels[hostLabel]);
+
+/**
+ * Whether a node only passes on connections whose requests a waypoint reports, and none of them fails.
+ * @param {Node} node
+ */
+export function isWaypoint({ incoming, outgoing }) {
+  if ([...incoming, ...outgoing].some(({ requests, refusals }) => requests + refusals > 0)) return false;
+  const callers = new Set(incoming.map(({ from }) => from));
+  return outgoing.some(({ to }) =>
+    to.incoming.some(({ from, labels }) => labels.reporter === "waypoint" && callers.has(from))
+  );
+}

@@ -134,8 +134,9 @@ export function servicesPage() {
     // A range such as today ends in the future.
     const times = { start, end: start < now ? Math.min(end, now) : end, isFixed: state.time.range === "" };
     const back = parseDuration(state.time.before) ?? 0;
+    const party = state.isMap ? undefined : state.party;
     awaits((async () => {
-      const found = await read(times, state.source, options);
+      const found = await read(times, state.source, party, options);
       if (current !== own) return;
       fill(kinds, found?.sources.map(({ id, title }) => h("option", { value: id }, title)));
       kinds.hidden = (found?.sources.length ?? 0) < 2;
@@ -145,7 +146,7 @@ export function servicesPage() {
       let past;
       const earlier = async () => {
         const moved = { ...times, start: times.start - back, end: times.end - back };
-        const before = back > 0 ? await read(moved, kinds.value, options) : undefined;
+        const before = back > 0 ? await read(moved, kinds.value, party, options, true) : undefined;
         return before?.reader.source.id === found.reader.source.id ? before : undefined;
       };
       current.view = { ...found, awaits, earlier: () => past ??= earlier() };
@@ -189,13 +190,15 @@ const keyOf = ({ time, source, party, isMap }) => JSON.stringify([time, source, 
  * Reads who calls whom; undefined if the tenant has no such metrics at that time.
  * @param {Parameters<typeof readerOf>[1]} times
  * @param {string} wanted The ID of a source.
+ * @param {State["party"]} party Whose page is shown.
  * @param {Parameters<typeof readerOf>[2]} options
+ * @param {boolean} [isEarlier]
  */
-async function read(times, wanted, options) {
+async function read(times, wanted, party, options, isEarlier) {
   const sources = await findSources({ start: times.start - shortestWindow, end: times.end }, options);
   if (sources.length === 0) return undefined;
   const reader = readerOf(sources.find(({ id }) => id === wanted) ?? sources[0], times, options);
-  return { sources, reader, mesh: await reader.mesh() };
+  return { sources, reader, mesh: await reader.mesh(party, isEarlier) };
 }
 
 /**

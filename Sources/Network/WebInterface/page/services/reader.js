@@ -5,7 +5,7 @@ import { queryRange } from "../data/query.js";
 import { gridOf } from "../explore/state.js";
 import { durationText } from "../text/times.js";
 import { meshOf } from "./mesh.js";
-import { lineKey, queriesOf, scopesOf } from "./queries.js";
+import { lineKey, queriesOf, scopeOf, scopesOf } from "./queries.js";
 
 /** @typedef {import("./sources/source.js").Source} Source */
 /** @typedef {import("./sources/source.js").Labels} Labels */
@@ -35,8 +35,6 @@ export function readerOf(source, span, options) {
    */
   function graph(width) {
     const grid = gridOf(span, stepFor(span.end - span.start, width));
-    // Otherwise the last hours of a long range could be missing.
-    if (grid.step > shortestWindow) grid.start = span.end - (grid.count - 1) * grid.step;
     return { grid, queries: queriesOf(source, durationText(Math.max(shortestWindow, grid.step))) };
   }
 
@@ -62,13 +60,20 @@ export function readerOf(source, span, options) {
     exemplars: once((query) => exemplars(query, span, options.signal)),
     graph,
     frame,
-    async mesh() {
-      const scope = { matchers: [], by: source.labels };
+    /**
+     * @param {import("./sources/source.js").Party} [party] Whose page is shown.
+     * @param {boolean} [isEarlier] Whether it is only for comparing, which needs no series that have ended.
+     */
+    async mesh(party, isEarlier) {
+      const { labels, operationLabel } = source;
+      const scope = party && operationLabel
+        ? { ...scopeOf(source.select(party, "callee")), by: labels }
+        : { matchers: [], by: labels.filter((label) => label !== operationLabel) };
       const wholeRange = queriesOf(source, durationText(length)).requests(scope);
       const [requests, failures, ended, connections, ...bytes] = await Promise.all([
         queries.requests(scope),
         `${queries.failures(scope)} > 0`,
-        length > seconds ? `${wholeRange} unless ${queries.requests(scope)}` : "",
+        length > seconds && !isEarlier ? `${wholeRange} unless ${queries.requests(scope)}` : "",
         source.connections ? queries.rate(scope, source.connections) : "",
         ...source.bytes.map(({ metric }) => queries.rate(scope, metric)),
       ].map((query) => query ? read(query) : []));

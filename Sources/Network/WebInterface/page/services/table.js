@@ -72,8 +72,7 @@ export function trafficTable(title, sort) {
   function rowElement(row, { state, reader }) {
     const key = lineKey(row.labels);
     const [earlier, graphs] = [known.earlier.get(key), known.graphs.get(key)];
-    const { queries } = reader.graph(1000);
-    const { source } = reader;
+    const { source, queries } = reader;
     const scope = scopeOf(row.labels);
     /** @param {number} quantile */
     const duration = (quantile) => source.durations ? [queries.quantile(scope, source.durations, quantile)] : [];

@@ -1,5 +1,5 @@
 import { count } from "../../text/numbers.js";
-import { haveEnded, healthOf, isBusy, ownCalls, trafficOf, worseFirst } from "../mesh.js";
+import { haveEnded, healthOf, isBusy, isWaypoint, ownCalls, trafficOf, worseFirst } from "../mesh.js";
 import { isFound, placeOf } from "../words.js";
 
 /** @typedef {import("../mesh.js").Mesh} Mesh */
@@ -33,13 +33,14 @@ import { isFound, placeOf } from "../words.js";
 const [mostBoxes, mostNeighbours, mostEdges] = [40, 15, 40];
 
 /**
- * What the map shows of a mesh: all of a small one, and of a large one its namespaces, one of them open.
+ * What the map shows of a mesh: all of a small one, and of a large one its namespaces, one of them open. Only a search
+ * shows a waypoint, whose connections would repeat the requests.
  * @param {Mesh} mesh
  * @param {{find: string, open?: string}} choice
  * @returns {Graph}
  */
 export function overviewGraph(mesh, { find, open }) {
-  const nodes = [...mesh.nodes.values()].filter((node) => isFound(node, find));
+  const nodes = [...mesh.nodes.values()].filter((node) => isFound(node, find) && (find || !isWaypoint(node)));
   if (nodes.length <= mostBoxes) return connected(nodes.map(boxOf), mesh);
   const namespaces = Map.groupBy(nodes, ({ namespace }) => namespace);
   const opened = namespaces.size === 1 ? nodes : open === undefined ? undefined : namespaces.get(open);

@@ -1,6 +1,6 @@
 import { fill, h } from "../../frame/elements.js";
 import { count } from "../../text/numbers.js";
-import { keyOf } from "../mesh.js";
+import { isWaypoint, keyOf } from "../mesh.js";
 import { viewAddress } from "../state.js";
 import { explanation } from "../words.js";
 import { drawMap } from "./drawing.js";
@@ -125,6 +125,8 @@ export function mapView(change) {
         h("span.grey", {}, "Callers are at the left; dashed lines are TCP. Select a box for its neighbours."),
       graph.boxes.some(({ kind }) => kind === "namespace") &&
         h("span.grey", {}, "Grey boxes are namespaces, with the highest share of failures in them."),
+      !selected && !state.find && [...mesh.nodes.values()].some(isWaypoint) &&
+        h("span.grey", {}, "Waypoints are left out; the table has them."),
       minor > 0 &&
         h("span.grey", {}, `${count(minor)} more lines appear when you point at a box.`),
     );

@@ -79,12 +79,13 @@ const failuresOf = (requests, failing) => (matchers, window) =>
  */
 async function spans(calls, names, labelNames) {
   const labels = await labelNames(calls);
-  const [kind, code, named, space, version] = [
+  const [kind, code, named, space, version, operation] = [
     "span.kind",
     "status.code",
     "service.name",
     "service.namespace",
     "service.version",
+    "span.name",
   ].map((name) => spelled(labels, name));
   if (!labels.includes(kind)) return undefined;
   const status = [code, spelled(labels, "otel.status_code")].find((name) => labels.includes(name)) ?? code;
@@ -103,7 +104,8 @@ async function spans(calls, names, labelNames) {
     title: `Spans: ${calls}`,
     note: `${fromSpans} Only server and consumer spans count.` +
       (labels.includes(status) ? "" : " The series have no status, so no failure can be seen."),
-    labels: [service, space, status, version],
+    labels: [service, space, status, version, operation],
+    operationLabel: operation,
     rates: own,
     scope: [served],
     responseLabels: [status],

@@ -39,6 +39,7 @@
  * @property {(party: Party, side: "caller" | "callee") => Labels} select The labels of the requests of a party.
  * @property {string[]} versionLabels The first one that has a value counts.
  * @property {string} [hostLabel] The host that a request was sent to.
+ * @property {string} [operationLabel] One of `labels`, which is only read for a single workload; not with `caller`.
  * @property {(labels: Labels) => import("./responses.js").Response} response
  * @property {string[]} responseLabels
  * @property {(party: Party) => string} traceService The name that the spans of a workload have.

@@ -66,10 +66,7 @@ function graphsOf(node, reader) {
  * @param {(change: Partial<State>, isSameStep?: boolean) => void} change
  */
 export function workloadGraphs(change) {
-  const changes = changesPanel();
-  const close = h("button.plain", { type: "button", click: () => change({ change: undefined }) }, "Close");
-  const zoom = h("button.plain", { type: "button", click: zoomIn }, "Zoom in");
-  changes.element.prepend(h("div.actions", {}, zoom, close));
+  const changes = changesPanel(() => change({ change: undefined }), zoomIn);
   const [mainRow, otherRow] = [h("div.graph-row"), h("div.graph-row")];
   const heatmap = heatmapView((start, end) => change({ change: { graph: "duration", start, end } }));
   /** @type {Map<string, ReturnType<typeof graphView>>} */
@@ -78,8 +75,11 @@ export function workloadGraphs(change) {
   let shown;
   let shownKey = "";
 
-  function zoomIn() {
-    const { start = 0, end = 0 } = shown?.state.change ?? {};
+  /**
+   * @param {number} start
+   * @param {number} end
+   */
+  function zoomIn(start, end) {
     if (shown) change({ time: { ...shown.state.time, range: "", start, end, isLive: false }, change: undefined });
   }
 

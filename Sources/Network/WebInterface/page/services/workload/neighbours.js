@@ -74,10 +74,21 @@ export const versionRows = (node, { reader: { source }, mesh }, state) => {
 };
 
 /** The hosts within `PassthroughCluster` or `BlackHoleCluster`. @type {Rows} */
-export const hostRows = (node, { reader: { source } }) => {
-  const label = source.hostLabel;
-  if (node.type !== "passthrough" || !label) return [];
+export const hostRows = (node, { reader: { source } }) =>
+  node.type === "passthrough" ? rowsBy(source.hostLabel, node, source) : [];
+
+/** The names of a workload's spans. @type {Rows} */
+export const operationRows = (node, { reader: { source } }) => rowsBy(source.operationLabel, node, source);
+
+/**
+ * What a node receives, by the values of a label; no rows if no request has it.
+ * @param {string | undefined} label
+ * @param {Node} node
+ * @param {import("../sources/source.js").Source} source
+ */
+function rowsBy(label, node, source) {
+  if (!label || !node.incoming.some(({ labels }) => labels[label])) return [];
   return [...Map.groupBy(node.incoming, ({ labels }) => labels[label] ?? "")].map(([name, calls]) =>
-    rowOf({ name, note: "", labels: { ...source.select(node, "callee"), [label]: name }, calls })
+    rowOf({ name: name || "–", note: "", labels: { ...source.select(node, "callee"), [label]: name }, calls })
   );
-};
+}

@@ -23,7 +23,7 @@ export function responseTable() {
         .map((own) => ({ ...own[0].response, traffic: trafficOf(own) }))
         .sort((a, b) => b.traffic.failures - a.traffic.failures || b.traffic.requests - a.traffic.requests);
       const scope = { ...scopeOf(ownLabels(reader.source, node)), by: reader.source.responseLabels };
-      const href = queryAddress(state, [reader.graph(1000).queries.requests(scope)]);
+      const href = queryAddress(state, [reader.queries.requests(scope)]);
       const rows = groups.slice(0, maximumRows).map(({ code, words, traffic }) =>
         h(
           "tr",

@@ -5,7 +5,7 @@ import { trafficTable } from "../table.js";
 import { explanation, placeOf } from "../words.js";
 import { alertList } from "./alerts.js";
 import { workloadGraphs } from "./graphs.js";
-import { calleeRows, callerRows, hostRows, ownRows, versionRows } from "./neighbours.js";
+import { calleeRows, callerRows, hostRows, operationRows, ownRows, versionRows } from "./neighbours.js";
 import { responseTable } from "./responses.js";
 import { summary } from "./summary.js";
 import { traceList } from "./traces.js";
@@ -23,6 +23,7 @@ export function workloadView(change) {
   const [alerts, responses, traces] = [alertList(), responseTable(), traceList()];
   const own = trafficTable("Workload");
   const tables = /** @type {const} */ ([
+    ["Operations", "Operation", operationRows],
     ["Callers", "Caller", callerRows],
     ["Callees", "Callee", calleeRows],
     ["Versions", "Version", versionRows],
