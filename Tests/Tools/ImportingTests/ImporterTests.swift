@@ -14,7 +14,7 @@ struct ImporterTests {
     private let down: Labels = ["__name__": "down", "job": "b"]
 
     @Test func `each day becomes one merged block with all kinds of samples`() async throws {
-        try await ImportRig.with { rig in
+        try await ImportRig.with { rig throws in
             var floats = ImportRig.hourly(up, 0..<48)
             floats.samples.startTimestamps = floats.samples.timestamps.map { $0 - 5 }
             floats.samples.values[3] = StaleMarker.value
@@ -54,7 +54,7 @@ struct ImporterTests {
     func `pieces in any order give the same series, however little memory there is`(
         memory: Int
     ) async throws {
-        try await ImportRig.with { rig in
+        try await ImportRig.with { rig throws in
             var random = SeededGenerator(seed: UInt64(memory))
             var pieces: [SourceSeries] = []
             var expected: [Labels: [Int64: Double]] = [:]
@@ -92,7 +92,7 @@ struct ImporterTests {
     @Test func `selectors see external labels, and labels are dropped before others are added`()
         async throws
     {
-        try await ImportRig.with { rig in
+        try await ImportRig.with { rig throws in
             var series = [ImportRig.hourly(up, 0..<48), ImportRig.hourly(down, 0..<48)]
             series[0].externalLabels = ["cluster": "x", "job": "outer", "zone": "1"]
             rig.settings.selectors = [[LabelMatcher(name: "cluster", equals: "x")]]
@@ -109,7 +109,7 @@ struct ImporterTests {
     }
 
     @Test func `each tenant of a source gets its own, and one can be chosen`() async throws {
-        try await ImportRig.with { rig in
+        try await ImportRig.with { rig throws in
             let (one, other) = (try TenantID("one"), try TenantID("other"))
             let source = MemorySource([])
             source.series = [
@@ -128,7 +128,7 @@ struct ImporterTests {
     }
 
     @Test func `what is too old or in the future is counted and not stored`() async throws {
-        try await ImportRig.with { rig in
+        try await ImportRig.with { rig throws in
             var limits = TenantLimits()
             limits.retentionMilliseconds = 2 * ImportRig.day
             rig.settings.limits = LimitsTable(defaults: limits)
@@ -147,7 +147,7 @@ struct ImporterTests {
     }
 
     @Test func `times before 1970 are stored, and the ends of 64 bits are left out`() async throws {
-        try await ImportRig.with { rig in
+        try await ImportRig.with { rig throws in
             let times: [Int64] = [.min, -ImportRig.day - 1, -1, 0, .max - 1]
             let samples = SampleColumns(timestamps: times, values: [1, 2, 3, 4, 5])
             try await rig.run([SourceSeries(labels: up, samples: samples)])
@@ -160,7 +160,7 @@ struct ImporterTests {
         async throws
     {
         struct Refusal: Error {}
-        try await ImportRig.with { rig in
+        try await ImportRig.with { rig throws in
             rig.settings.checkLabels = { labels, _ in if labels.name == "down" { throw Refusal() } }
             var good = ImportRig.hourly(up, 0..<2)
             good.samples.histograms.append(
@@ -193,7 +193,7 @@ struct ImporterTests {
 
     @Test func `a day that cannot be read stores nothing, and the others go on`() async throws {
         struct Damage: Error {}
-        try await ImportRig.with { rig in
+        try await ImportRig.with { rig throws in
             let source = MemorySource([ImportRig.hourly(up, 0..<72)])
             source.afterDay = { day, _ in if day.number == 20_001 { throw Damage() } }
             let report = try await rig.run(source)
@@ -204,7 +204,7 @@ struct ImporterTests {
     }
 
     @Test func `many failures are counted, and few are shown`() async throws {
-        try await ImportRig.with { rig in
+        try await ImportRig.with { rig throws in
             let source = MemorySource([ImportRig.hourly(up, 0..<1)])
             source.afterDay = { _, context in for line in 0..<500 { context.fail("line \(line)") } }
             #expect(try await rig.run(source).failures == 500)
@@ -215,7 +215,7 @@ struct ImporterTests {
     }
 
     @Test func `a tenant whose writes are blocked gets nothing`() async throws {
-        try await ImportRig.with { rig in
+        try await ImportRig.with { rig throws in
             var limits = TenantLimits()
             limits.blockWrites = true
             rig.settings.limits = LimitsTable(defaults: limits)
@@ -225,7 +225,7 @@ struct ImporterTests {
     }
 
     @Test func `a dry run counts what an import stores, and changes nothing`() async throws {
-        try await ImportRig.with { rig in
+        try await ImportRig.with { rig throws in
             try await rig.run([ImportRig.hourly(up, 0..<5)])
             let series = [ImportRig.hourly(up, 0..<30)]
             rig.settings.isDryRun = true

@@ -14,7 +14,7 @@ struct RepeatedImportTests {
     @Test func `a repeat reads only the days that have changed, and stores only what is new`()
         async throws
     {
-        try await ImportRig.with { rig in
+        try await ImportRig.with { rig throws in
             try await rig.run([ImportRig.hourly(up, 0..<30)])
             #expect(try await rig.run([ImportRig.hourly(up, 0..<30)]).passedDays == 2)
             let grown = MemorySource([ImportRig.hourly(up, 0..<50)])
@@ -31,7 +31,7 @@ struct RepeatedImportTests {
     }
 
     @Test func `a repeat with other flags stores what they add`() async throws {
-        try await ImportRig.with { rig in
+        try await ImportRig.with { rig throws in
             let series = [ImportRig.hourly(up, 0..<10), ImportRig.hourly(down, 0..<10)]
             rig.settings.selectors = [ImportRig.selector("up")]
             rig.settings.range.end = ImportRig.start + 4 * ImportRig.hour
@@ -46,9 +46,9 @@ struct RepeatedImportTests {
     }
 
     @Test func `the journal of one store says nothing about another`() async throws {
-        try await ImportRig.with { first in
+        try await ImportRig.with { first throws in
             try await first.run([ImportRig.hourly(up, 0..<10)])
-            try await ImportRig.with { second in
+            try await ImportRig.with { second throws in
                 second.settings.journalPath = first.settings.journalPath
                 #expect(try await second.run([ImportRig.hourly(up, 0..<10)]).counts.samples == 10)
             }
@@ -56,7 +56,7 @@ struct RepeatedImportTests {
     }
 
     @Test func `a stored value stays if the source has another`() async throws {
-        try await ImportRig.with { rig in
+        try await ImportRig.with { rig throws in
             try await rig.run([ImportRig.hourly(up, 0..<1)])
             var other = ImportRig.hourly(up, 0..<2)
             other.samples.values = [7, 8]
@@ -67,7 +67,7 @@ struct RepeatedImportTests {
     }
 
     @Test func `a day that was stopped between two blocks is completed`() async throws {
-        try await ImportRig.with { rig in
+        try await ImportRig.with { rig throws in
             rig.settings.compaction.maximumSeries = 1
             let series = [ImportRig.hourly(up, 0..<10), ImportRig.hourly(down, 0..<10)]
             let stopped = Task { [store = rig.store, settings = rig.settings] in
@@ -91,7 +91,7 @@ struct RepeatedImportTests {
     }
 
     @Test func `two imports at once store each sample once`() async throws {
-        try await ImportRig.with { rig in
+        try await ImportRig.with { rig throws in
             try await withThrowingDiscardingTaskGroup {
                 [store = rig.store, settings = rig.settings] group in
                 for hours in [0..<60, 10..<Int64(72)] {
@@ -111,7 +111,7 @@ struct RepeatedImportTests {
     }
 
     @Test func `an import waits for the lease of a compactor or of a killed import`() async throws {
-        try await ImportRig.with { rig in
+        try await ImportRig.with { rig throws in
             let name = CompactionDay(tenant: .anonymous, containing: ImportRig.start).leaseName
             let start = ContinuousClock.now
             _ = try await rig.store.acquireLease(
@@ -126,7 +126,7 @@ struct RepeatedImportTests {
     }
 
     @Test func `a pending deletion holds its days back`() async throws {
-        try await ImportRig.with { rig in
+        try await ImportRig.with { rig throws in
             let range = TimeRange(start: .min, end: ImportRig.start + 1)
             let deletion = try await rig.store.order([], of: .anonymous, in: range)
             try await rig.run([ImportRig.hourly(up, 0..<26)])
@@ -141,7 +141,7 @@ struct RepeatedImportTests {
         selectors: [String],
         isProcessed: Bool
     ) async throws {
-        try await ImportRig.with { rig in
+        try await ImportRig.with { rig throws in
             let series = [ImportRig.hourly(up, 0..<10), ImportRig.hourly(down, 0..<10)]
             try await rig.run(series)
             let deletion = try await rig.store.order(selectors, of: .anonymous, in: .all)
@@ -160,7 +160,7 @@ struct RepeatedImportTests {
     }
 
     @Test func `replicas fill each other's gaps, in one import or in two`() async throws {
-        try await ImportRig.with { rig in
+        try await ImportRig.with { rig throws in
             let times = (0..<5760).map { ImportRig.start + $0 * 15_000 }
             let first = SampleColumns.counting(times[..<100] + times[200...])
             let second = SampleColumns.counting(times.map { $0 + 4000 })
@@ -185,7 +185,7 @@ struct RepeatedImportTests {
     }
 
     @Test func `dropping a label of many series is refused`() async throws {
-        try await ImportRig.with { rig in
+        try await ImportRig.with { rig throws in
             rig.settings.droppedLabels = ["pod"]
             try await rig.run(
                 (0..<65).map { ImportRig.hourly(up.setting("pod", to: "\($0)"), 0..<1) }
