@@ -419,7 +419,7 @@ let tools = layer("Tools") {
         "Importing",
         [
             "BlockFormat", "BlockInspection", "ChunkCoding", "ClusterInterface", "Compaction",
-            "MetricsModel", "PrometheusBlocks", "RemoteWrite",
+            "MetricsModel", "PrometheusBlocks", "RemoteWrite", "TextFormats",
         ]
     )
     plain("CapacityPlanning", ["HashRing"])
@@ -454,7 +454,7 @@ let tools = layer("Tools") {
         "ImportingTests",
         [
             "BlockFormat", "ClusterInterface", "Compaction", "EmbeddedStorage", "Importing",
-            "MetricsModel", "StorageSchema",
+            "MetricsModel", "StorageSchema", "TextFormats",
         ]
     )
     tests("CapacityPlanningTests", ["CapacityPlanning"])
@@ -502,7 +502,7 @@ let system = layer("System") {
         [
             "AccessControl", "BlockFormat", "ChunkCoding", "ClusterInterface", "ClusterTransport",
             "HeadStorage", "MetricsModel", "OTLP", "PromQL", "PrometheusBlocks", "RemoteWrite",
-            "Ruling", "WriteAheadLog", nioCore,
+            "Ruling", "TextFormats", "WriteAheadLog", nioCore,
         ]
     )
     tests(

@@ -129,7 +129,7 @@ extension UnsafeBufferPointer<UInt8> {
     init(_ text: StaticString) { self.init(start: text.utf8Start, count: text.utf8CodeUnitCount) }
 
     @inline(__always)
-    func equals(_ word: StaticString) -> Bool {
+    package func equals(_ word: StaticString) -> Bool {
         var cursor = TextCursor(self)
         return count == word.utf8CodeUnitCount && cursor.take(word: word)
     }

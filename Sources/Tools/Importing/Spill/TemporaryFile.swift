@@ -53,6 +53,19 @@ final class TemporaryFile {
         }
     }
 
+    /// Calls `use` with all bytes of the file, which must have some.
+    ///
+    /// - Parameter use: Also gets a function that gives back the memory of what was read so far; valid until `use` returns.
+    func withBytes(_ use: (UnsafeBufferPointer<UInt8>, @escaping () -> Void) throws -> Void) throws
+    {
+        let size = size
+        guard let base = mmap(nil, size, PROT_READ, MAP_SHARED, descriptor, 0), base != MAP_FAILED
+        else { throw Failure(directory: directory, code: errno) }
+        defer { munmap(base, size) }
+        let bytes = UnsafeRawBufferPointer(start: base, count: size)
+        try use(bytes.assumingMemoryBound(to: UInt8.self)) { madvise(base, size, MADV_DONTNEED) }
+    }
+
     /// The number of bytes that a system call has moved.
     private func checked(_ result: Int) throws(Failure) -> Int {
         if result > 0 { return result }

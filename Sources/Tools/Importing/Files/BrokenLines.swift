@@ -1,0 +1,18 @@
+/// Names the first lines of a file that are left out, and counts the others.
+struct BrokenLines {
+    private static let namedCount = 10
+
+    private let context: ImportContext
+    private var count = 0
+
+    init(_ context: ImportContext) { self.context = context }
+
+    mutating func add(_ message: @autoclosure () -> String) {
+        count += 1
+        if count <= Self.namedCount { context.fail(message()) }
+    }
+
+    func finish() {
+        if count > Self.namedCount { context.fail("in all, \(count) broken lines are left out") }
+    }
+}

@@ -1,0 +1,56 @@
+internal import TextFormats
+
+/// What a file of samples contains.
+enum FileFormat {
+    /// OpenMetrics, or Prometheus' text format with timestamps.
+    case text
+    /// The export of VictoriaMetrics, or our own.
+    case jsonLines
+
+    /// Lines at the beginning of which one must be valid.
+    private static let searchedLines = 100
+    private static let jsonMembers = ["metric", "values", "timestamps", "metadata"]
+
+    /// Recognises a file by its first bytes, after decompression; nil if it is neither.
+    ///
+    /// - Throws: ``FileError`` if the file is known to be something that needs converting.
+    init?(beginning bytes: TextBytes) throws(FileError) {
+        guard !bytes.isEmpty else { throw .empty }
+        guard !Self.isNativeExport(bytes) else { throw .nativeExport }
+        guard !TextBody.isUTF16(bytes) else { throw .utf16 }
+        var parser = MetricsLineParser(
+            dialect: nil,
+            normalisesBounds: false,
+            maximumLabels: FileSource.maximumLabels
+        )
+        var previous: [UInt8] = []
+        for line in bytes.split(separator: 0x0a, maxSplits: Self.searchedLines).prefix(
+            Self.searchedLines
+        ) {
+            // Without blanks and the byte-order mark.
+            let marks = Array(line.prefix(200).filter { $0 > 0x20 && $0 < 0x80 })
+            if Self.jsonMembers.contains(where: { marks.starts(with: "{\"\($0)\":".utf8) }) {
+                self = .jsonLines
+                return
+            }
+            guard !(previous == [UInt8(ascii: "{")] && marks.starts(with: "\"metric\":".utf8))
+            else {
+                throw .indentedJSON
+            }
+            previous = marks
+            switch try? parser.read(TextBytes(rebasing: line)) {
+            case .sample, .description, .end:
+                self = .text
+                return
+            case .nothing, nil: continue
+            }
+        }
+        return nil
+    }
+
+    /// It begins with two times of eight bytes and the size of a name in four, all with the highest byte first.
+    private static func isNativeExport(_ bytes: TextBytes) -> Bool {
+        bytes.count > 20 && [0, 1, 8, 9, 16, 17].allSatisfy { bytes[$0] == 0 }
+            && bytes[10..<16].contains { $0 != 0 } && bytes[18..<20].contains { $0 != 0 }
+    }
+}

@@ -1,0 +1,51 @@
+internal import RemoteWrite
+internal import TextFormats
+
+/// A file of OpenMetrics, of Prometheus' text format with timestamps, or of JSON lines; plain, gzip or zstd.
+///
+/// It is read once from front to end, so it may be a pipe. Its samples may be in any order.
+package final class FileSource: ImportSource {
+    /// Most labels of a series that are read; the limits of tenants are far lower.
+    static let maximumLabels = WriteRequestLimits().maximumLabels
+
+    private let lines: FileLines
+    private let format: FileFormat
+    private var spill: SampleSpill?
+
+    /// - Parameters:
+    ///   - path: `-` is the standard input.
+    ///   - bufferSize: Bytes that are read at once; longer lines go through a temporary file.
+    /// - Returns: nil for a folder, and for a file in another format.
+    /// - Throws: ``FileError``.
+    package init?(path: String, bufferSize: Int = 1 << 20) throws {
+        guard let content = try FileContent(path: path) else { return nil }
+        let lines = try FileLines(content, bufferSize: bufferSize)
+        guard let format = try FileFormat(beginning: lines.beginning) else { return nil }
+        self.lines = lines
+        self.format = format
+    }
+
+    package var description: String {
+        (format == .text
+            ? "a file of OpenMetrics or Prometheus' text format" : "a file of JSON lines")
+            + (lines.content.compression.map { ", compressed with \($0.rawValue)" } ?? "")
+    }
+
+    package func days(for context: ImportContext) throws -> [SourceDay] {
+        let spill = try SampleSpill(directory: context.temporaryDirectory)
+        switch format {
+        case .text: try TextFileReader.read(lines, into: spill, for: context)
+        case .jsonLines: try JSONFileReader.read(lines, into: spill, for: context)
+        }
+        self.spill = spill
+        return try spill.finish()
+    }
+
+    package func read(
+        _ day: SourceDay,
+        for context: ImportContext,
+        into receive: (SourceSeries) throws -> Void
+    ) throws {
+        try spill?.read(day, for: context, into: receive)
+    }
+}

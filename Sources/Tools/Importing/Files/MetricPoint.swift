@@ -1,0 +1,136 @@
+internal import MetricsModel
+internal import TextFormats
+
+/// Passes the samples of a text on to a spill, and gives them the start that a line `_created` after them has.
+///
+/// For that, it holds the samples of a counter, histogram or summary until their timestamp changes. `_created` itself
+/// stays a series, as in Prometheus.
+struct MetricPoint {
+    private struct Held {
+        let key: Range<Int>
+        let value: Double
+        var start: Int64
+    }
+
+    /// Most bytes of the keys of held samples; a histogram with 5000 buckets has about as many.
+    private static let maximumKeysSize = 1 << 20
+
+    private let spill: SampleSpill
+    /// Whether the current metric may have a line `_created`.
+    private var mayHaveStart = false
+    private var timestamp: Int64 = 0
+    private var held: [Held] = []
+    private var keys: [UInt8] = []
+    /// Of the last sample, once the spill has got it.
+    private var series: SampleSpill.Series?
+
+    init(_ spill: SampleSpill) { self.spill = spill }
+
+    /// Begins a metric.
+    mutating func begin(_ kind: MetricMetadata.Kind?) throws {
+        try flush()
+        mayHaveStart = kind == .counter || kind == .histogram || kind == .summary
+    }
+
+    /// Must be called for a sample that is not added, because the next one may repeat its series.
+    mutating func forgetSeries() { series = nil }
+
+    @inline(__always)
+    mutating func add(_ sample: MetricsLineParser.Sample, at timestamp: Int64) throws {
+        if timestamp != self.timestamp || keys.count >= Self.maximumKeysSize { try flush() }
+        self.timestamp = timestamp
+        // Between the points of one series there is no `_created`.
+        if mayHaveStart, !sample.repeatsSeries { return try hold(sample) }
+        try flush()
+        let series = try (sample.repeatsSeries ? series : nil) ?? spill.series(key: sample.key)
+        self.series = series
+        try spill.append(to: series, timestamp: timestamp, value: sample.value, start: sample.start)
+    }
+
+    mutating func add(_ exemplar: Exemplar, to key: TextBytes) throws {
+        let series = try spill.series(key: key)
+        self.series = series
+        try spill.append(to: series, exemplar: exemplar)
+    }
+
+    /// Passes on the held samples.
+    @inline(__always)
+    mutating func flush() throws {
+        guard !held.isEmpty else { return }
+        try keys.withUnsafeBufferPointer { keys in
+            for sample in held {
+                let series = try spill.series(key: TextBytes(rebasing: keys[sample.key]))
+                try spill.append(
+                    to: series,
+                    timestamp: timestamp,
+                    value: sample.value,
+                    start: sample.start
+                )
+            }
+        }
+        series = nil
+        held.removeAll(keepingCapacity: true)
+        keys.removeAll(keepingCapacity: true)
+    }
+
+    private mutating func hold(_ sample: MetricsLineParser.Sample) throws {
+        let family = Self.family(ofCreated: sample.key)
+        if let family, let start = Int64(exactly: (sample.value * 1000).rounded()), start > 0,
+            start <= timestamp
+        {
+            for index in held.indices where held[index].start == 0 {
+                let belongs = keys.withUnsafeBufferPointer {
+                    Self.belongs(
+                        TextBytes(rebasing: $0[held[index].key]),
+                        to: family,
+                        createdBy: sample.key
+                    )
+                }
+                if belongs { held[index].start = start }
+            }
+        }
+        held.append(
+            Held(
+                key: keys.count..<keys.count + sample.key.count,
+                value: sample.value,
+                start: sample.start
+            )
+        )
+        keys.append(contentsOf: sample.key)
+        if family != nil { try flush() }
+    }
+
+    /// The name of a series with its last `_`, if it ends in `_created`.
+    private static func family(ofCreated key: TextBytes) -> TextBytes? {
+        var cursor = LabelCursor(key)
+        while let (name, value) = cursor.next() {
+            guard name.equals("__name__") else { continue }
+            guard TextBytes(rebasing: value.suffix(8)).equals("_created") else { return nil }
+            return TextBytes(rebasing: value.dropLast(7))
+        }
+        return nil
+    }
+
+    /// Whether a series counts for a metric, and has the labels of its `_created` but for the bounds.
+    private static func belongs(
+        _ key: TextBytes,
+        to family: TextBytes,
+        createdBy created: TextBytes
+    ) -> Bool {
+        var (cursor, other) = (LabelCursor(key), LabelCursor(created))
+        var wanted = other.next()
+        while let (name, value) = cursor.next() {
+            guard let label = wanted, compareBytes(name, label.name) == 0 else {
+                // Quantiles do not count up, so they have no start.
+                guard name.equals("le") else { return false }
+                continue
+            }
+            let isSame =
+                name.equals("__name__")
+                ? value.starts(with: family) : compareBytes(value, label.value) == 0
+            guard isSame else { return false }
+            wanted = other.next()
+        }
+        return wanted == nil
+    }
+}
