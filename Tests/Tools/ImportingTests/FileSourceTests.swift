@@ -99,7 +99,9 @@ import TextFormats
 
         let cut = try read(whole.dropLast(100), bufferSize: 4096)
         let times = cut.series.flatMap(\.samples.timestamps)
-        #expect(times.elementsEqual(joined.series.flatMap(\.samples.timestamps).prefix(times.count)))
+        #expect(
+            times.elementsEqual(joined.series.flatMap(\.samples.timestamps).prefix(times.count))
+        )
         #expect(cut.failures == ["the file is cut off in line \(times.count + 1)"])
 
         var damaged = whole

@@ -119,7 +119,8 @@ struct ImportCommand: AsyncParsableCommand {
         guard source == "-" || access(source, R_OK) == 0 else {
             throw CommandFailure("cannot read \(shownSource): \(String(cString: strerror(errno)))")
         }
-        if let folder = try FolderSource(path: source) { return folder }
+        if source != "-", let folder = try FolderSource(path: source) { return folder }
+        if let file = try FileSource(path: source) { return file }
         throw CommandFailure("\(shownSource) is not a source that can be imported\n\(Self.sources)")
     }
 

@@ -93,8 +93,9 @@ extension IntegrationTests.ImportTests {
         damaged[whole.count / 2] ^= 0x10
         try damaged.write(to: file)
         let failed = try run([copy], into: engram)
+        let naming = try Regex("Error: .*\(name)")
         #expect(
-            failed.status == 1 && failed.text.contains(try Regex("Error: .*\(name)")),
+            failed.status == 1 && failed.text.contains(naming),
             "\(failed.text)"
         )
         for (labels, samples) in try ReferenceBlocks.samples(of: engram.queries()) {
