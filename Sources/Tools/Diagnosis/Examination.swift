@@ -2,6 +2,7 @@ internal import ClusterInterface
 internal import Foundation
 internal import HashRing
 internal import Machine
+internal import QueryClient
 public import StorageSchema
 
 /// Looks at a running cluster, or at a single `engram`: at its store, and then at the pages of its processes.
@@ -13,7 +14,8 @@ public struct Examination: Sendable {
     public var token: String?
     /// A process without a heartbeat for longer is dead, in milliseconds.
     public var heartbeatTimeout: Int64 = 60_000
-    public var replicationFactor = 3
+    /// nil asks the processes.
+    public var replicationFactor: Int?
     /// Called with what is being done.
     public var onProgress: @Sendable (String) -> Void = { _ in }
 
@@ -107,11 +109,16 @@ public struct Examination: Sendable {
         let silentNames = silent.map(\.name)
         let reports = await reports(living.map { ProcessTarget($0) } + silent + others)
             .filter { $0.failure == nil || !silentNames.contains($0.name) }
+        let answering = reports.filter { $0.failure == nil }.map(\.name)
+        let factor = await knownReplicationFactor(
+            asking: (others + living.map { ProcessTarget($0) })
+                .first { answering.contains($0.name) }
+        )
         let ring = RingChecks(
             members,
-            answering: reports.filter { $0.failure == nil }.map(\.name),
+            answering: answering,
             heartbeatTimeout: heartbeatTimeout,
-            replicationFactor: replicationFactor
+            replicationFactor: factor
         )
         // Then distributors and queriers cannot register either.
         let isUnused = !reports.isEmpty && reports.allSatisfy { $0.metrics["engram_store_up"] == 0 }
@@ -131,6 +138,20 @@ public struct Examination: Sendable {
                 + ProcessChecks.versions(of: reports),
             "the database answers, and \(Words.list(counts)) are active"
         )
+    }
+
+    /// The one that was given, or else that of a process, as all have the same.
+    ///
+    /// It is nil if the token may not read the configuration.
+    private func knownReplicationFactor(asking target: ProcessTarget?) async -> Int? {
+        if let replicationFactor { return replicationFactor }
+        guard let target, case .url(let url) = target.location, let server = ServerURL(url),
+            let page = try? await PageRequest(server, token: token)
+                .get("/config", environment: ProcessInfo.processInfo.environment),
+            let match = page.text.firstMatch(of: /\n +replicationFactor: (\d+)/),
+            let factor = Int(match.1), (1...ReplicaSet.maximumCount).contains(factor)
+        else { return nil }
+        return factor
     }
 
     private func reports(_ targets: [ProcessTarget]) async -> [ProcessReport] {

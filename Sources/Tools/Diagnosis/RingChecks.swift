@@ -10,21 +10,27 @@ struct RingChecks {
     /// Members that run although their heartbeats do not arrive.
     private let unheard: [RingMember]
     private let quorum: Quorum
+    /// Ends the remedies that rest on a guess of the replication factor; empty if it is known.
+    private let assumption: String
 
     /// - Parameters:
     ///   - answering: The names of the members at whose HTTP address a process answers.
     ///   - heartbeatTimeout: A member that does not answer and has sent no heartbeat for longer is dead, in milliseconds.
+    ///   - replicationFactor: nil if it is not known.
     init(
         _ members: [RingMember],
         answering: [String] = [],
         heartbeatTimeout: Int64,
-        replicationFactor: Int
+        replicationFactor: Int?
     ) {
         self.members = members
         let silent = members.filter { $0.heartbeatAge > heartbeatTimeout }
         dead = silent.filter { !answering.contains($0.instance) }
         unheard = silent.filter { answering.contains($0.instance) }
-        quorum = Quorum(replicationFactor: replicationFactor)
+        quorum = Quorum(replicationFactor: replicationFactor ?? 3)
+        assumption =
+            replicationFactor == nil
+            ? " Replication factor 3 is assumed; --replication-factor names another one." : ""
         ring = HashRing(members: members) {
             $0.state.takesWrites && $0.heartbeatAge <= heartbeatTimeout
         }
@@ -128,7 +134,8 @@ struct RingChecks {
                     .critical,
                     "Too few ingesters accept writes\(effect).",
                     remedy: "With replication factor \(quorum.replicationFactor), "
-                        + "\(quorum.write) must be ACTIVE, each in another zone if there are zones.",
+                        + "\(quorum.write) must be ACTIVE, each in another zone if there are zones."
+                        + assumption,
                     page: "docs/operations.md#scale-down"
                 )
             ]
@@ -182,7 +189,7 @@ struct RingChecks {
                 .warning,
                 "The ring has \(Words.count(members.count, "ingester")), "
                     + "too few for \(quorum.replicationFactor) copies of each sample.",
-                remedy: "Start more ingesters.",
+                remedy: "Start more ingesters." + assumption,
                 page: "docs/operations.md#scale-up"
             )
         ]

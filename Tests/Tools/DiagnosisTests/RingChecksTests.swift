@@ -10,7 +10,7 @@ import Testing
         dead: Set<Int> = [],
         answering: [String] = [],
         states: [Int: MemberState] = [:],
-        replicationFactor: Int = 3
+        replicationFactor: Int? = 3
     ) -> [Problem] {
         let members = zones.enumerated().map { number, zone in
             RingMember(
@@ -36,6 +36,13 @@ import Testing
     ])
     func `a whole ring has no problem`(zones: [String], replicationFactor: Int) {
         #expect(problems(zones, replicationFactor: replicationFactor) == [])
+    }
+
+    @Test(arguments: [[""], ["", ""]])
+    func `a replication factor that is only assumed is said to be`(zones: [String]) {
+        let assumed = problems(zones, replicationFactor: nil)
+        #expect(assumed.map { $0.remedy.contains("--replication-factor") } == [true])
+        #expect(problems(zones).map { $0.remedy.contains("assumed") } == [false])
     }
 
     @Test func `ingesters that answer are not taken for dead, and their ring is not to be cleared`()

@@ -25,15 +25,19 @@ struct DoctorCommand: AsyncParsableCommand {
 
     @Option(
         parsing: .unconditional,
-        help: ArgumentHelp("Copies of each series in the cluster.", valueName: "n")
+        help: ArgumentHelp(
+            "Copies of each series; that of the processes' /config, or else 3, unless given.",
+            valueName: "n"
+        )
     )
-    var replicationFactor = 3
+    var replicationFactor: Int?
 
     @OptionGroup var heartbeat: HeartbeatOption
 
     @OptionGroup var target: ServerOrStore
 
     func validate() throws {
+        guard let replicationFactor else { return }
         try check("--replication-factor", replicationFactor, in: 1...ReplicaSet.maximumCount)
     }
 

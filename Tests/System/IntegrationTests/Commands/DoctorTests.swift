@@ -73,6 +73,30 @@ extension IntegrationTests.DoctorTests {
         #expect(away.text.contains("Not examined, because the store cannot be read"))
     }
 
+    @Test(
+        .timeLimit(.minutes(5)),
+        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
+    )
+    func `the replication factor is that of the processes`() throws {
+        let postgres = try ThrowawayPostgres.start()
+        let store = ["--store-url", try postgres.freshDatabase()]
+        let rpc = "127.0.0.1:\(ServerPort.unused())"
+        let own = [
+            "--ring-replication-factor", "1", "--ring-poll-interval", "300ms",
+            "--ring-instance-id", "only", "--rpc-listen", rpc, "--ring-advertise", rpc,
+        ]
+        let ingester = try EngramProcess(.ingester, store + own)
+        try ingester.start()
+        // Nothing is asked there, because the ring is not empty.
+        let doctor = ["doctor", "--http-listen", "127.0.0.1:\(ServerPort.unused())"] + store
+        let asked = try CommandRun(doctor).text
+        #expect(asked.contains("No distributor runs") && !asked.contains("Too few"), "\(asked)")
+        let told = try CommandRun(doctor + ["--replication-factor", "3"]).text
+        #expect(told.contains("Too few ingesters accept writes"), "\(told)")
+        #expect(try ingester.stop() == 0)
+        withExtendedLifetime(postgres) {}
+    }
+
     @Test(.timeLimit(.minutes(2)))
     func `a single engram is well, and then away`() throws {
         let folder = try ScratchFolder("doctor")
