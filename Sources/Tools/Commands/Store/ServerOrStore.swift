@@ -36,6 +36,15 @@ struct ServerOrStore: ParsableArguments {
             || getenv("ENGRAM_DATA_DIRECTORY") != nil || getenv("ENGRAM_STORE_URL") != nil
     }
 
+    /// Whether there is the URL of a store and no word about a server, which may then be anywhere.
+    var namesOnlyStoreURL: Bool {
+        get throws {
+            guard try server == nil, !has(["--config", "--http-listen"]) else { return false }
+            return getenv("ENGRAM_HTTP_LISTEN") == nil
+                && (has(["--store-url"]) || getenv("ENGRAM_STORE_URL") != nil)
+        }
+    }
+
     /// The access token; nil without a file.
     var token: String? {
         get throws { try tokenFile.map(TextFile.readToken) }

@@ -33,6 +33,20 @@ extension TenantsCommand {
                     table.add(try await BlockSelector().blocks(of: access.store, access.store))
                 }
             }
+            if try target.namesOnlyStoreURL {
+                printError("warning: only the store is shown: --url names a server\n")
+            } else {
+                try await addServer(to: &table)
+            }
+            print(json ? try table.json : table.text, terminator: "")
+            if !target.namesStore, !json {
+                printError(
+                    "For BYTES, name the store with --config, --data-directory or --store-url.\n"
+                )
+            }
+        }
+
+        private func addServer(to table: inout TenantTable) async throws {
             let http = ServiceMain.load(.engram, target.flags.arguments).settings.http
             let api = ServerAPI(
                 try target.server ?? ServerOptions.server(listeningAs: http),
@@ -44,12 +58,6 @@ extension TenantsCommand {
                 try await table.add(from: api)
             } catch let error as QueryFailure where target.namesStore {
                 printError("warning: only the store is shown: \(error)\n")
-            }
-            print(json ? try table.json : table.text, terminator: "")
-            if !target.namesStore, !json {
-                printError(
-                    "For BYTES, name the store with --config, --data-directory or --store-url.\n"
-                )
             }
         }
     }

@@ -52,6 +52,10 @@ extension IntegrationTests.DoctorTests {
         try cluster.flush()
         try awaitText(well, status: 0)
 
+        // A store alone says nothing about the address of a server.
+        let tenants = try CommandRun(["tenants", "list", "--store-url", cluster.storeURL]).text
+        #expect(tenants.contains("--url names a server") && tenants.contains("red"), "\(tenants)")
+
         #expect(try cluster.queriers[0].stop() == 0)
         try awaitText("3 ingesters and 1 querier are active", status: 0)
         cluster.queriers[1].killNow()
