@@ -6,6 +6,8 @@ internal import NIOPosix
 /// Why there is no answer, in words for people.
 public struct QueryFailure: Error, Equatable, CustomStringConvertible {
     public let description: String
+    /// Whether the server has answered that it serves no such path.
+    package private(set) var isNotFound = false
 
     init(_ description: String) { self.description = description }
 
@@ -17,6 +19,7 @@ public struct QueryFailure: Error, Equatable, CustomStringConvertible {
                 in: .whitespacesAndNewlines
             )
         description = "\(server): status \(status): \(RefusalText.text(message, status: status))"
+        isNotFound = status == 404
     }
 
     /// - Parameter timeout: Seconds that the request could take.

@@ -30,7 +30,7 @@ extension StatusCommand {
 
         func run() async throws {
             let api = try options.server.api
-            let answer = try await api.text("alerts")
+            let answer = try await options.answer(of: "querier") { try await api.text("alerts") }
             if options.json { return print(answer) }
             let rows = (try api.decode(answer) as ServerAPI.Envelope<Content>).data.alerts.map {
                 alert in
@@ -66,7 +66,9 @@ extension StatusCommand {
 
         func run() async throws {
             let api = try options.server.api
-            let answer = try await api.page("/api/v1/discarded")
+            let answer = try await options.answer(of: "distributor") {
+                try await api.page("/api/v1/discarded")
+            }
             if options.json { return print(answer) }
             let rows = (try api.decode(answer) as ServerAPI.Envelope<[Refusal]>).data.map {
                 refusal in
@@ -109,7 +111,9 @@ extension StatusCommand {
 
         func run() async throws {
             let api = try options.server.api
-            let answer = try await api.text("status/top_queries")
+            let answer = try await options.answer(of: "querier") {
+                try await api.text("status/top_queries")
+            }
             if options.json { return print(answer) }
             let rows = (try api.decode(answer) as ServerAPI.Envelope<[Cost]>).data.map { cost in
                 [cost.cpu, cost.longest].map { String(format: "%.3f s", $0) }

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import QueryClient
 
 /// `engram status`.
 struct StatusCommand: ParsableCommand {
@@ -18,6 +19,15 @@ struct StatusCommand: ParsableCommand {
 
         @Flag(help: "Print the answer of the server as it is.")
         var json = false
+
+        /// Reads what only one role of a cluster serves, and names that role if another one is asked.
+        func answer(of role: String, _ read: () async throws -> String) async throws -> String {
+            do {
+                return try await read()
+            } catch let error as QueryFailure where error.isNotFound {
+                throw CommandFailure("\(error)\nIn a cluster, --url has to name a \(role).")
+            }
+        }
 
         /// Prints a table, or a sentence if it has no rows.
         func show(_ titles: [String], _ rows: [[String]], otherwise sentence: String) {

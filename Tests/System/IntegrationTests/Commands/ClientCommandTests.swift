@@ -131,6 +131,15 @@ extension IntegrationTests.ClientCommandTests {
         )
     }
 
+    @Test(arguments: [("refused", "distributor"), ("alerts", "querier"), ("top", "querier")])
+    func `status names the role that has a list`(list: String, role: String) throws {
+        let other = try DocumentServer("")
+        other.answer("nothing is served at this path.", status: 404)
+        let end = try CommandRun(["status", list, "--url", "http://127.0.0.1:\(other.port)"])
+        #expect(end.status == 1 && end.text.contains("--url has to name a \(role)."), "\(end)")
+        #expect(other.requests == 1)
+    }
+
     @Test func `errors have one form, and name the flag that helps`() throws {
         let folder = try ScratchFolder("token")
         let store = ["--data-directory", folder.file("data")]
