@@ -37,6 +37,8 @@ import TraceSending
             "EXPORTER_OTLP_ENDPOINT=http://c EXPORTER_OTLP_TRACES_ENDPOINT=http://t/x",
             "otlp http://t/x"
         ),
+        ("EXPORTER_OTLP_TRACES_ENDPOINT=http://t:4318", "otlp http://t:4318/"),
+        ("EXPORTER_OTLP_TRACES_ENDPOINT=http://t?a=b/c", "otlp http://t/?a=b/c"),
         ("EXPORTER_ZIPKIN_ENDPOINT=http://z/api/v2/spans", "zipkin http://z/api/v2/spans"),
         (
             "EXPORTER_ZIPKIN_ENDPOINT=http://z EXPORTER_OTLP_ENDPOINT=http://c",

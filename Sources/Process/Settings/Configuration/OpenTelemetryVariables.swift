@@ -43,10 +43,14 @@ struct OpenTelemetryVariables {
         let given = format == .otlp ? otlp : zipkin
         guard let origin = given ?? exporter, format == .zipkin || speaksHTTP() else { return }
         var url = given?.value ?? "http://localhost:\(format == .otlp ? 4318 : 9411)"
+        let base = url.prefix { $0 != "?" }
+        let hasPath = base.split(separator: "/", omittingEmptySubsequences: false).count > 3
         if origin.name == "OTEL_EXPORTER_OTLP_ENDPOINT" {
             // This one is for all signals, which have their paths below it.
-            let base = url.prefix { $0 != "?" }
             url = base.dropLast(base.hasSuffix("/") ? 1 : 0) + format.path + url[base.endIndex...]
+        } else if origin.name == "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", !hasPath {
+            // OpenTelemetry takes this one as it is, whereas the key would get the usual path.
+            url = "\(base)/\(url[base.endIndex...])"
         }
         set("tracing.endpoint", from: origin, to: url)
     }
