@@ -22,7 +22,9 @@ struct AlertTransport: Sendable {
         try? await requests.withClient(for: endpoint.text, address: endpoint.server?.address) {
             client in
             await receiver.run { batch, tenant in
-                try await client.send(request(batch, of: tenant, to: endpoint), read: Self.check)
+                try await client.send(request(batch, of: tenant, to: endpoint)) { response in
+                    try await Self.check(response, from: endpoint)
+                }
             }
         }
     }
@@ -64,10 +66,16 @@ struct AlertTransport: Sendable {
         ]
     }
 
-    @Sendable private static func check(_ response: HTTPClientResponse) async throws {
+    private static func check(
+        _ response: HTTPClientResponse,
+        from endpoint: AlertEndpoint
+    ) async throws {
         let status = response.status.code
-        // The alerts are taken, whatever becomes of the body.
-        guard !(200..<300).contains(status) else { return }
+        if (200..<300).contains(status) {
+            // A webhook may answer as it likes, but an Alertmanager sends no page.
+            guard !endpoint.isWebhook, await isWebPage(response) else { return }
+            throw AlertsRefused(status: status, detail: "a web page answers, not an Alertmanager")
+        }
         if let location = response.headers.first(name: "location"), (300..<400).contains(status) {
             // Parameters may repeat the URL of a webhook, which is secret.
             let target = location.prefix { $0 != "?" }
@@ -75,5 +83,14 @@ struct AlertTransport: Sendable {
         }
         let text = try? await response.body.collect(upTo: maximumTextSize)
         throw AlertsRefused(status: status, detail: text.map { String(buffer: $0) } ?? "")
+    }
+
+    /// The type does not tell alone, as some servers call every text HTML.
+    private static func isWebPage(_ response: HTTPClientResponse) async -> Bool {
+        let type = response.headers.first(name: "content-type") ?? ""
+        guard type.lowercased().hasPrefix("text/html") else { return false }
+        var parts = response.body.makeAsyncIterator()
+        guard let first = try? await parts.next() else { return false }
+        return first.readableBytesView.contains(UInt8(ascii: "<"))
     }
 }

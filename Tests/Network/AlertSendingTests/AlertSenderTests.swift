@@ -140,6 +140,20 @@ import Testing
         }
     }
 
+    @Test func `alerts wait while a web page answers in the place of an Alertmanager`() async throws
+    {
+        let server = try DocumentServer("<!doctype html><title>Sign in</title>")
+        var rule = try FiringRule()
+        try await withSender(try settings(alertmanagers: "http://127.0.0.1:\(server.port)")) {
+            sender in
+            sender.sink.send(try await rule.evaluate(at: Self.start), of: .example)
+            try await Self.wait { sender.failingSince != nil }
+            let before = server.answer("")
+            try await Self.wait { server.requests > before && sender.failingSince == nil }
+            #expect(server.lastBody.contains(#""alertname":"A""#))
+        }
+    }
+
     @Test func `alerts wait until a name is found`() async throws {
         let server = try DocumentServer("")
         let names = try NameServer(servers: [])

@@ -21,8 +21,9 @@ public final class DocumentServer: Sendable {
                 requests.add(1, ordering: .relaxed)
                 return answer
             }
+            let type = body.hasPrefix("<") ? "Content-Type: text/html\r\n" : ""
             let head =
-                "HTTP/1.1 \(status) Answer\r\nConnection: close\r\n"
+                "HTTP/1.1 \(status) Answer\r\nConnection: close\r\n\(type)"
                 + "Content-Length: \(body.utf8.count)\r\n\r\n"
             try? connection.write(Array((head + body).utf8))
         }
