@@ -17,20 +17,38 @@ package enum UTCTime {
             + "Z"
     }
 
-    /// Milliseconds since the Unix epoch, from seconds, a date, or a date with a time in UTC.
+    /// Milliseconds since the Unix epoch, from seconds, a date, or a date with a time.
+    ///
+    /// A time without a zone is in UTC. The result is nil for a day or an hour that does not exist.
     package static func milliseconds(_ text: String) -> Int64? {
         if let seconds = Double(text) {
             guard seconds.magnitude < 9e15 else { return nil }
             return Int64((seconds * 1000).rounded())
         }
-        let style = Date.ISO8601FormatStyle()
-        let dates = [
-            try? Date(text, strategy: style),
-            try? Date(text, strategy: Date.ISO8601FormatStyle(includingFractionalSeconds: true)),
-            try? Date(text, strategy: style.year().month().day()),
-        ]
-        return dates.lazy.compactMap(\.self).first.map {
-            Int64(($0.timeIntervalSince1970 * 1000).rounded())
+        let form =
+            /(\d{4})-(\d\d?)-(\d\d?)(?:[Tt ](\d\d?):(\d\d)(?::(\d\d)(\.\d+)?)?([Zz+\-].*)?)?/
+        guard text.allSatisfy(\.isASCII), let match = text.wholeMatch(of: form) else { return nil }
+        let (_, year, month, day, hour, minute, second, fraction, zone) = match.output
+        func padded(_ digits: Substring?) -> String {
+            String(("00" + String(digits ?? "")).suffix(2))
         }
+        let whole =
+            "\(year)-\(padded(month))-\(padded(day))T\(padded(hour)):\(padded(minute)):\(padded(second))Z"
+        // Foundation reads 30 February as a day in March, and so writes another text.
+        let style = Date.ISO8601FormatStyle()
+        guard let date = try? Date(whole, strategy: style), date.formatted(style) == whole,
+            let ahead = offset(ofZone: String(zone ?? "Z"))
+        else { return nil }
+        let part = Double("0" + String(fraction ?? "")) ?? 0
+        return Int64(((date.timeIntervalSince1970 - ahead + part) * 1000).rounded())
+    }
+
+    /// How far a zone such as `Z`, `+01:00` or `-0530` is ahead of UTC.
+    private static func offset(ofZone text: String) -> Double? {
+        if text.uppercased() == "Z" { return 0 }
+        guard let match = text.wholeMatch(of: /([+\-])([01]\d|2[0-3])(?::?([0-5]\d))?/),
+            let hours = Double(String(match.2)), let minutes = Double(String(match.3 ?? "0"))
+        else { return nil }
+        return (match.1 == "-" ? -60 : 60) * (hours * 60 + minutes)
     }
 }
