@@ -46,7 +46,10 @@ import Testing
             "\(translated.reason ?? "nothing is refused")"
         )
         #expect(translated.counts.warning == nil)
-        #expect(Self.texts(of: rows) == Self.texts(of: try expectedRows(item)))
+        let differences = Array(
+            Self.texts(of: rows).difference(from: Self.texts(of: try expectedRows(item)))
+        )
+        #expect(differences.isEmpty, "\(differences)")
         guard !item.features.contains("otlp-deltatocumulative"), !rows.isEmpty else { return }
         let entries = metadata.map {
             ["family": $0.name, "type": $0.kind.name, "unit": $0.unit, "help": $0.help]
@@ -72,6 +75,8 @@ import Testing
                 guard delta.time < row.time else { return nil }
                 sum.start = delta.start
                 sum.value += delta.value
+                // Its running sum repeats the exemplars of the first delta; Engram stores each one once.
+                sum.exemplars = delta.exemplars
                 sum.histogram = try delta.histogram.flatMap {
                     try sum.histogram?.adding($0).histogram
                 }

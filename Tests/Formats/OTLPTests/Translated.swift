@@ -121,13 +121,18 @@ enum Sent {
     /// A metric; all sums are monotonic.
     static func metric(
         _ kind: String,
-        _ name: String = "m",
+        _ name: String,
         unit: String = "",
         isDelta: Bool = false,
         _ points: [String]
     ) -> String {
         "{'name':'\(name)','unit':'\(unit)','\(kind)':{'aggregationTemporality':\(isDelta ? 1 : 2),"
             + "'isMonotonic':true,'dataPoints':[\(points.joined(separator: ","))]}}"
+    }
+
+    /// A metric with the name `m`.
+    static func metric(_ kind: String, isDelta: Bool = false, _ points: [String]) -> String {
+        metric(kind, "m", isDelta: isDelta, points)
     }
 
     /// A point; times are in seconds.

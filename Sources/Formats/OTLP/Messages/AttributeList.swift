@@ -27,18 +27,41 @@ struct AttributeList: ~Copyable {
     @inline(__always)
     mutating func add(_ message: Message, budget: inout WorkBudget) throws(Fault) {
         guard items.count < limit else { throw .refused(.tooManyAttributes(limit: limit)) }
-        let (key, value) = try AttributeValue.keyAndValue(of: message)
-        if case .string(let text) = value {
-            items.append(Attribute(key: key, value: text))
+        if let attribute = Self.shortString(in: message.rest) {
+            items.append(attribute)
         } else {
-            items.append(Attribute(key: key, value: try text(of: value, key: key, budget: &budget)))
+            try addInAnyForm(message, budget: &budget)
         }
     }
 
     /// The value of the first attribute with a key.
     func value(of key: StaticString) -> Bytes? { items.first { $0.key.equals(key) }?.value }
 
+    /// Reads the usual form, which takes half of the time otherwise: a key, then a string, all lengths in one byte.
+    @inline(__always)
+    private static func shortString(in message: Bytes) -> Attribute? {
+        guard let bytes = message.baseAddress, message.count >= 6, message.count < 0x80 else {
+            return nil
+        }
+        let keySize = Int(bytes[1])
+        let valueSize = message.count &- keySize &- 6
+        guard bytes[0] == 0x0a, valueSize >= 0 else { return nil }
+        let value = bytes + 2 + keySize
+        guard value[0] == 0x12, Int(value[1]) == valueSize &+ 2, value[2] == 0x0a,
+            Int(value[3]) == valueSize
+        else { return nil }
+        return Attribute(
+            key: Bytes(start: bytes + 2, count: keySize),
+            value: Bytes(start: value + 4, count: valueSize)
+        )
+    }
+
     @inline(never)
+    private mutating func addInAnyForm(_ message: Message, budget: inout WorkBudget) throws(Fault) {
+        let (key, value) = try AttributeValue.keyAndValue(of: message)
+        items.append(Attribute(key: key, value: try text(of: value, key: key, budget: &budget)))
+    }
+
     private mutating func text(
         of value: AttributeValue,
         key: Bytes,

@@ -21,6 +21,10 @@ struct Message {
     /// Bytes that are not read yet.
     var size: Int { reader.end - reader.position }
 
+    /// What is not read yet.
+    @inline(__always)
+    var rest: Bytes { Bytes(start: base + reader.position, count: size) }
+
     /// The number of the next field; nil at the end.
     @inline(__always)
     mutating func nextField() throws(Fault) -> UInt32? {
@@ -68,10 +72,7 @@ struct Message {
     mutating func milliseconds() throws(Fault) -> Int64 { Int64(try fixed64() / 1_000_000) }
 
     @inline(__always)
-    mutating func bytes() throws(Fault) -> Bytes {
-        let content = try message()
-        return Bytes(start: base + content.reader.position, count: content.size)
-    }
+    mutating func bytes() throws(Fault) -> Bytes { try message().rest }
 
     @inline(__always)
     mutating func message() throws(Fault) -> Message {

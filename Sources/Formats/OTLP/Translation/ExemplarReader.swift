@@ -49,7 +49,7 @@ struct ExemplarReader: ~Copyable {
         if identifier.contains(where: { $0 != 0 }) { text.appendHex(of: identifier) }
     }
 
-    /// The attributes keep their names. If they do not fit beside the identifiers, all of them are left out.
+    /// Takes the attributes under their own names, or none if they do not all fit beside the identifiers.
     private mutating func collectLabels(budget: inout WorkBudget) throws(Fault) {
         labels.removeAll()
         for attribute in attributes.items { labels.add(attribute.key, attribute.value) }
