@@ -202,10 +202,10 @@ public final class Distributor: Sendable {
         }
         // Labels that a reader has assembled may be far larger than the body, and so may the tables of short series.
         let tables = request.scratch.series.rows.count * DistributorSettings.bytesPerSeries
-        // The tables alone never make a request too large to be accepted while there is no other.
-        let more =
-            request.scratch.series.sideSize
-            + max(0, min(tables, inFlight.limit - body.count) - size)
+        let needed = max(tables, request.scratch.series.messageSize)
+        let labels = request.scratch.series.sideSize
+        // Tables and message never make a request too large to be accepted while there is no other.
+        let more = labels + max(0, min(needed, inFlight.limit - body.count - labels) - size)
         guard more > 0 else { return ReceivedRequest(request, reservation) }
         return ReceivedRequest(request, reservation, try reserve(more, of: tenant, limits))
     }

@@ -43,6 +43,9 @@ public struct PushOutcome: Sendable, Equatable {
     /// Whether all samples are stored, except those that the tenant's own relabelling rules drop.
     public var isComplete: Bool { refused.keys.allSatisfy(\.isIntended) }
 
+    /// Samples that were refused, except those that the tenant's own relabelling rules drop.
+    package var faultyCount: Int { refused.reduce(0) { $0 + ($1.key.isIntended ? 0 : $1.value) } }
+
     /// Whether all exemplars are stored, except those that the tenant's settings drop.
     public var hasAllExemplars: Bool { exemplarsRefused.keys.allSatisfy(\.isIntended) }
 }

@@ -57,8 +57,8 @@ import Testing
         ("/nothing", "/routes"), ("/api/v1", "/routes"),
         ("/prometheus/api/v1/query/more", "/routes"), ("/memberlist", "/ingester/ring"),
         ("/alertmanager/api/v2/alerts", "rules.alertmanagers"), ("/rulers", "/routes"),
-        ("/ingester/shutdown", "SIGTERM"), ("/api/v1/otlp/v1/metrics", "/api/v1/push"),
-        ("/api/v1/upload/block/a/start", "/api/v1/push"),
+        ("/ingester/shutdown", "SIGTERM"), ("/otlp/v1/traces", "Traces"),
+        ("/api/v1/upload/block/a/start", "engram import"),
     ])
     func `an unknown path is answered 404, and the text says where to look`(
         path: String,

@@ -23,7 +23,7 @@ public struct LimitDefinition: Sendable {
         case boolean(Property<Bool>)
         /// Two words, one of which stands for false and one for true.
         case choice(Property<Bool>, whenFalse: String, whenTrue: String)
-        /// Different words, each from a list.
+        /// Different words, each from a list; any words if the list is empty.
         case words(Property<[String]>, of: [String])
         case labelName(Property<String>)
         case labelNames(Property<[String]>)
@@ -60,6 +60,8 @@ public struct LimitDefinition: Sendable {
     public let isNoneBelowZero: Bool
     /// Whether each ingester applies the whole limit to what it has in memory.
     public let isForEachIngester: Bool
+    /// Whether a value of words has at most one.
+    package let takesOneWord: Bool
     /// The `reason` labels of what is refused because of the limit.
     public let refusals: [String]
     /// The default of Cortex, if it is another one than here.
@@ -77,6 +79,7 @@ public struct LimitDefinition: Sendable {
         isUnlimitedAtZero: Bool = false,
         isNoneBelowZero: Bool = false,
         isForEachIngester: Bool = false,
+        takesOneWord: Bool = false,
         refusals: [String] = [],
         cortexDefault: String? = nil,
         cortexZero: CortexZero? = nil,
@@ -95,6 +98,7 @@ public struct LimitDefinition: Sendable {
         self.isUnlimitedAtZero = isUnlimitedAtZero
         self.isNoneBelowZero = isNoneBelowZero
         self.isForEachIngester = isForEachIngester
+        self.takesOneWord = takesOneWord
         self.refusals = refusals
         self.cortexDefault = cortexDefault
         self.cortexZero = cortexZero

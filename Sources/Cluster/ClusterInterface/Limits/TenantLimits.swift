@@ -101,6 +101,8 @@ public struct TenantLimits: Sendable, Equatable {
     public var maxRuleEvaluationResults = 0
     /// Whether rules may read the data of other tenants.
     public var allowsRuleFederation = false
+    /// How metrics of OpenTelemetry become series.
+    package var otlp = OTLPLimits()
 
     public init() {}
 }
@@ -108,7 +110,7 @@ public struct TenantLimits: Sendable, Equatable {
 extension TenantLimits {
     /// Every limit, in the order in which the configuration and the documents list them.
     public static let definitions: [LimitDefinition] =
-        sampleLimits + seriesLimits + queryLimits + haLimits + ruleLimits
+        sampleLimits + seriesLimits + queryLimits + haLimits + ruleLimits + otlpLimits
 }
 
 extension Duration {

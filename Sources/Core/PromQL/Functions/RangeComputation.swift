@@ -72,6 +72,15 @@ enum RangeComputation: Sendable {
         }
     }
 
+    /// Whether it is the growth of a counter, which for a series of deltas is their sum.
+    var addsUpDeltas: Bool {
+        switch self {
+        case .growth(let isCounter, _): isCounter
+        case .lastGrowth(let isRate): isRate
+        case .pairs, .sum, .samples, .window, .kernel: false
+        }
+    }
+
     /// Whether it supports such windows.
     func allows(_ edges: WindowEdges) -> Bool {
         switch (edges, self) {

@@ -62,6 +62,9 @@ extension DecodedSeries {
     /// Whether the protocol forbids a series to have floats and native histograms.
     public var forbidsMixedSeries: Bool { messages.forbidsMixedSeries }
 
+    /// Bytes of the decompressed body.
+    package var messageSize: Int { received.count }
+
     /// Bytes of labels that were not received in this form.
     public var sideSize: Int { columns.sideSize }
 

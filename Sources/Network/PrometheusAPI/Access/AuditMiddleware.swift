@@ -23,7 +23,7 @@ struct AuditMiddleware: RouterMiddleware {
             log(request, context, status: response.status)
             return response
         } catch {
-            log(request, context, status: route.failure(error).status)
+            log(request, context, status: route.failure(error, request).status)
             throw error
         }
     }

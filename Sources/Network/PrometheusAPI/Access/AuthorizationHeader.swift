@@ -10,7 +10,8 @@ enum AuthorizationHeader {
         guard parts.count == 2 else { return nil }
         let credentials = String(parts[1].drop { $0 == " " })
         switch parts[0].lowercased() {
-        case "bearer": return credentials
+        // Clients of InfluxDB say "Token".
+        case "bearer", "token": return credentials
         case "basic":
             guard let bytes = Data(base64Encoded: credentials),
                 let colon = bytes.firstIndex(of: UInt8(ascii: ":"))

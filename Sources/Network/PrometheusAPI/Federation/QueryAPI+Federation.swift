@@ -23,7 +23,7 @@ extension QueryAPI {
                     200:
                         "the text format, OpenMetrics or protobuf, as `Accept` asks; only protobuf has native histograms"
                 ],
-                failure: Response.text(failure:),
+                failure: { error, _ in .text(failure: error) },
                 handler: federate
             )
         ]

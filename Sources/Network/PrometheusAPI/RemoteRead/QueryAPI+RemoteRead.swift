@@ -22,7 +22,7 @@ extension QueryAPI {
                     200: "one message with samples, or a message with chunks for each series",
                     400: "the request cannot be read, or accepts neither form",
                 ],
-                failure: Response.text(failure:),
+                failure: { error, _ in .text(failure: error) },
                 handler: remoteRead
             )
         ]

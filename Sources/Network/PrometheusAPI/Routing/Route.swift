@@ -76,6 +76,8 @@ struct Route: Sendable {
     let scope: Scope?
     /// A scope that is enough too.
     var otherScope: Scope?
+    /// Whether it is a method of gRPC, whose answers all have the status 200 on the wire.
+    var isGRPC = false
     /// Whether the answer has only series that the caller may see.
     ///
     /// Other routes refuse callers that may see only a part.
@@ -86,7 +88,7 @@ struct Route: Sendable {
     /// The meaning of each status, without the errors that every route can have.
     let answers: KeyValuePairs<Int, String>
     /// Turns an error of the handler or the ``CallerMiddleware`` into an answer.
-    let failure: @Sendable (any Error) -> Response
+    let failure: @Sendable (any Error, Request) -> Response
     let handler: Handler
 
     /// - Parameter changesState: By default, a route that takes GET changes nothing, and any other does.
@@ -100,7 +102,9 @@ struct Route: Sendable {
         _ summary: String,
         parameters: [Parameter] = [],
         answers: KeyValuePairs<Int, String>,
-        failure: @escaping @Sendable (any Error) -> Response = { APIError($0).response() },
+        failure: @escaping @Sendable (any Error, Request) -> Response = { error, _ in
+            APIError(error).response()
+        },
         handler: @escaping Handler
     ) {
         self.methods = methods

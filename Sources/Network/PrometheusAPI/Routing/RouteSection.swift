@@ -43,6 +43,11 @@ extension HTTPServer.Parts {
         [
             RouteSection("Remote write", on: [.distributor], push?.routes),
             RouteSection(
+                "OTLP, text and Influx",
+                on: [.distributor],
+                push.map { $0.otlpRoutes + $0.textRoutes + $0.influxRoutes }
+            ),
+            RouteSection(
                 "Queries",
                 on: [.querier],
                 note:

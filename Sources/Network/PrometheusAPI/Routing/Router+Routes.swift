@@ -31,6 +31,7 @@ extension Router where Context == APIContext {
         if !corsOrigins.isEmpty { add(middleware: CrossOriginReads(origins: corsOrigins)) }
         for route in routes {
             let group = group()
+            if route.isGRPC { group.add(middleware: GRPCStatusMiddleware()) }
             if route.access.isForTenants {
                 group.add(middleware: RequestCounts(path: route.paths[0]))
                 if case .none(let used) = authentication, let ignoredTenants {
@@ -92,7 +93,7 @@ private struct RouteMiddleware: RouterMiddleware {
         do {
             return try await next(request, context)
         } catch {
-            var response = route.failure(error)
+            var response = route.failure(error, request)
             (error as? AccessRefusal)?.addHeaders(
                 to: &response,
                 hasSignIn: Self.requestedWith.map { request.headers.contains($0) } ?? false

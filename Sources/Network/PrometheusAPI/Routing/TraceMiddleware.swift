@@ -35,7 +35,7 @@ struct TraceMiddleware: RouterMiddleware {
                 if response.status.kind == .serverError { span.fail("\(response.status)") }
                 return response
             } catch {
-                span.set("http.response.status_code", route.failure(error).status.code)
+                span.set("http.response.status_code", route.failure(error, request).status.code)
                 throw error
             }
         }

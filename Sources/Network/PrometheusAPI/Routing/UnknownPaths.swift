@@ -35,12 +35,12 @@ struct UnknownPaths: RouterMiddleware {
             advice: "`/api/v1/push` of distributors takes samples."
         ),
         Absent(
-            paths: ["/api/v1/otlp", "/otlp"],
-            advice: "There is no OTLP. An OpenTelemetry Collector can send to `/api/v1/push`."
+            paths: ["/api/v1/otlp", "/otlp", "/v1"],
+            advice: "`/otlp/v1/metrics` of distributors takes OTLP. Traces and logs are not stored."
         ),
         Absent(
             paths: ["/api/v1/upload"],
-            advice: "Blocks cannot be imported; `/api/v1/push` also takes old samples."
+            advice: "`engram import` takes blocks."
         ),
         Absent(
             paths: ["/ingester/mode", "/ingester/shutdown", "/shutdown"],

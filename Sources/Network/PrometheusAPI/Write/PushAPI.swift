@@ -4,9 +4,9 @@ internal import HTTPTypes
 internal import Hummingbird
 internal import RemoteWrite
 
-/// Remote write over HTTP.
+/// Writes over HTTP: remote write here, and the other protocols in the files beside it.
 public struct PushAPI: Sendable {
-    private let endpoint: WriteEndpoint
+    let endpoint: WriteEndpoint
 
     public init(_ endpoint: WriteEndpoint) { self.endpoint = endpoint }
 
@@ -20,7 +20,7 @@ public struct PushAPI: Sendable {
                 scope: .write,
                 "Stores what Prometheus sends by remote write 1.0 or 2.0.",
                 answers: WriteResponse.answers,
-                failure: WriteResponse.response(to:),
+                failure: WriteResponse.response(to:of:),
                 handler: push
             )
         ]
@@ -32,7 +32,12 @@ public struct PushAPI: Sendable {
         let version = try WriteContent.version(request.headers)
         let reader = BodyReader(version, try WriteContent.compression(request.headers))
         do {
-            let outcome = try await endpoint.store(request, of: tenant, with: reader)
+            let outcome = try await endpoint.store(
+                request,
+                of: tenant,
+                with: reader,
+                mayExpand: false
+            )
             // A client of 2.0 compares the counts, and a difference has to come with an error. Nothing else counts
             // metadata, or the exemplars of 1.0.
             var response = WriteResponse.response(to: outcome, needsAllExemplars: version == .two)
@@ -43,7 +48,7 @@ public struct PushAPI: Sendable {
             return response
         } catch {
             // Without the counts, a client of 2.0 would conclude that the server knows only 1.0.
-            var response = WriteResponse.response(to: error)
+            var response = WriteResponse.response(to: error, of: request)
             Self.setCounts(of: PushOutcome(), on: &response)
             return response
         }

@@ -13,11 +13,11 @@ internal import Telemetry
 /// A process has one, so that all its routes share the limit on the bytes that are being received.
 public struct WriteEndpoint: Sendable {
     private let distributor: Distributor
-    private let limits: LimitsTable
+    let limits: LimitsTable
     /// Compressed bytes of all requests that are being received; beyond its limit, requests are answered 503.
     private let receiving: SharedAmount
     /// Milliseconds since the Unix epoch.
-    private let now: @Sendable () -> Int64
+    let now: @Sendable () -> Int64
 
     /// The `Retry-After` of these answers.
     private static let retryAfterSeconds = 5
@@ -36,10 +36,13 @@ public struct WriteEndpoint: Sendable {
     }
 
     /// Stores what a request contains; ``WriteResponse`` makes the response from the outcome or the error.
+    ///
+    /// - Parameter mayExpand: Whether a small body can be much work, as with gzip, or with labels that many series share.
     func store(
         _ request: Request,
         of tenant: TenantID,
-        with reader: some WriteRequestReader
+        with reader: some WriteRequestReader,
+        mayExpand: Bool = true
     ) async throws -> PushOutcome {
         let began = ContinuousClock.now
         defer { distributor.countRequest(lasting: .now - began) }
@@ -53,7 +56,8 @@ public struct WriteEndpoint: Sendable {
             span?.set("http.request.body.size", body.readableBytes)
             return body
         }
-        return try await distributor.inTurn(of: tenant, size: body.readableBytes) {
+        return try await distributor.inTurn(of: tenant, size: mayExpand ? .max : body.readableBytes)
+        {
             () async throws(PushError) in
             let write = try tracedSync(.step("decode and check")) { _ throws(PushError) in
                 try body.withUnsafeReadableBytes { bytes throws(PushError) in

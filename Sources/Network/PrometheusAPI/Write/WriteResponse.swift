@@ -1,9 +1,6 @@
-internal import AccessControl
 internal import Distribution
 internal import HTTPTypes
 internal import Hummingbird
-internal import MetricsModel
-internal import NIOHTTP1
 
 /// The statuses and texts with which writes are answered.
 enum WriteResponse {
@@ -30,42 +27,9 @@ enum WriteResponse {
         return .text(note + "\n", status: isFailure ? .badRequest : .ok)
     }
 
-    @Sendable static func response(to error: any Error) -> Response {
-        switch error {
-        case let error as PushError:
-            var response = Response.text(error.description + "\n", status: status(of: error))
-            if let seconds = error.retryAfterSeconds {
-                response.headers[.retryAfter] = String(seconds)
-            }
-            return response
-        case let error as WriteContent.Unsupported:
-            return .text(error.description + "\n", status: .unsupportedMediaType)
-        case let error as AccessRefusal:
-            return .text(error.description + "\n", status: error.status)
-        case let error as TenantError:
-            return .text(
-                error.description + "\n",
-                status: error == .empty ? .unauthorized : .badRequest
-            )
-        case let error as HTTPParserError where error != .invalidEOFState:
-            // The same request would fail again, so the client must not repeat it.
-            return .text(
-                "the body cannot be read: \(error.debugDescription)\n",
-                status: .badRequest
-            )
-        default:
-            // The connection broke or this process stops; a client that still gets the answer has to try again.
-            return .text("the request could not be read: \(error)\n", status: .serviceUnavailable)
-        }
-    }
-
-    private static func status(of error: PushError) -> HTTPResponse.Status {
-        switch error {
-        case .malformed, .tooManyHAClusters, .invalidHALabel: .badRequest
-        case .tooLarge: .contentTooLarge
-        case .rateLimited(let refusal): refusal.isBlocked ? .forbidden : .tooManyRequests
-        case .overloaded, .unavailable, .electionFailed: .serviceUnavailable
-        }
+    @Sendable static func response(to error: any Error, of request: Request) -> Response {
+        let failure = WriteFailure(error)
+        return failure.completing(.text(failure.text + "\n"))
     }
 
     private static let deduplicatedText =

@@ -190,6 +190,28 @@ extension ValueType where Value == [String] {
         }
     }
 
+    /// One of `allowed` in any letter case, or nothing.
+    package static func word(of allowed: [String]) -> Self {
+        Self("NAME", "one of " + allowed.joined(separator: ", ")) { text in
+            text.isEmpty ? [] : allowed.first { $0.lowercased() == text.lowercased() }.map { [$0] }
+        } format: {
+            $0.joined()
+        }
+    }
+
+    /// A comma-separated list of any names; spaces around them and empty ones do not count.
+    package static var names: Self {
+        Self("LIST", "a list of up to 1000 names, separated by commas", .list) { text in
+            let names = text.split(separator: ",").compactMap { part -> String? in
+                guard let last = part.lastIndex(where: { !$0.isWhitespace }) else { return nil }
+                return String(part[...last].drop(while: \.isWhitespace))
+            }
+            return names.count <= 1000 ? names : nil
+        } format: {
+            $0.joined(separator: ",")
+        }
+    }
+
     /// A comma-separated list of web origins in lower case, as browsers send them.
     package static var origins: Self {
         Self(

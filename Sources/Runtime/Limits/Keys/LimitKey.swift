@@ -28,6 +28,9 @@ package struct LimitKey: Sendable {
             case .boolean(let path): PropertyText(path, .boolean)
             case .choice(let path, let whenFalse, let whenTrue):
                 PropertyText(path, .choice(whenFalse: whenFalse, whenTrue: whenTrue))
+            case .words(let path, []): PropertyText(path, .names)
+            case .words(let path, let allowed) where definition.takesOneWord:
+                PropertyText(path, .word(of: allowed))
             case .words(let path, let allowed): PropertyText(path, .list(of: allowed))
             case .labelName(let path): PropertyText(path, .labelName)
             case .labelNames(let path): PropertyText(path, .labelNames)

@@ -40,7 +40,7 @@ struct UnusedLimit: Sendable {
         "use `promql_features`":
             """
         enabled_promql_experimental_functions enabled_promql_extended_range_selectors
-        enabled_promql_binop_fill_modifiers enable_delayed_name_removal enable_type_and_unit_labels
+        enabled_promql_binop_fill_modifiers enable_delayed_name_removal
         """,
         "tenants share queriers fairly; `max_concurrent_queries` and `tenant_weight` change their shares":
             "max_query_parallelism max_queriers_per_tenant max_queriers_per_user query_priority",
@@ -114,14 +114,6 @@ struct UnusedLimit: Sendable {
         max_cost_attribution_labels_per_user max_cost_attribution_cardinality_per_user
         max_cost_attribution_cardinality cost_attribution_cooldown separate_metrics_group_label
         active_series_custom_trackers_config
-        """,
-        "there is no OTLP":
-            """
-        promote_resource_attributes promote_otel_resource_attributes otel_metric_suffixes_enabled
-        otel_created_timestamp_zero_ingestion_enabled otel_keep_identifying_resource_attributes
-        otel_convert_histograms_to_nhcb otel_promote_scope_metadata otel_native_delta_ingestion
-        otel_translation_strategy otel_label_name_underscore_sanitization
-        otel_label_name_preserve_multiple_underscores
         """,
         "`rules.queryOffset`, `rules.externalURL` and `rules.alertmanagers` are for all tenants":
             """

@@ -13,6 +13,12 @@ import Testing
     private static let table = """
         write  POST   /api/v1/push
 
+        write  POST   /otlp/v1/metrics
+        write  POST   /opentelemetry.proto.collector.metrics.v1.MetricsService/Export
+        write  POST   /api/v1/import/prometheus
+        write  POST   /api/v2/write
+        -      GET    /ping
+
         read   GET    /prometheus/api/v1/query
         read   GET    /prometheus/api/v1/query_range
         read   GET    /prometheus/api/v1/query_exemplars

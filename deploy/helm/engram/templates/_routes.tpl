@@ -6,6 +6,15 @@ write:
   - /api/v1/discarded
   - /api/prom/push
   - /prometheus/api/v1/write
+  - /otlp
+  - /api/v1/otlp
+  - /v1/metrics
+  - /api/v1/import
+  - /api/v2/write
+  - /api/v3/write_lp
+  - /write
+  - /influx
+  - /ping
 query:
   {{- if eq (include "engram.authMode" .) "token" }}
   - /

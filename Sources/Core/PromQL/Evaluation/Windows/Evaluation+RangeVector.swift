@@ -12,6 +12,7 @@ extension Evaluation {
             return RangeInput(
                 source: source,
                 hasOneName: source.hasOneName(node.selector.matchers),
+                isStored: true,
                 windows: WindowGrid(
                     grid: grid,
                     shift: node.selector.shift,
@@ -26,6 +27,7 @@ extension Evaluation {
             return RangeInput(
                 source: ColumnSource(list, subqueryGrid(node, grid) ?? grid.first),
                 hasOneName: list.hasOneName,
+                isStored: false,
                 namesToDrop: dropsNames ? list.columns.map(\.dropsName) : [],
                 windows: WindowGrid(
                     grid: grid,

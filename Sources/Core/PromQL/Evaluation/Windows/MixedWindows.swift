@@ -287,7 +287,7 @@ extension Range<Int> {
 
 extension UnsafeBufferPointer<Int64> {
     /// The indexes of the times after the first bound, up to and including the second one.
-    fileprivate func indexes(in bounds: (after: Int64, through: Int64)) -> Range<Int> {
+    func indexes(in bounds: (after: Int64, through: Int64)) -> Range<Int> {
         let lower = firstIndex(after: bounds.after)
         return lower..<Swift.max(lower, firstIndex(after: bounds.through))
     }

@@ -5,6 +5,8 @@ struct RangeInput: Sendable {
     let source: any SeriesSource
     /// Whether all series have the same name.
     let hasOneName: Bool
+    /// Whether the samples are those of a selector, and not results of a subquery.
+    let isStored: Bool
     /// For each series whether its name is removed at the end of the query; empty if none is.
     var namesToDrop: [Bool] = []
     let windows: WindowGrid
@@ -22,6 +24,7 @@ final class RangeFunctionStream: ElementStream {
     /// Floats outside of these have no effect; nil if all may matter.
     private let windows: SampleWindows?
     private let mayHaveNonCounters: Bool
+    private let mayHaveDeltas: Bool
 
     /// - Parameter memory: Counts the bytes of the shared results.
     init(
@@ -35,6 +38,9 @@ final class RangeFunctionStream: ElementStream {
         self.namePolicy = namePolicy
         windows = input.windows.withGaps
         mayHaveNonCounters = function.mayNoteNonCounters(in: input)
+        mayHaveDeltas =
+            function.computation.addsUpDeltas && input.isStored
+            && input.source.hasLabels(in: DeltaWindow.label)
         shapes = GrowthShapes(
             function.computation,
             input.windows,
@@ -60,6 +66,7 @@ final class RangeFunctionStream: ElementStream {
     }
 
     func compute(_ index: Int, _ memory: EvaluationMemory) throws(EvaluationError) {
+        if mayHaveDeltas, isDeltas(index) { return try addUpDeltas(index, memory) }
         if let processed = try shapes?.compute(index, of: input.source, memory) {
             return try finish(index, processed, memory)
         }
@@ -86,6 +93,26 @@ final class RangeFunctionStream: ElementStream {
         let processed = try run(runner, memory, sharing: windows == nil ? shapes : nil)
         memory.countSteps(in: input.windows)
         try finish(index, processed, memory)
+    }
+
+    private func isDeltas(_ index: Int) -> Bool {
+        var isMarked = false
+        input.source.withKey(at: index) { isMarked = DeltaWindow.isMarked($0) }
+        return isMarked
+    }
+
+    private func addUpDeltas(_ index: Int, _ memory: EvaluationMemory) throws(EvaluationError) {
+        try memory.read(index, of: input.source, .all, in: nil)
+        memory.samples.removeMarkers()
+        let name = input.source.labels(at: index).name
+        try DeltaGrowth(
+            function: function,
+            windows: input.windows,
+            samples: memory.samples,
+            name: name
+        )
+        .run(memory)
+        memory.countSteps(in: input.windows)
     }
 
     /// Counts the samples in the windows of a series of floats, and adds annotations.

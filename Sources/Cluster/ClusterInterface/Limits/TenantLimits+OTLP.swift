@@ -1,0 +1,121 @@
+/// How the metrics of OpenTelemetry become series; the defaults are those of Prometheus.
+package struct OTLPLimits: Sendable, Equatable {
+    /// At most one name; without one, ``addsSuffixes`` chooses.
+    package var translationStrategy: [String] = []
+    package var addsSuffixes = true
+    package var promotedResourceAttributes: [String] = []
+    package var promotesAllResourceAttributes = false
+    package var ignoredResourceAttributes: [String] = []
+    package var keepsIdentifyingResourceAttributes = false
+    package var convertsHistogramsToNHCB = false
+    package var promotesScopeMetadata = false
+    package var sanitizesLeadingUnderscores = true
+    package var preservesMultipleUnderscores = true
+    package var addsTypeAndUnitLabels = false
+    package var addsZeroAtStart = false
+    package var leavesDeltasUnmarked = false
+}
+
+extension TenantLimits {
+    static let otlpLimits: [LimitDefinition] = [
+        LimitDefinition(
+            "otelTranslationStrategy",
+            .words(
+                \.otlp.translationStrategy,
+                of: [
+                    "UnderscoreEscapingWithSuffixes", "UnderscoreEscapingWithoutSuffixes",
+                    "NoUTF8EscapingWithSuffixes", "NoTranslation",
+                ]
+            ),
+            usedBy: [.distributor],
+            takesOneWord: true,
+            """
+            Whether names of OTLP get underscores for dots and other signs, and suffixes for unit and type. If it \
+            is empty, they get underscores, and `limits.otelMetricSuffixesEnabled` decides about suffixes.
+            """
+        ),
+        otlpSwitch(
+            "otelMetricSuffixesEnabled",
+            \.otlp.addsSuffixes,
+            """
+            Whether metrics of OTLP get suffixes such as `_seconds_total`, unless `limits.otelTranslationStrategy` \
+            is set. In Mimir it is off by default.
+            """
+        ),
+        LimitDefinition(
+            "otelPromoteResourceAttributes",
+            .words(\.otlp.promotedResourceAttributes, of: []),
+            usedBy: [.distributor],
+            externalName: "promote_resource_attributes",
+            otherNames: ["promote_otel_resource_attributes"],
+            "Resource attributes of OTLP that become labels of every series, such as `k8s.pod.name`."
+        ),
+        otlpSwitch(
+            "otelPromoteAllResourceAttributes",
+            \.otlp.promotesAllResourceAttributes,
+            "Whether all resource attributes of OTLP become labels of every series."
+        ),
+        LimitDefinition(
+            "otelIgnoreResourceAttributes",
+            .words(\.otlp.ignoredResourceAttributes, of: []),
+            usedBy: [.distributor],
+            "Resource attributes of OTLP that are never promoted."
+        ),
+        otlpSwitch(
+            "otelKeepIdentifyingResourceAttributes",
+            \.otlp.keepsIdentifyingResourceAttributes,
+            "Whether `target_info` keeps the attributes that `job` and `instance` are made of."
+        ),
+        otlpSwitch(
+            "otelPromoteScopeMetadata",
+            \.otlp.promotesScopeMetadata,
+            "Whether name, version and attributes of an OTLP scope become labels `otel_scope_…`."
+        ),
+        otlpSwitch(
+            "otelConvertHistogramsToNhcb",
+            \.otlp.convertsHistogramsToNHCB,
+            "Whether OTLP histograms with explicit bounds become native histograms with custom buckets."
+        ),
+        otlpSwitch(
+            "otelLabelNameUnderscoreSanitization",
+            \.otlp.sanitizesLeadingUnderscores,
+            "Whether the OTLP attribute `_a` becomes `key_a`."
+        ),
+        otlpSwitch(
+            "otelLabelNamePreserveMultipleUnderscores",
+            \.otlp.preservesMultipleUnderscores,
+            "Whether the OTLP attribute `a..b` becomes `a__b`, and not `a_b`."
+        ),
+        LimitDefinition(
+            "otelTypeAndUnitLabels",
+            .boolean(\.otlp.addsTypeAndUnitLabels),
+            usedBy: [.distributor],
+            externalName: "enable_type_and_unit_labels",
+            "Whether series of OTLP get the labels `__type__` and `__unit__`."
+        ),
+        otlpSwitch(
+            "otelCreatedTimestampZeroIngestionEnabled",
+            \.otlp.addsZeroAtStart,
+            """
+            Whether a cumulative counter or histogram of OTLP that began in the last 5 minutes gets a sample of 0 \
+            at its start, so that `increase` counts its first value.
+            """
+        ),
+        otlpSwitch(
+            "otelNativeDeltaIngestion",
+            \.otlp.leavesDeltasUnmarked,
+            """
+            Whether deltas of OTLP are stored without the label `__temporality__`, as in Prometheus and Mimir. \
+            Queries then need `sum_over_time` in place of `increase`.
+            """
+        ),
+    ]
+
+    private static func otlpSwitch(
+        _ name: String,
+        _ property: LimitDefinition.Property<Bool>,
+        _ documentation: String
+    ) -> LimitDefinition {
+        LimitDefinition(name, .boolean(property), usedBy: [.distributor], documentation)
+    }
+}

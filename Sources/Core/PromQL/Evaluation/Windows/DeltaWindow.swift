@@ -1,0 +1,59 @@
+internal import MetricsModel
+
+/// The samples in a window of a series of deltas, each of which is the growth from its start timestamp to its time.
+///
+/// `docs/decisions/deltas.md` says why they are added up here, and not when they are written.
+struct DeltaWindow {
+    /// Of the whole series, in milliseconds.
+    let timestamps: [Int64]
+    /// Of the whole series; 0 if unknown, and empty if all are.
+    let starts: [Int64]
+    /// The samples in the window; not empty.
+    let indexes: Range<Int>
+    /// Milliseconds, excluded.
+    let start: Int64
+    /// Milliseconds, included.
+    let end: Int64
+
+    /// The label that marks a series of deltas.
+    static let label = LabelNameSet(["__temporality__"])
+
+    /// Whether a canonical key has the label with the value `delta`.
+    static func isMarked(_ key: UnsafeBufferPointer<UInt8>) -> Bool {
+        var cursor = LabelCursor(key)
+        while let (name, value) = cursor.next() {
+            if label.contains(name) { return value.elementsEqual("delta".utf8) }
+        }
+        return false
+    }
+
+    var seconds: Double { HistogramWindow.seconds(from: start, to: end) }
+
+    /// The time that the sum of the samples is the growth of.
+    ///
+    /// That is the window, unless the samples reach both its edges. Then it is the time that they cover, so that a steady
+    /// rate stays steady if the window is no multiple of the interval.
+    var coveredSeconds: Double {
+        let (first, last) = (indexes.lowerBound, indexes.upperBound - 1)
+        guard let firstLength = seconds(of: first), let lastLength = seconds(of: last),
+            starts[first] <= start, firstLength <= seconds,
+            HistogramWindow.seconds(from: timestamps[last], to: end) < 1.1 * lastLength
+        else { return seconds }
+        return HistogramWindow.seconds(from: starts[first], to: timestamps[last])
+    }
+
+    /// The time that the last sample is the growth of; nil if neither its start nor an earlier sample tells it.
+    var lastSeconds: Double? {
+        let last = indexes.upperBound - 1
+        if let length = seconds(of: last) { return length }
+        guard indexes.count > 1 else { return nil }
+        return HistogramWindow.seconds(from: timestamps[last - 1], to: timestamps[last])
+    }
+
+    private func seconds(of index: Int) -> Double? {
+        guard !starts.isEmpty, starts[index] != 0, starts[index] < timestamps[index] else {
+            return nil
+        }
+        return HistogramWindow.seconds(from: starts[index], to: timestamps[index])
+    }
+}

@@ -1,0 +1,88 @@
+internal import Foundation
+internal import HTTPTypes
+internal import Hummingbird
+internal import NIOCore
+
+/// The answers of a unary gRPC call, whose result is in the trailers.
+enum GRPCResponse {
+    /// Bytes before each message.
+    static let prefixSize = 5
+
+    static func success(_ message: [UInt8]) -> Response {
+        var body = ByteBuffer(repeating: 0, count: 1)
+        body.writeInteger(UInt32(message.count))
+        body.writeBytes(message)
+        return response(body, trailers: fields(["grpc-status": "0"]))
+    }
+
+    /// Has the failure's HTTP status for metrics and traces, until ``GRPCStatusMiddleware`` replaces it.
+    ///
+    /// - Parameter details: A `google.rpc.Status`.
+    static func failure(_ failure: WriteFailure, details: [UInt8]) -> Response {
+        let trailers = fields([
+            "grpc-status": "\(failure.rpcCode)",
+            "grpc-message": percentEncoded(failure.text),
+            "grpc-status-details-bin": Data(details).base64EncodedString().filter { $0 != "=" },
+        ])
+        return failure.completing(response(nil, trailers: trailers))
+    }
+
+    private static func response(_ body: ByteBuffer?, trailers: HTTPFields) -> Response {
+        Response(
+            status: .ok,
+            headers: fields([
+                "content-type": "application/grpc",
+                "grpc-accept-encoding": "identity,gzip,deflate,zstd",
+            ]),
+            body: ResponseBody { writer in
+                if let body { try await writer.write(body) }
+                try await writer.finish(trailers)
+            }
+        )
+    }
+
+    private static func fields(_ values: KeyValuePairs<String, String>) -> HTTPFields {
+        HTTPFields(
+            values.compactMap { name, value in
+                HTTPField.Name(name).map { HTTPField(name: $0, value: value) }
+            }
+        )
+    }
+
+    private static func percentEncoded(_ text: String) -> String {
+        text.utf8.reduce(into: "") { result, byte in
+            if (0x20...0x7e).contains(byte), byte != UInt8(ascii: "%") {
+                result.unicodeScalars.append(Unicode.Scalar(byte))
+            } else {
+                result += (byte < 0x10 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
+            }
+        }
+    }
+}
+
+/// Gives every answer of a gRPC method the HTTP status 200, as gRPC wants.
+struct GRPCStatusMiddleware: RouterMiddleware {
+    func handle(
+        _ request: Request,
+        context: APIContext,
+        next: (Request, APIContext) async throws -> Response
+    ) async throws -> Response {
+        var response = try await next(request, context)
+        response.status = .ok
+        return response
+    }
+}
+
+extension WriteFailure {
+    /// The `google.rpc.Code` after which a client of OTLP tries again exactly if it would after the HTTP status.
+    var rpcCode: Int {
+        switch status {
+        case .forbidden: 7  // PERMISSION_DENIED
+        case .contentTooLarge: 8  // RESOURCE_EXHAUSTED; final, because it comes without a time to try again
+        case .unsupportedMediaType: 12  // UNIMPLEMENTED
+        case .tooManyRequests, .serviceUnavailable: 14  // UNAVAILABLE
+        case .unauthorized: 16  // UNAUTHENTICATED
+        default: 3  // INVALID_ARGUMENT
+        }
+    }
+}

@@ -1,0 +1,110 @@
+internal import AccessControl
+internal import Distribution
+internal import HTTPTypes
+internal import Hummingbird
+internal import JSONCoding
+internal import RemoteWrite
+internal import TextFormats
+
+/// The line protocol of InfluxDB, with the answers that its clients expect.
+extension PushAPI {
+    var influxRoutes: [Route] {
+        [
+            Route(
+                [.post],
+                // The paths of InfluxDB 2, 1 and 3, of VictoriaMetrics, and of Mimir.
+                [
+                    "/api/v2/write", "/write", "/api/v3/write_lp", "/influx/write",
+                    "/influx/api/v2/write", "/api/v1/push/influx/write",
+                ],
+                for: .tenant,
+                scope: .write,
+                "Stores samples in the line protocol of InfluxDB.",
+                parameters: [
+                    Route.Parameter(
+                        "precision",
+                        "the unit of timestamps; by default their size tells it"
+                    ),
+                    Self.extraLabel,
+                ],
+                answers: [
+                    204: "all numbers are stored; `X-Engram-Warning` counts string fields",
+                    400: "the message says what was refused and why; the rest is stored",
+                    403: "the tenant may not write",
+                    413: "the request is too large",
+                    415: "the encoding is not supported",
+                    429: "the tenant sends too fast; `Retry-After` says when to try again",
+                    503: "nothing may be stored; try again after `Retry-After`",
+                ],
+                failure: { error, _ in Self.influxResponse(to: WriteFailure(error)) },
+                handler: pushInflux
+            ),
+            Route(
+                [.get],
+                ["/ping", "/influx/ping"],
+                for: .anyone,
+                "Tells a client of InfluxDB that the server is there.",
+                answers: [204: "always"]
+            ) { _, _ in
+                var response = Response(status: .noContent)
+                if let name = Self.influxVersion { response.headers[name] = "1.8.0" }
+                return response
+            },
+        ]
+    }
+
+    private static let warning = HTTPField.Name("X-Engram-Warning")
+    /// Some clients fail without it. Version 1.8 is the one that has the paths of both 1 and 2.
+    private static let influxVersion = HTTPField.Name("X-Influxdb-Version")
+
+    @Sendable private func pushInflux(
+        _ request: Request,
+        _ context: APIContext
+    ) async throws -> Response {
+        let parameters = FormParameters(urlOf: request, context)
+        let format = InfluxFormat(
+            precision: try Self.precision(parameters.first("precision")),
+            now: endpoint.now(),
+            extraLabels: try Self.extraLabels(in: parameters)
+        )
+        let compression = try WriteContent.compression(named: request.headers[.contentEncoding])
+        let reader = BodyReader(format, compression)
+        let outcome = try await endpoint.store(request, of: try context.tenant, with: reader)
+        // After these two words Telegraf does not send the batch again. For success it takes only 204.
+        var response =
+            outcome.message.map {
+                Self.influxResponse(to: WriteFailure(.badRequest, "partial write: " + $0))
+            } ?? Response(status: .noContent)
+        if let name = Self.warning { response.headers[name] = format.skippedStrings?.note }
+        return response
+    }
+
+    private static func precision(_ text: String?) throws(WriteFailure) -> InfluxPrecision? {
+        guard let text else { return nil }
+        guard let precision = InfluxPrecision(parameter: text) else {
+            throw WriteFailure(
+                .badRequest,
+                "precision \"\(text.prefix(100))\" is not one of ns, us, ms, s, m, h and auto"
+            )
+        }
+        return precision
+    }
+
+    /// Clients of InfluxDB 1 and 3 read `error`, and those of 2 `message`.
+    private static func influxResponse(to failure: WriteFailure) -> Response {
+        let code =
+            switch failure.status {
+            case .unauthorized: "unauthorized"
+            case .forbidden: "forbidden"
+            case .contentTooLarge: "request too large"
+            case .unsupportedMediaType: "unsupported media type"
+            case .tooManyRequests: "too many requests"
+            case .serviceUnavailable: "unavailable"
+            default: "invalid"
+            }
+        let text = JSON.string(failure.text)
+        return failure.completing(
+            .json(JSONBuffer(["code": .string(code), "message": text, "error": text]))
+        )
+    }
+}

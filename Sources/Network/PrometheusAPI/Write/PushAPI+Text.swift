@@ -1,0 +1,78 @@
+internal import AccessControl
+internal import Distribution
+internal import HTTPTypes
+internal import Hummingbird
+internal import MetricsModel
+internal import RemoteWrite
+internal import TextFormats
+
+/// Prometheus' text format and OpenMetrics.
+extension PushAPI {
+    var textRoutes: [Route] {
+        [
+            Route(
+                [.post, .put],
+                QueryAPI.paths("import/prometheus").reversed(),
+                for: .tenant,
+                scope: .write,
+                "Stores samples in the text format of Prometheus or in OpenMetrics.",
+                parameters: [Self.extraLabel],
+                answers: WriteResponse.answers,
+                failure: WriteResponse.response(to:of:),
+                handler: pushText
+            )
+        ]
+    }
+
+    static let extraLabel = Route.Parameter(
+        "extra_label",
+        "`NAME=VALUE`, a label for every series; may be repeated"
+    )
+
+    static func extraLabels(in parameters: FormParameters) throws(WriteFailure) -> Labels {
+        let texts = parameters.all(extraLabel.name)
+        guard texts.count <= maximumExtraLabels else {
+            throw WriteFailure(.badRequest, "more than \(maximumExtraLabels) of extra_label")
+        }
+        var labels = Labels.empty
+        for text in texts {
+            guard let sign = text.utf8.firstIndex(of: UInt8(ascii: "=")), sign > text.startIndex
+            else {
+                throw WriteFailure(
+                    .badRequest,
+                    "extra_label \"\(text.prefix(100))\" is not of the form NAME=VALUE"
+                )
+            }
+            labels = labels.setting(
+                String(decoding: text.utf8[..<sign], as: UTF8.self),
+                to: String(decoding: text.utf8[sign...].dropFirst(), as: UTF8.self)
+            )
+        }
+        return labels
+    }
+
+    private static let maximumExtraLabels = 100
+
+    @Sendable private func pushText(
+        _ request: Request,
+        _ context: APIContext
+    ) async throws -> Response {
+        let type = ParameterizedValue(request.headers[.contentType] ?? "").value
+        guard !type.hasPrefix("multipart/") else {
+            throw WriteFailure(
+                .unsupportedMediaType,
+                "the body is a form; send the text itself, as `curl --data-binary` does"
+            )
+        }
+        let format = MetricsTextFormat(
+            dialect: type == "application/openmetrics-text" ? .openMetrics : nil,
+            now: endpoint.now(),
+            extraLabels: try Self.extraLabels(in: FormParameters(urlOf: request, context))
+        )
+        let compression = try WriteContent.compression(named: request.headers[.contentEncoding])
+        let reader = BodyReader(format, compression)
+        return WriteResponse.response(
+            to: try await endpoint.store(request, of: try context.tenant, with: reader)
+        )
+    }
+}

@@ -1,0 +1,54 @@
+internal import AccessControl
+internal import Distribution
+internal import HTTPTypes
+internal import Hummingbird
+internal import MetricsModel
+internal import NIOHTTP1
+
+/// Why a write has failed, whatever its protocol.
+struct WriteFailure: Error {
+    let status: HTTPResponse.Status
+    let text: String
+    /// When to try again, if the error tells it.
+    private(set) var retryAfterSeconds: Int?
+
+    init(_ status: HTTPResponse.Status, _ text: String) {
+        self.status = status
+        self.text = text
+    }
+
+    init(_ error: any Error) {
+        switch error {
+        case let error as WriteFailure: self = error
+        case let error as PushError:
+            self.init(Self.status(of: error), error.description)
+            retryAfterSeconds = error.retryAfterSeconds
+        case let error as AccessRefusal: self.init(error.status, error.description)
+        case let error as TenantError:
+            self.init(error == .empty ? .unauthorized : .badRequest, error.description)
+        case let error as HTTPParserError where error != .invalidEOFState:
+            // The same request would fail again, so the client must not repeat it.
+            self.init(.badRequest, "the body cannot be read: \(error.debugDescription)")
+        default:
+            // The connection broke or this process stops; a client that still gets the answer has to try again.
+            self.init(.serviceUnavailable, "the request could not be read: \(error)")
+        }
+    }
+
+    /// Gives a response in the form of a protocol the status, and the time to try again.
+    func completing(_ response: Response) -> Response {
+        var response = response
+        response.status = status
+        if let retryAfterSeconds { response.headers[.retryAfter] = String(retryAfterSeconds) }
+        return response
+    }
+
+    private static func status(of error: PushError) -> HTTPResponse.Status {
+        switch error {
+        case .malformed, .tooManyHAClusters, .invalidHALabel: .badRequest
+        case .tooLarge: .contentTooLarge
+        case .rateLimited(let refusal): refusal.isBlocked ? .forbidden : .tooManyRequests
+        case .overloaded, .unavailable, .electionFailed: .serviceUnavailable
+        }
+    }
+}
