@@ -268,7 +268,7 @@ let network = layer("Network") {
         [
             "AccessControl", "CZlib", "CZstd", "ChunkCoding", "ClusterInterface", "Compaction",
             "Distribution", "HashRing", "Ingestion", "JSONCoding", "Limits", "MetricsModel",
-            "PromQL", "Querying", "RemoteWrite", "Ruling", "Scheduling", "Telemetry",
+            "OTLP", "PromQL", "Querying", "RemoteWrite", "Ruling", "Scheduling", "Telemetry",
             "TextFormats",
             "WebInterface", httpTypes, hummingbird, hummingbirdCore, hummingbirdHTTP2, lifecycle,
             logging, metrics, nioCore, nioHTTP1, nioHTTP2, nioTLS,
@@ -310,7 +310,7 @@ let network = layer("Network") {
         [
             "AccessControl", "CZlib", "CZstd", "ChunkCoding", "ClusterInterface",
             "ClusterTransport", "Compaction", "Distribution", "EmbeddedStorage", "HashRing",
-            "Ingestion", "Limits", "MetricsModel", "PromQL", "PrometheusAPI", "QueryClient",
+            "Ingestion", "Limits", "MetricsModel", "OTLP", "PromQL", "PrometheusAPI", "QueryClient",
             "Querying", "RemoteWrite", "RuleScripts", "Ruling", "StorageSchema", httpTypes,
             hummingbird, hummingbirdCore, hummingbirdTesting, lifecycle, logging, nioCore,
             nioEmbedded, nioPosix, yams,
