@@ -38,8 +38,7 @@ LINTERS := .build-tools/linters
 .PHONY: help dependencies test-dependencies web-tools build run demo build-tests test test-web docs cluster cluster-stop \
 	build-shared install package test-package test-kubernetes \
 	nightly example fuzz simulate chaos outage sanitize lint lint-swift lint-web lint-others format bench bench-web bench-costs \
-	bench-import: ## CPU time and memory of engram import, for each kind of source
-bench-secure bench-neighbour bench-flood bench-ingest bench-queries bench-series bench-months bench-rules \
+	bench-secure bench-neighbour bench-flood bench-ingest bench-queries bench-series bench-months bench-rules \
 	bench-tracing bench-import
 
 help:
