@@ -21,7 +21,7 @@ DEBUG := --disable-index-store -j $(JOBS) -debug-info-format $(DEBUG_INFO) -Xswi
 # Not the tests that start servers, nor those with hours of virtual time.
 SANITIZED := MetricsModel ChunkCoding BlockFormat HeadStorage WriteAheadLog LocalFiles HashRing PromQL RemoteWrite \
 	Ingestion Distribution Querying Compaction Storage ClusterTransport PrometheusAPI Scheduling Limits Telemetry \
-	Engram Fuzz
+	OTLP Engram Fuzz
 EXECUTABLES := engram engram-distributor engram-ingester engram-querier
 # The same executables around one library, as packages and the image have them.
 SHARED := .build/shared
@@ -39,7 +39,7 @@ LINTERS := .build-tools/linters
 	build-shared install package test-package test-kubernetes \
 	nightly example fuzz simulate chaos outage sanitize lint lint-swift lint-web lint-others format bench bench-web bench-costs \
 	bench-secure bench-neighbour bench-flood bench-ingest bench-queries bench-series bench-months bench-rules \
-	bench-tracing bench-import
+	bench-tracing bench-import bench-otlp test-clients
 
 help:
 	@grep -E '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -88,7 +88,10 @@ test-package: package ## install, use, upgrade and purge the package in a clean 
 test-kubernetes: build-shared ## play the life cycle of the chart on the cluster of kubectl; STEPS='…' plays some steps
 	ENGRAM_OUT=$(CURDIR)/$(SHARED) Tests/System/KubernetesTests/run.py $(STEPS)
 
-build-tests: test-dependencies
+test-clients: test-dependencies
+	@scripts/install-python-packages .build-tools/clients Tests/System/IntegrationTests/Clients/Python/requirements.txt
+
+build-tests: test-clients
 	swift build --build-tests $(DEBUG)
 
 test: build-tests ## build and run all tests; FILTER='PromQLTests' runs some
@@ -184,10 +187,11 @@ bench-flood: ## small writes beside another tenant's flood of new series
 bench-series: ## tenants with few and with millions of series
 bench-queries: ## 30 queries beside VictoriaMetrics and Prometheus; VICTORIA_METRICS=… and PROMETHEUS=… name their programs
 bench-ingest: ## writes beside the same servers
+bench-otlp: ## OTLP beside remote write, and beside VictoriaMetrics
 bench-months: ## range queries over a month of 20,000 series
 bench-rules: ## 10,000 recording rules beside the writes that they read
 bench-secure bench-neighbour bench-flood bench-series bench-months bench-ingest bench-queries bench-rules \
-    bench-tracing bench-import: dependencies
+    bench-tracing bench-import bench-otlp: dependencies
 	swift build $(RELEASE) --product engram
 	Benchmarks/Serving/run $(@:bench-%=%)
 

@@ -9,16 +9,13 @@ BASELINE=…/engram adds another build of Engram.
 
 import argparse
 import collections
-import json
 import pathlib
 import statistics
 import tempfile
 import time
-import urllib.parse
-import urllib.request
 
 from peers import Peer, builds, others
-from workload.file import PROBE_METRIC, Workload, generate
+from workload.file import Workload, generate
 
 INTERVAL_SECONDS = 15
 
@@ -45,15 +42,11 @@ def main() -> None:
 
 def crash(peer: Peer, workload: Workload) -> dict[str, float]:
     """Kills the server, starts it again, and counts the samples of one metric."""
-    end = workload.end + INTERVAL_SECONDS
-    text = f"sum(count_over_time({PROBE_METRIC}[{end - workload.start + 60}s]))"
-    url = f"{peer.queries}/api/v1/query?" + urllib.parse.urlencode({"query": text, "time": end, "nocache": 1})
     peer.process.kill()
     peer.process.wait()
     started = time.monotonic()
     peer.start()
-    with urllib.request.urlopen(url) as response:
-        found = sum(float(one["value"][1]) for one in json.load(response)["data"]["result"])
+    found = peer.probe_samples(workload, INTERVAL_SECONDS)
     return {
         "from kill -9 to the first answer, s": time.monotonic() - started,
         "accepted samples lost, %": 100 * (1 - found / workload.probe_samples),

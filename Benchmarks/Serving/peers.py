@@ -1,5 +1,6 @@
 """Engram and other servers for a comparison."""
 
+import json
 import os
 import pathlib
 import socket
@@ -7,13 +8,14 @@ import subprocess
 import sys
 import tempfile
 import time
+import urllib.parse
 import urllib.request
 
 import numpy as np
 
 import usage
 from server import PROGRAM
-from workload.file import Workload
+from workload.file import PROBE_METRIC, Workload
 from workload.sending import Sender
 
 
@@ -53,11 +55,11 @@ class Peer:
                 time.sleep(0.01)
         sys.exit(f"{self.name} has ended with status {self.process.returncode}")
 
-    def ingest(self, workload: Workload) -> dict[str, float]:
-        """Sends a workload, and prints and returns what it cost."""
+    def ingest(self, workload: Workload, path: str | None = None) -> dict[str, float]:
+        """Sends a workload, by default to the path of remote write, and prints and returns what it cost."""
         print(f"\n{self.name}:", flush=True)
         pid = self.process.pid
-        sender = Sender(workload, self.writes)
+        sender = Sender(workload, self.url + path if path else self.writes)
         before = time.perf_counter(), usage.cpu_seconds(pid), time.process_time(), usage.machine_cpu_seconds()
         latencies = sender.send()
         after = time.perf_counter(), usage.cpu_seconds(pid), time.process_time(), usage.machine_cpu_seconds()
@@ -75,6 +77,14 @@ class Peer:
         rest = max(0, machine - server - client)
         print(f"  the client used {client / elapsed:.0%} of a core, other programs {rest / elapsed:.0%}", flush=True)
         return figures
+
+    def probe_samples(self, workload: Workload, interval_seconds: int) -> float:
+        """The samples of one metric of a workload that a query finds."""
+        end = workload.end + interval_seconds
+        text = f"sum(count_over_time({PROBE_METRIC}[{end - workload.start + 60}s]))"
+        url = f"{self.queries}/api/v1/query?" + urllib.parse.urlencode({"query": text, "time": end, "nocache": 1})
+        with urllib.request.urlopen(url) as response:
+            return sum(float(one["value"][1]) for one in json.load(response)["data"]["result"])
 
     def wait_until_idle(self) -> None:
         """Returns when the server has merged what it received: after ten seconds in which it hardly computed."""
@@ -101,8 +111,8 @@ def builds(name: str, *arguments: str) -> list[Peer]:
     return peers
 
 
-def others() -> list[Peer]:
-    """The servers whose programs the environment names.
+def others(*names: str) -> list[Peer]:
+    """The servers whose programs the environment names; with `names`, only those among them.
 
     The PATH is not searched: the servers of a distribution are years behind, and would flatter the comparison.
     """
@@ -114,6 +124,8 @@ def others() -> list[Peer]:
     }  # fmt: skip
     peers = []
     for name, options in known.items():
+        if names and name not in names:
+            continue
         variable = name.upper().replace("-", "_")
         if program := os.environ.get(variable):
             peers.append(Peer(name, [program, *options]))

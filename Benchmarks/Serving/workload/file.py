@@ -47,6 +47,8 @@ class Workload(NamedTuple):
     seconds_per_request: int
     # The number of samples of PROBE_METRIC.
     probe_samples: int
+    # The lines of HTTP that say what the bodies are.
+    headers: str = "Content-Encoding: snappy\r\nX-Prometheus-Remote-Write-Version: 0.1.0\r\n"
 
     def requests(self) -> Iterator[Request]:
         """All requests in the order of sending. Their bodies are mapped into memory, not copied."""

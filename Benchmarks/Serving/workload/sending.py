@@ -12,10 +12,7 @@ from workload.file import Workload
 CONNECTIONS = 4
 # How far one connection may get ahead of another in the time of the samples. Servers refuse samples that are too old.
 MAX_LEAD_SECONDS = 600
-HEADERS = (
-    "Content-Type: application/x-protobuf\r\nContent-Encoding: snappy\r\n"
-    "X-Prometheus-Remote-Write-Version: 0.1.0\r\nUser-Agent: bench\r\nX-Scope-OrgID: tenant-1\r\n"
-)
+HEADERS = "Content-Type: application/x-protobuf\r\nUser-Agent: bench\r\nX-Scope-OrgID: tenant-1\r\n"
 
 
 class Sender:
@@ -23,6 +20,7 @@ class Sender:
 
     def __init__(self, workload: Workload, url: str) -> None:
         self.url = url
+        self.headers = HEADERS + workload.headers
         self.requests = list(workload.requests())
         self.samples = sum(request.samples for request in self.requests)
         self.seconds_per_request = workload.seconds_per_request
@@ -47,7 +45,7 @@ class Sender:
                     while self.progress[number] - min(self.progress) > MAX_LEAD_SECONDS:
                         time.sleep(0.001)
                     started = time.perf_counter()
-                    connection.request("POST", path, HEADERS, request.body)
+                    connection.request("POST", path, self.headers, request.body)
                     latencies.append(time.perf_counter() - started)
         finally:
             # The others must not wait for a connection that has ended or failed.
