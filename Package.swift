@@ -510,7 +510,8 @@ let system = layer("System") {
         [
             "AlertSending", "ClusterInterface", "MetricsModel", "RemoteWrite", "RuleScripts",
             "Ruling", "engram-main", "engram-distributor", "engram-ingester", "engram-querier",
-        ]
+        ],
+        exclude: ["Clients/Python"]
     )
     tests("QueryFuzzingTests", ["MetricsModel", "PromQL", "QueryFuzzing"])
     tests("TestRunnerTests", [])
