@@ -281,6 +281,10 @@ let network = layer("Network") {
             nioSSL,
         ]
     )
+    fast(
+        "RemoteReading",
+        ["JSONCoding", "MetricsModel", "PromQL", "PrometheusBlocks", "RemoteWrite", "YAMLCoding"]
+    )
     plain(
         "AlertSending",
         [
@@ -326,6 +330,10 @@ let network = layer("Network") {
     tests(
         "QueryClientTests",
         ["Machine", "MetricsModel", "QueryClient", httpClient, nioCore, nioHTTP1, nioPosix]
+    )
+    tests(
+        "RemoteReadingTests",
+        ["ChunkCoding", "JSONCoding", "MetricsModel", "PromQL", "RemoteReading", "RemoteWrite"]
     )
     tests("TraceSendingTests", ["Telemetry", "TraceSending", lifecycle, logging])
 }
@@ -419,8 +427,12 @@ let tools = layer("Tools") {
         "Importing",
         [
             "BlockFormat", "BlockInspection", "ChunkCoding", "ClusterInterface", "Compaction",
-            "MetricsModel", "PrometheusBlocks", "RemoteWrite", "TextFormats",
+            "MetricsModel", "PrometheusBlocks", "RemoteReading", "RemoteWrite", "TextFormats",
         ]
+    )
+    fast(
+        "Exporting",
+        ["ChunkCoding", "MetricsModel", "PrometheusBlocks", "RemoteReading", "TextFormats"]
     )
     plain("CapacityPlanning", ["HashRing"])
     plain(
@@ -435,8 +447,8 @@ let tools = layer("Tools") {
         [
             "AccessControl", "Assembly", "BlockInspection", "CHashing", "CapacityPlanning",
             "ClusterInterface", "Compaction", "ConfigurationText", "Credentials", "Diagnosis",
-            "Distribution", "EmbeddedStorage", "HashRing", "Importing", "Limits", "Machine",
-            "MetricsModel", "PostgresStorage",
+            "Distribution", "EmbeddedStorage", "Exporting", "HashRing", "Importing", "Limits",
+            "Machine", "MetricsModel", "PostgresStorage", "RemoteReading", "TextFormats",
             "PromQL", "QueryClient", "QueryScripts", "Querying", "RemoteWrite", "RuleScripts",
             "Ruling", "Services", "Settings", "StorageSchema", argumentParser, logging,
         ]
@@ -457,6 +469,7 @@ let tools = layer("Tools") {
             "MetricsModel", "StorageSchema", "TextFormats",
         ]
     )
+    tests("ExportingTests", ["Exporting", "MetricsModel", "RemoteReading", "TextFormats"])
     tests("CapacityPlanningTests", ["CapacityPlanning"])
     tests(
         "DiagnosisTests",

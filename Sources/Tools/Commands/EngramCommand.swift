@@ -8,7 +8,7 @@ public struct EngramCommand: AsyncParsableCommand {
         commandName: "engram",
         subcommands: [
             ServeCommand.self, DemoCommand.self, QueryCommand.self, StatusCommand.self,
-            CompareCommand.self, ImportCommand.self,
+            CompareCommand.self, ImportCommand.self, ExportCommand.self,
             BlocksCommand.self,
             TenantsCommand.self,
             TokensCommand.self, DoctorCommand.self, RingCommand.self, LossesCommand.self,

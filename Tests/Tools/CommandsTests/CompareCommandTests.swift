@@ -25,6 +25,25 @@ import Testing
         #expect([renamed.first.tenant, renamed.second.tenant] == ["a", "b"])
     }
 
+    @Test func `the steps of a range are multiples of the step`() throws {
+        let arguments = ["--with=http://b", "--start=100", "--end=1000", "--step=1m"]
+        #expect(
+            try command(arguments).comparison.time == .range(start: "120", end: "960", step: "1m")
+        )
+    }
+
+    @Test func `a selector with a range is asked at each step`() throws {
+        let time = Query.Time.range(start: "7200", end: "14500", step: "1h")
+        let windows = try ComparedQuery("up[1h] offset 1m").windows(at: time)
+        #expect(windows.map(\.time) == [.instant("7200"), .instant("10800"), .instant("14400")])
+        #expect(windows.map(\.rangeStart) == [3_540_000, 7_140_000, 10_740_000])
+        let other = ComparedQuery("rate(up[1h])")
+        #expect(try other.windows(at: time) == [other])
+        #expect(throws: (any Error).self) {
+            try ComparedQuery("up[1s]").windows(at: .range(start: "0", end: "11000", step: "1"))
+        }
+    }
+
     @Test(arguments: [
         ([], "Missing expected argument '--with"), (["--with", "b"], "--with: \"b\" is not a URL"),
         (["--with=http://b", "--end=1"], "--end and --step need --start"),

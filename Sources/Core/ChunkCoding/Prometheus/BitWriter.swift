@@ -81,7 +81,15 @@ struct XORDifference {
 
     init(after value: Double) { last = value.bitPattern }
 
-    mutating func write(_ value: Double, to bits: inout BitWriter) {
+    /// - Parameters:
+    ///   - lastWindow: The code in front of bits in the window of the last value.
+    ///   - newWindow: The code in front of a new window.
+    mutating func write(
+        _ value: Double,
+        lastWindow: (code: UInt64, bits: Int) = (0b10, 2),
+        newWindow: (code: UInt64, bits: Int) = (0b11, 2),
+        to bits: inout BitWriter
+    ) {
         let difference = value.bitPattern ^ last
         last = value.bitPattern
         guard difference != 0 else { return bits.write(0, bits: 1) }
@@ -89,7 +97,7 @@ struct XORDifference {
         let leading = min(difference.leadingZeroBitCount, 31)
         let trailing = difference.trailingZeroBitCount
         if let window, leading >= window.leading, trailing >= window.trailing {
-            bits.write(0b10, bits: 2)
+            bits.write(lastWindow.code, bits: lastWindow.bits)
             bits.write(
                 difference >> UInt64(window.trailing),
                 bits: 64 - window.leading - window.trailing
@@ -97,7 +105,7 @@ struct XORDifference {
             return
         }
         let size = 64 - leading - trailing
-        bits.write(0b11, bits: 2)
+        bits.write(newWindow.code, bits: newWindow.bits)
         bits.write(UInt64(leading), bits: 5)
         // 0 stands for 64.
         bits.write(UInt64(size), bits: 6)

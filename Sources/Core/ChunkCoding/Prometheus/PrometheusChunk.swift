@@ -8,6 +8,13 @@ package struct PrometheusChunk: Sendable, Equatable {
     package enum Encoding: UInt8, Sendable {
         case floats = 1
         case floatHistograms = 3
+        /// XOR2. Versions of Prometheus without start timestamps read neither this nor the next one.
+        case floatsWithStarts = 4
+        case floatHistogramsWithStarts = 6
+
+        package var hasHistograms: Bool {
+            self == .floatHistograms || self == .floatHistogramsWithStarts
+        }
     }
 
     package let encoding: Encoding
@@ -16,16 +23,27 @@ package struct PrometheusChunk: Sendable, Equatable {
     package let maxTime: Int64
     package let bytes: [UInt8]
 
+    /// The number of samples.
+    package var count: Int { Int(bytes[0] & 0x3f) << 8 | Int(bytes[1]) }
+
     /// As many samples has a chunk in Prometheus.
     package static let maximumCount = 120
 
     /// The chunks of a series, by time.
     ///
-    /// Start timestamps are left out, because these encodings have none.
-    package static func chunks(of samples: SampleColumns) -> [PrometheusChunk] {
+    /// - Parameter keepingStarts: Whether samples with start timestamps get the encodings that hold them.
+    package static func chunks(
+        of samples: SampleColumns,
+        keepingStarts: Bool = false
+    ) -> [PrometheusChunk] {
+        var samples = samples
+        if !keepingStarts {
+            samples.startTimestamps = []
+            samples.histograms.startTimestamps = []
+        }
         let floats = stride(from: 0, to: samples.timestamps.count, by: maximumCount).map { start in
             let range = start..<min(start + maximumCount, samples.timestamps.count)
-            return PrometheusChunk(samples.timestamps[range], samples.values[range])
+            return floatChunk(samples, range)
         }
         let histograms = PrometheusHistograms.chunks(of: samples.histograms)
         guard !histograms.isEmpty else { return floats }
@@ -49,18 +67,18 @@ package struct PrometheusChunk: Sendable, Equatable {
             let floatLimit = histogram < others.count ? others[histogram] : .max
             let floatEnd = times[float...].prefix { $0 < floatLimit }.prefix(maximumCount).endIndex
             if floatEnd > float {
-                chunks.append(
-                    PrometheusChunk(times[float..<floatEnd], samples.values[float..<floatEnd])
-                )
+                chunks.append(floatChunk(samples, float..<floatEnd))
                 float = floatEnd
                 continue
             }
             let limit = float < times.count ? times[float] : .max
             let end = others[histogram...].prefix { $0 < limit }.endIndex
+            let starts = samples.histograms.startTimestamps
             chunks += PrometheusHistograms.chunks(
                 of: HistogramColumns(
                     timestamps: Array(others[histogram..<end]),
-                    values: Array(samples.histograms.values[histogram..<end])
+                    values: Array(samples.histograms.values[histogram..<end]),
+                    startTimestamps: starts.isEmpty ? [] : Array(starts[histogram..<end])
                 )
             )
             histogram = end
@@ -68,7 +86,16 @@ package struct PrometheusChunk: Sendable, Equatable {
         return chunks
     }
 
-    init(encoding: Encoding, minTime: Int64, maxTime: Int64, bytes: [UInt8]) {
+    private static func floatChunk(_ samples: SampleColumns, _ range: Range<Int>) -> PrometheusChunk
+    {
+        guard let starts = StartFields(samples.startTimestamps, samples.timestamps, in: range)
+        else {
+            return PrometheusChunk(samples.timestamps[range], samples.values[range])
+        }
+        return XOR2Writer.chunk(samples, range, starts)
+    }
+
+    package init(encoding: Encoding, minTime: Int64, maxTime: Int64, bytes: [UInt8]) {
         self.encoding = encoding
         self.minTime = minTime
         self.maxTime = maxTime

@@ -22,12 +22,17 @@ enum PrometheusHistograms {
 
     private static func chunk(_ columns: HistogramColumns, _ range: Range<Int>) -> PrometheusChunk {
         let first = columns.values[range.lowerBound]
-        var bits = BitWriter(header: PrometheusChunk.count(range.count) + [flags(first.resetHint)])
+        let starts = StartFields(columns.startTimestamps, columns.timestamps, in: range)
+        var header = PrometheusChunk.count(range.count) + [starts?.header ?? flags(first.resetHint)]
+        // Start timestamps take the byte of the flags, which move to the top of the count.
+        if starts != nil { header[0] |= flags(first.resetHint) }
+        var bits = BitWriter(header: header)
         write(layoutOf: first, to: &bits)
         let start = columns.timestamps[range.lowerBound]
         bits.write(variable: start)
         let floats = first.floats
         for value in floats { bits.write(value) }
+        starts?.write(range.lowerBound, to: &bits)
         var differences = floats.map(XORDifference.init(after:))
         var time = start
         var step: Int64 = 0
@@ -39,9 +44,10 @@ enum PrometheusHistograms {
             for (number, value) in columns.values[index].floats.enumerated() {
                 differences[number].write(value, to: &bits)
             }
+            starts?.write(index, to: &bits)
         }
         return PrometheusChunk(
-            encoding: .floatHistograms,
+            encoding: starts == nil ? .floatHistograms : .floatHistogramsWithStarts,
             minTime: start,
             maxTime: time,
             bytes: bits.finish()

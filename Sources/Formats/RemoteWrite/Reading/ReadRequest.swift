@@ -114,7 +114,7 @@ package struct ReadRequest: Sendable {
         }
     }
 
-    private static let operations: [LabelMatcher.Operation] = [
+    static let operations: [LabelMatcher.Operation] = [
         .equal, .notEqual, .matches, .notMatches,
     ]
 

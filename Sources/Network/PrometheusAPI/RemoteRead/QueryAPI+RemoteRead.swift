@@ -18,13 +18,17 @@ extension QueryAPI {
                 scope: .read,
                 showsOnlyVisible: true,
                 "Sends all samples of series to a Prometheus with remote read.",
+                parameters: [
+                    .init("start_timestamps", "`1` keeps them, in chunks of the encodings 4 and 6")
+                ],
                 answers: [
                     200: "one message with samples, or a message with chunks for each series",
                     400: "the request cannot be read, or accepts neither form",
                 ],
                 failure: { error, _ in .text(failure: error) },
                 handler: remoteRead
-            )
+            ),
+            daysRoute,
         ]
     }
 
@@ -45,8 +49,9 @@ extension QueryAPI {
             throw APIError(.badData, "no accepted response type is SAMPLES or STREAMED_XOR_CHUNKS")
         }
         let tenants = try context.tenants
+        let keepsStarts = FormParameters(urlOf: request, context).first("start_timestamps") == "1"
         return try await whilePresent(request, context) {
-            let answer = RemoteReadAnswer(form, in: spoolDirectories) {
+            let answer = RemoteReadAnswer(form, keepsStarts: keepsStarts, in: spoolDirectories) {
                 try checkSize($0, tenants)
             }
             for query in read.queries {

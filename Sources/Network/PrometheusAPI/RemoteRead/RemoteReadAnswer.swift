@@ -24,6 +24,7 @@ final class RemoteReadAnswer: Sendable {
     }
 
     private let form: ReadRequest.Form
+    private let keepsStarts: Bool
     private let checkSize: @Sendable (Int) throws -> Void
     private let state: Mutex<State>
 
@@ -35,13 +36,17 @@ final class RemoteReadAnswer: Sendable {
     /// messages of 50 MB are the largest that it accepts.
     private static let maximumFrameSize = 16 << 20
 
-    /// - Parameter checkSize: Throws if the answer may not have so many bytes.
+    /// - Parameters:
+    ///   - keepsStarts: Whether the client reads chunks with start timestamps.
+    ///   - checkSize: Throws if the answer may not have so many bytes.
     init(
         _ form: ReadRequest.Form,
+        keepsStarts: Bool = false,
         in directories: [String],
         checkSize: @escaping @Sendable (Int) throws -> Void
     ) {
         self.form = form
+        self.keepsStarts = keepsStarts
         self.checkSize = checkSize
         state = Mutex(State(spool: AnswerSpool(in: directories)))
     }
@@ -56,7 +61,8 @@ final class RemoteReadAnswer: Sendable {
                 state.pending += ReadAnswer.series(labels, samples)
                 if state.pending.count >= Self.partSize { try compress(&state) }
             case .streamedChunks:
-                for chunks in Self.frames(PrometheusChunk.chunks(of: samples)) {
+                let all = PrometheusChunk.chunks(of: samples, keepingStarts: keepsStarts)
+                for chunks in Self.frames(all) {
                     try append(ReadAnswer.frame(labels, chunks, query: state.queryCount), &state)
                 }
             }

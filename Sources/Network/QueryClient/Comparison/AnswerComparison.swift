@@ -6,6 +6,8 @@ struct AnswerComparison {
     var tolerance = 1e-6
     /// Labels that only one of the servers has, such as the external labels of Prometheus.
     var ignoredLabels: [String] = []
+    /// Points up to this time, in milliseconds, are not compared.
+    var rangeStart: Int64?
 
     /// Most differences that are described.
     private static let maximumDifferences = 3
@@ -23,6 +25,11 @@ struct AnswerComparison {
         case (nil, _): return ["only A fails: \(first.error ?? "no data")"]
         case (_, nil): return ["only B fails: \(second.error ?? "no data")"]
         }
+    }
+
+    /// Whether an answer has something to compare.
+    func hasValues(_ answer: QueryAnswer) -> Bool {
+        answer.data.map { series(of: $0.result)?.isEmpty != true } ?? false
     }
 
     private func differences(
@@ -109,7 +116,9 @@ struct AnswerComparison {
             }
         var named: [ByteString: [Point]] = [:]
         let ignored = LabelNameSet(ignoredLabels)
-        for (labels, points) in series {
+        for (labels, all) in series {
+            let points = all.filter { point in rangeStart.map { point.time > $0 } ?? true }
+            guard !points.isEmpty || all.isEmpty else { continue }
             let name = ByteString(AnswerText.labels(labels.dropping(ignored)))
             guard named.updateValue(points, forKey: name) == nil else { return nil }
         }

@@ -5,6 +5,10 @@ public struct ComparedQuery: Sendable, Equatable {
     public var expression: String
     /// nil if the query has no time of its own.
     public var time: Query.Time?
+    /// For a selector with a range: samples up to this time, in milliseconds, are not compared.
+    ///
+    /// Prometheus 2 and servers with its engine have the sample at the start of the range, and others do not.
+    package var rangeStart: Int64?
 
     public init(_ expression: String, time: Query.Time? = nil) {
         self.expression = expression

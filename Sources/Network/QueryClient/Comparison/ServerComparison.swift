@@ -26,6 +26,8 @@ public struct ServerComparison: Sendable {
         public var differences: [String]
         /// How long each server took to answer; nil if it did not.
         public var durations: (first: Duration?, second: Duration?)
+        /// Whether the answers agree only because both are errors or have no series.
+        package var isEmpty = false
     }
 
     public var first: Side
@@ -108,6 +110,7 @@ public struct ServerComparison: Sendable {
         var comparison = AnswerComparison()
         comparison.tolerance = tolerance
         comparison.ignoredLabels = ignoredLabels
+        comparison.rangeStart = query.rangeStart
         let differences =
             switch (answers.0.result, answers.1.result) {
             case (.success(let first), .success(let second)):
@@ -120,7 +123,9 @@ public struct ServerComparison: Sendable {
         return Outcome(
             query: query,
             differences: differences,
-            durations: (answers.0.duration, answers.1.duration)
+            durations: (answers.0.duration, answers.1.duration),
+            isEmpty: differences.isEmpty
+                && (try? answers.0.result.get()).map(comparison.hasValues) != true
         )
     }
 

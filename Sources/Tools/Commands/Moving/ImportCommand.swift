@@ -84,9 +84,16 @@ struct ImportCommand: AsyncParsableCommand {
     @Flag(help: "Count what would be stored, and change nothing.")
     var dryRun = false
 
+    @OptionGroup var remote: RemoteSourceOptions
+
     @OptionGroup var flags: ConfigurationFlags
 
     func validate() throws {
+        guard isURL || remote.isEmpty else {
+            throw ValidationError(
+                "--source-tenant, --source-token-file and --source-ca-file are only for a URL"
+            )
+        }
         if let start, let end, end < start { throw ValidationError("--end is before --start") }
         let names = try addedLabels.map(\.0)
         guard names.distinctByBytes().count == names.count else {
@@ -102,7 +109,7 @@ struct ImportCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await Interruption.cancelling(message: "stopped; the same command goes on from here") {
-            let source = try openSource()
+            let source = try await openSource()
             try await StoreAccess.openForImport(flags.arguments, isDryRun: dryRun) { target in
                 print("\(TerminalText.field(shownSource)) is \(source.description)")
                 try await run(source, into: target)
@@ -115,7 +122,8 @@ struct ImportCommand: AsyncParsableCommand {
 
     private var isURL: Bool { source.lowercased().starts(with: /https?:\/\//) }
 
-    private func openSource() throws -> any ImportSource {
+    private func openSource() async throws -> any ImportSource {
+        if isURL { return try await remote.source(url: source, tenant: tenant?.name) }
         guard source == "-" || access(source, R_OK) == 0 else {
             throw CommandFailure("cannot read \(shownSource): \(String(cString: strerror(errno)))")
         }

@@ -20,6 +20,9 @@ struct CompareCommand: ServerCommand {
 
             Queries without a time are evaluated five minutes ago, unless there is a --time.
             Times are as in engram query. The order of series does not matter.
+
+            A selector with a range, such as up[1h], compares the samples themselves;
+            with --start, at each step.
             """
     )
 
@@ -99,6 +102,7 @@ struct CompareCommand: ServerCommand {
         guard !compared.isEmpty else {
             throw CommandFailure("there are no queries to compare; name a file with --queries")
         }
+        compared = try compared.flatMap { try $0.windows(at: try queryTime) }
         var table = ComparisonTable()
         print(table.head(comparison.first.server, comparison.second.server), terminator: "")
         try await comparison.run(compared, environment: environment) {
@@ -124,7 +128,7 @@ struct CompareCommand: ServerCommand {
             var comparison = ServerComparison(
                 .init(try server.server, tenant: server.tenant),
                 .init(second, tenant: withTenant ?? server.tenant),
-                time: try queryTime
+                time: try queryTime.aligned
             )
             comparison.tolerance = tolerance
             comparison.timeout = timeout

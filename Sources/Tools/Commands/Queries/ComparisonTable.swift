@@ -1,9 +1,11 @@
+internal import BlockInspection
 internal import QueryClient
 
 /// What `engram compare` prints: a line for each query as soon as it is known, and a summary.
 struct ComparisonTable {
     private var agreeing = 0
     private var differing = 0
+    private var empty = 0
     /// Queries that both servers have answered.
     private var timed = 0
     private var fasterFirst = 0
@@ -18,15 +20,17 @@ struct ComparisonTable {
     mutating func add(_ outcome: ServerComparison.Outcome) -> String {
         let isEqual = outcome.differences.isEmpty
         if isEqual { agreeing += 1 } else { differing += 1 }
+        if outcome.isEmpty { empty += 1 }
         if case (let first?, let second?) = outcome.durations {
             timed += 1
             total.first += first
             total.second += second
             if first < second { fasterFirst += 1 }
         }
-        let text = outcome.query.expression.split(whereSeparator: \.isNewline).joined(
+        var text = outcome.query.expression.split(whereSeparator: \.isNewline).joined(
             separator: " "
         )
+        if let start = outcome.query.rangeStart { text += " after \(UTCTime.text(start))" }
         return Self.row(
             isEqual ? "agree" : "DIFFER",
             outcome.durations.first.map(Self.text) ?? "-",
@@ -39,6 +43,9 @@ struct ComparisonTable {
         let count = agreeing + differing
         var text = "\n\(count) \(count == 1 ? "query" : "queries"): "
         text += "\(agreeing) agree, \(differing) differ\n"
+        if empty > 0 {
+            text += "\(empty) of them confirm nothing: both servers fail, or have no series\n"
+        }
         if timed > 0 {
             text += "A took \(Self.text(total.first)) and B \(Self.text(total.second)); "
             text += "A was faster in \(fasterFirst) of \(timed)\n"

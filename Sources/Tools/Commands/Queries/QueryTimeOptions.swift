@@ -92,7 +92,8 @@ struct QueryTimeOptions: ParsableArguments {
         return time
     }
 
-    private static func seconds(_ milliseconds: Int64) -> String {
+    /// A time as the API takes it.
+    static func seconds(_ milliseconds: Int64) -> String {
         milliseconds % 1000 == 0 ? "\(milliseconds / 1000)" : "\(Double(milliseconds) / 1000)"
     }
 }

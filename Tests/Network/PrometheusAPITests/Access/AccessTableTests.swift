@@ -28,6 +28,7 @@ import Testing
         read   GET    /prometheus/api/v1/metadata
         read   GET    /prometheus/federate
         read   POST   /prometheus/api/v1/read
+        read   GET    /prometheus/api/v1/status/days
         read   GET    /prometheus/api/v1/format_query
         read   GET    /prometheus/api/v1/parse_query
         -      GET    /prometheus/api/v1/status/buildinfo

@@ -23,6 +23,9 @@ final class PrometheusProcess {
     /// The texts of its rule files.
     var rules: [String]
 
+    /// A mapping in YAML.
+    var externalLabels = "{}"
+
     /// Further jobs, as items of `scrape_configs`.
     private let jobs: [String]
     /// A URL for remote read.
@@ -58,6 +61,8 @@ final class PrometheusProcess {
 
     var log: String { folder.tail(of: "log") }
 
+    var dataDirectory: String { folder.file("data") }
+
     var queries: QueryClient { QueryClient(port: port, prefix: "") }
 
     func start() throws {
@@ -68,7 +73,7 @@ final class PrometheusProcess {
         program = try RunningProgram(
             command: [
                 path, "--config.file", folder.file("prometheus.yml"), "--storage.tsdb.path",
-                folder.file("data"), "--web.listen-address", "127.0.0.1:\(port)", "--log.level",
+                dataDirectory, "--web.listen-address", "127.0.0.1:\(port)", "--log.level",
                 "warn",
             ] + (sendsExemplars ? ["--enable-feature", "exemplar-storage"] : [])
                 + (acceptsWrites ? ["--web.enable-remote-write-receiver"] : []),
@@ -100,7 +105,7 @@ final class PrometheusProcess {
     /// One shard, so that samples arrive in the order in which they were scraped.
     private var configuration: String {
         var text = """
-            global: {scrape_interval: \(Self.scrapeInterval)s, evaluation_interval: 1s}
+            global: {scrape_interval: \(Self.scrapeInterval)s, evaluation_interval: 1s, external_labels: \(externalLabels)}
             rule_files: ["*.rules"]
             scrape_configs:
 

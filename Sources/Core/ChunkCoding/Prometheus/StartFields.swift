@@ -1,0 +1,38 @@
+internal import MetricsModel
+
+/// Writes the start timestamps of a chunk of Prometheus, each behind its sample.
+///
+/// Samples have a field only from the first change on, so a chunk with one start timestamp pays for it once.
+struct StartFields {
+    private let starts: [Int64]
+    private let timestamps: [Int64]
+    private let first: Int
+    /// The index of the first sample whose start differs from the one before.
+    private let firstChange: Int?
+
+    /// - Parameter range: The indexes of at most 127 samples.
+    /// - Returns: nil if none of them has a start timestamp.
+    init?(_ starts: [Int64], _ timestamps: [Int64], in range: Range<Int>) {
+        guard !starts.isEmpty, starts[range].contains(where: { $0 != 0 }) else { return nil }
+        self.starts = starts
+        self.timestamps = timestamps
+        first = range.lowerBound
+        firstChange = range.dropFirst().first { starts[$0] != starts[$0 - 1] }
+    }
+
+    /// The top bit says whether the first sample has a start; the others where the first change is.
+    var header: UInt8 { (starts[first] == 0 ? 0 : 0x80) | UInt8((firstChange ?? first) - first) }
+
+    func write(_ index: Int, to bits: inout BitWriter) {
+        if index == first, starts[index] != 0 {
+            var field: [UInt8] = []
+            field.appendSignedVarint(timestamps[index] &- starts[index])
+            bits.write(bytes: field)
+        }
+        guard let firstChange, index >= firstChange else { return }
+        bits.write(variable: distance(index) &- (index > firstChange ? distance(index - 1) : 0))
+    }
+
+    /// From the start to the sample before, which is 0 for deltas without gaps.
+    private func distance(_ index: Int) -> Int64 { timestamps[index - 1] &- starts[index] }
+}

@@ -1,0 +1,82 @@
+/// Cuts a streamed answer of remote read into its messages, and checks their sums.
+package struct ReadFrames {
+    private var bytes: [UInt8] = []
+    /// Where the next frame begins in `bytes`.
+    private var position = 0
+
+    /// Most bytes of a message; Prometheus accepts 50 MB.
+    package static let maximumSize = 64 << 20
+    /// Most bytes of an error text that are shown.
+    private static let maximumTextSize = 1000
+
+    package init() {}
+
+    /// Adds the next bytes of the answer.
+    package mutating func append(_ more: [UInt8]) {
+        bytes.removeFirst(position)
+        position = 0
+        bytes += more
+    }
+
+    /// The next message; nil if it has not arrived whole.
+    package mutating func next() throws(ReadAnswerError) -> [UInt8]? {
+        var size = 0
+        var start = position
+        for shift in stride(from: 0, through: 28, by: 7) {
+            guard start < bytes.count else { return nil }
+            size |= Int(bytes[start] & 0x7f) << shift
+            start += 1
+            if bytes[start - 1] < 0x80 { break }
+        }
+        guard size <= Self.maximumSize, bytes[start - 1] < 0x80 else {
+            throw text ?? .tooLarge(limit: Self.maximumSize)
+        }
+        guard bytes.count - start >= 4 + size else { return nil }
+        let sum = bytes[start..<start + 4].reduce(0) { $0 << 8 | UInt32($1) }
+        let message = Array(bytes[start + 4..<start + 4 + size])
+        guard CRC32C.checksum(of: message) == sum else { throw text ?? .checksum }
+        position = start + 4 + size
+        return message
+    }
+
+    /// Checks that the answer has ended between two frames.
+    package func finish() throws(ReadAnswerError) {
+        if position < bytes.count { throw text ?? .cutOff }
+    }
+
+    /// The rest, if it is text: Prometheus and Mimir write an error that occurs after the first frame into the answer.
+    private var text: ReadAnswerError? {
+        let rest = bytes[position...].prefix(Self.maximumTextSize)
+        let line = rest.prefix { $0 != 0x0a }
+        guard line.count > 8, line.allSatisfy({ $0 >= 0x20 }) else { return nil }
+        return .text(String(decoding: line, as: UTF8.self))
+    }
+}
+
+/// Why an answer of remote read cannot be used.
+package enum ReadAnswerError: Error, Equatable, CustomStringConvertible {
+    case cutOff
+    case checksum
+    case tooLarge(limit: Int)
+    /// The server has written an error in place of the next frame.
+    case text(String)
+    case compression(SnappyError)
+    case message(WireError)
+    /// A series has a label without a name, or one name twice.
+    case labels
+    /// The answer to one query has another number of results.
+    case resultCount(Int)
+
+    package var description: String {
+        switch self {
+        case .cutOff: "the answer ends within a message"
+        case .checksum: "a message of the answer has a wrong checksum"
+        case .tooLarge(let limit): "a message of the answer has more than \(limit) bytes"
+        case .text(let text): text
+        case .compression(let error): error.description
+        case .message(let error): "the answer is not valid: \(error)"
+        case .labels: "a series of the answer has a label without a name, or one name twice"
+        case .resultCount(let count): "the answer has \(count) results for one query"
+        }
+    }
+}

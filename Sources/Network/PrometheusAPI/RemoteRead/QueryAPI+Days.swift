@@ -1,0 +1,53 @@
+internal import ClusterInterface
+internal import MetricsModel
+internal import PromQL
+internal import Querying
+
+/// What `engram export` and `engram import` ask before they read all samples.
+extension QueryAPI {
+    var daysRoute: Route {
+        route(
+            "status/days",
+            by: [.get],
+            for: .tenant,
+            showsOnlyVisible: false,
+            "Lists the UTC days that may have samples.",
+            parameters: [.start, .end],
+            answer:
+                "`data` lists each day's `start` and stored `samples`; `warnings` names lost or hidden samples",
+            days
+        )
+    }
+
+    @Sendable private func days(
+        _ context: APIContext,
+        _ parameters: QueryParameterReader
+    ) async throws -> JSONBuffer {
+        let tenant = try context.tenant
+        let limits = limits.limits(for: tenant)
+        var range = try parameters.range()
+        if limits.retentionMilliseconds > 0 {
+            range.start = max(range.start, parameters.now - limits.retentionMilliseconds)
+        }
+        let days = try await querier.days(of: tenant)
+        var warnings = await querier.lossWarnings(for: TenantSet(tenant), in: [range])
+        if limits.maxQueryLookbackMilliseconds > 0 {
+            let oldest = parameters.now - limits.maxQueryLookbackMilliseconds
+            let hidden = TimeRange(start: range.start, end: min(oldest, range.end))
+            if days.contains(where: { $0.range.overlaps(hidden) }) {
+                warnings.append(
+                    "max_query_lookback hides the samples before \(CalendarDate.text(milliseconds: oldest))"
+                )
+            }
+            range.start = max(range.start, oldest)
+        }
+        var json = JSONBuffer()
+        json.raw("{\"status\":\"success\",\"data\":")
+        json.list(days.filter { $0.range.overlaps(range) }) { json, day in
+            json.raw("{\"start\":\(day.range.start / 1000),\"samples\":\(day.storedSampleCount)}")
+        }
+        ResultJSON.notes("warnings", warnings, &json)
+        json.raw("}")
+        return json
+    }
+}

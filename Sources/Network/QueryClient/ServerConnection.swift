@@ -1,0 +1,89 @@
+internal import AsyncHTTPClient
+internal import Foundation
+internal import NIOCore
+internal import NIOHTTP1
+
+/// Requests to one server whose answers are read while they arrive, as those of remote read are.
+package final class ServerConnection: Sendable {
+    /// An answer whose head has arrived.
+    package struct Answer {
+        package let status: Int
+        package let contentType: String
+        /// Whether the body has a length, or chunks; otherwise only closing the connection ends it.
+        package let hasMarkedEnd: Bool
+        /// Seconds.
+        package let retryAfter: Int?
+        /// The next bytes of the body, and nil at its end; throws ``QueryFailure``.
+        package let next: () async throws -> [UInt8]?
+    }
+
+    package let server: ServerURL
+    private let tenant: String?
+    private let token: String?
+    private let client: HTTPClient
+
+    /// Most seconds without a byte. Servers end their own work on a request after two minutes or so.
+    private static let silenceLimit: Int64 = 600
+
+    /// - Parameter environment: Names the proxies, as in `https_proxy`, and trusted authorities: `SSL_CERT_FILE`.
+    package init(
+        _ server: ServerURL,
+        tenant: String?,
+        token: String?,
+        environment: [String: String]
+    ) throws {
+        self.server = server
+        self.tenant = tenant
+        self.token = token
+        var configuration = HTTPClient.Configuration.single(
+            environment: environment,
+            proxy: try ProxyVariables(environment).proxy(for: server)
+        )
+        configuration.timeout.read = .seconds(Self.silenceLimit)
+        client = HTTPClient(configuration: configuration)
+    }
+
+    deinit { client.shutdown { [client] _ in withExtendedLifetime(client) {} } }
+
+    /// The path that the URL had, without a slash at its end.
+    package var path: String { server.atRoot == nil ? server.prefix : "" }
+
+    /// Sends a GET, or with a body a POST of remote read.
+    ///
+    /// - Parameter path: From the root of the server.
+    /// - Throws: ``QueryFailure``.
+    package func send(_ path: String, body: [UInt8]?) async throws -> Answer {
+        var request = HTTPClientRequest(url: server.origin + path)
+        request.authenticate(server, tenant: tenant, token: token)
+        if let body {
+            request.method = .POST
+            request.headers.add(name: "Content-Type", value: "application/x-protobuf")
+            request.headers.add(name: "Content-Encoding", value: "snappy")
+            request.headers.add(name: "X-Prometheus-Remote-Read-Version", value: "0.1.0")
+            request.body = .bytes(ByteBuffer(bytes: body))
+        }
+        let response = try await explaining {
+            try await client.execute(request, timeout: .seconds(Self.silenceLimit))
+        }
+        var parts = response.body.makeAsyncIterator()
+        let headers = response.headers
+        return Answer(
+            status: Int(response.status.code),
+            contentType: headers.first(name: "Content-Type") ?? "",
+            hasMarkedEnd: response.version.major > 1 || headers.contains(name: "Content-Length")
+                || headers.contains(name: "Transfer-Encoding"),
+            retryAfter: headers.first(name: "Retry-After").flatMap { Int($0) }
+        ) {
+            try await self.explaining { try await parts.next().map(Array.init(buffer:)) }
+        }
+    }
+
+    private func explaining<Value>(_ body: () async throws -> Value) async throws -> Value {
+        do {
+            return try await body()
+        } catch {
+            try Task.checkCancellation()
+            throw QueryFailure(error, of: server, timeout: Double(Self.silenceLimit))
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package import MetricsModel
+
+/// Reads all samples of some series from a server, in as many requests as its limits need.
+///
+/// A request that is too large is divided by time or by labels. Series that came before a request failed are passed
+/// over when they come again. So each sample is given once, and the parts of a series come in order of time.
+package final class HistoryReader {
+    /// The samples of one series within some time.
+    package struct Series {
+        package var labels: Labels
+        /// Empty only if there are exemplars.
+        package var samples: SampleColumns
+        /// Sorted.
+        package var exemplars: [Exemplar]
+    }
+
+    package let server: ReadServer
+    /// Why exemplars are no longer asked for.
+    package private(set) var exemplarFailure: ReadFailure?
+    private let selectors: [[LabelMatcher]]
+    private let readsExemplars: Bool
+    private var pace = ReadPace()
+    private var sampleCount = 0
+    private let seed = TenantSeed(.anonymous)
+
+    /// - Parameter selectors: A series is read if it matches one of them, or if there are none.
+    package init(_ server: ReadServer, selectors: [[LabelMatcher]], readsExemplars: Bool) {
+        self.server = server
+        self.selectors = selectors.isEmpty ? [[]] : selectors
+        self.readsExemplars = readsExemplars
+    }
+
+    /// Reads a day of a ``ReadServer/Plan``.
+    ///
+    /// - Parameter progress: Gets how much of the day is done, from 0 to 1.
+    /// - Throws: ``ReadFailure``, `CancellationError`, or the error of `take`.
+    package func read(
+        _ day: TimeRange,
+        progress: (Double) -> Void = { _ in },
+        _ take: (Series) throws -> Void
+    ) async throws {
+        var rest = day
+        while !rest.isEmpty {
+            let part = pace.part(of: rest)
+            var given: Set<Fingerprint> = []
+            sampleCount = 0
+            for matchers in selectors {
+                let selection = Selection(matchers: matchers, range: part)
+                given.formUnion(try await read(selection, without: given, take))
+            }
+            pace.read(sampleCount: sampleCount)
+            rest.start = part.end
+            progress(Double(part.end - day.start) / Double(day.end - day.start))
+        }
+    }
+
+    /// - Parameter known: Series whose samples in the range were given before.
+    /// - Returns: The series that were given.
+    private func read(
+        _ selection: Selection,
+        without known: Set<Fingerprint>,
+        _ take: (Series) throws -> Void
+    ) async throws -> Set<Fingerprint> {
+        var given: Set<Fingerprint> = []
+        do {
+            try await server.retrying {
+                try await request(selection, without: known.union(given)) {
+                    try take($0)
+                    given.insert($1)
+                }
+            }
+        } catch let failure as ReadFailure where failure.kind != .final {
+            let known = known.union(given)
+            for half in try await halves(of: selection, after: failure) {
+                given.formUnion(try await read(half, without: known, take))
+            }
+        }
+        return given
+    }
+
+    private func request(
+        _ selection: Selection,
+        without known: Set<Fingerprint>,
+        _ take: (Series, Fingerprint) throws -> Void
+    ) async throws {
+        var exemplars = try await exemplars(of: selection)
+        func give(_ labels: Labels, _ samples: SampleColumns) throws {
+            try Task.checkCancellation()
+            let own = exemplars.removeValue(forKey: labels) ?? []
+            let fingerprint = Fingerprint(seed: seed, labels: labels)
+            guard !known.contains(fingerprint) else { return }
+            sampleCount += samples.count
+            try take(Series(labels: labels, samples: samples, exemplars: own), fingerprint)
+        }
+        try await server.samples(of: selection, give)
+        for labels in exemplars.keys.sorted() { try give(labels, SampleColumns()) }
+    }
+
+    private func exemplars(of selection: Selection) async throws -> [Labels: [Exemplar]] {
+        guard readsExemplars, exemplarFailure == nil else { return [:] }
+        do {
+            return try await server.exemplars(of: selection)
+        } catch let failure as ReadFailure
+            where [400, 404, 405, 501].contains(failure.status) && failure.kind == .final
+        {
+            exemplarFailure = failure
+            return [:]
+        }
+    }
+
+    /// - Throws: The failure if the selection cannot be divided.
+    private func halves(
+        of selection: Selection,
+        after failure: ReadFailure
+    ) async throws -> [Selection] {
+        let shorter = selection.halvesOfTime
+        var reason = "even for a short time and few series"
+        if failure.kind == .tooManySeries || shorter == nil {
+            do {
+                if let halves = try await selection.halvesOfSeries(on: server) { return halves }
+            } catch let other as ReadFailure {
+                reason = "and the series cannot be listed: \(other)"
+            }
+        }
+        guard let shorter else { throw ReadFailure(.final, "\(failure), \(reason)") }
+        pace.refused(selection.range)
+        return shorter
+    }
+}

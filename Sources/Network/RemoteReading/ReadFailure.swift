@@ -1,0 +1,88 @@
+internal import JSONCoding
+internal import RemoteWrite
+
+/// Why a server has not given what it was asked for.
+package struct ReadFailure: Error, Equatable, CustomStringConvertible {
+    /// What may help.
+    package enum Kind: Sendable {
+        /// Asking for a shorter time or for fewer series.
+        case tooMuch
+        /// Asking for fewer series.
+        case tooManySeries
+        /// Asking again.
+        case passing
+        /// Nothing.
+        case final
+    }
+
+    package var kind: Kind
+    package var description: String
+    /// The HTTP status; nil if it was fine or there is none.
+    package var status: Int?
+    /// Seconds that the server wants to be left alone.
+    var retryAfter: Int?
+
+    /// Most bytes of a server's text that are read, and most characters that are shown.
+    private static let maximumBodySize = 64 << 10
+    private static let maximumTextLength = 500
+
+    init(_ kind: Kind, _ description: String) {
+        self.kind = kind
+        self.description = description
+    }
+
+    /// Reads an answer that is an error.
+    init(_ reply: ServerReply) async {
+        let body = (try? await reply.body(limit: Self.maximumBodySize)) ?? []
+        let text =
+            (try? JSONReader.read(body))?["error"]?.string ?? String(decoding: body, as: UTF8.self)
+        self.init(status: reply.status, text: text)
+        retryAfter = reply.retryAfter
+    }
+
+    /// Servers do not agree on the status for a limit, so their words decide.
+    init(status: Int, text: String) {
+        let limit = Self.limit(namedIn: text)
+        let kind: Kind =
+            switch status {
+            case 413, 504: .tooMuch
+            case 400, 422: limit ?? .final
+            // A limit on the rate of requests passes, and smaller requests would only be more.
+            case 429: text.contains("memory") ? .tooMuch : .passing
+            case 500, 503: limit ?? .passing
+            case 408, 499, 502: .passing
+            default: .final
+            }
+        let words = text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+        self.init(
+            kind,
+            "status \(status)" + (words.isEmpty ? "" : ": \(words.prefix(Self.maximumTextLength))")
+        )
+        self.status = status
+    }
+
+    init(_ error: ReadAnswerError) {
+        let kind: Kind =
+            switch error {
+            case .tooLarge: .tooMuch
+            case .text(let text): Self.limit(namedIn: text) ?? .passing
+            case .cutOff, .checksum, .compression: .passing
+            case .message, .labels, .resultCount: .final
+            }
+        self.init(kind, error.description)
+    }
+
+    /// The kind of limit in the errors of Engram, Prometheus, Cortex and Mimir; nil for other errors.
+    private static func limit(namedIn text: String) -> Kind? {
+        let text = text.lowercased()
+        let ofSeries = ["series_per_query", "series-per-query", "number of series", "series limit"]
+        if ofSeries.contains(where: text.contains) { return .tooManySeries }
+        let others = [
+            "limit", "exceed", "too many", "too large", "larger than", "timed out", "timeout",
+            "memory", "ask for", "shorter", "at most",
+        ]
+        // A missing ingester is no limit, although the error says how many may be missing.
+        guard !text.contains("did not answer") else { return nil }
+        return others.contains(where: text.contains) ? .tooMuch : nil
+    }
+}

@@ -1,0 +1,39 @@
+internal import MetricsModel
+
+/// Decides how much time the next request asks for: a day, or its half, quarter and so on.
+struct ReadPace: Equatable {
+    /// Milliseconds.
+    private(set) var length = ReadServer.dayLength / 8
+    /// Answers since a limit was hit.
+    private var calmCount = Self.patience
+
+    /// A day halved ten times, which is 84 s.
+    static let minimumLength = ReadServer.dayLength >> 10
+    /// Samples of an answer that a server gives within seconds.
+    private static let usualSampleCount = 16_000_000
+    /// Answers without a limit after which a longer time is tried again.
+    private static let patience = 16
+
+    /// The first part of a range.
+    func part(of range: TimeRange) -> TimeRange {
+        let passed = (range.start % length + length) % length
+        return TimeRange(start: range.start, end: min(range.end, range.start - passed + length))
+    }
+
+    /// Notes that a range was too long for the server.
+    mutating func refused(_ range: TimeRange) {
+        while length >= range.end - range.start, length > Self.minimumLength { length /= 2 }
+        calmCount = 0
+    }
+
+    /// Notes how many samples a part had.
+    mutating func read(sampleCount: Int) {
+        calmCount += 1
+        if sampleCount > 4 * Self.usualSampleCount {
+            // Shorter parts would not fill a chunk, and repeat the labels of many series.
+            if length > ReadServer.dayLength / 32 { length /= 2 }
+        } else if sampleCount < Self.usualSampleCount, calmCount > Self.patience {
+            length = min(2 * length, ReadServer.dayLength)
+        }
+    }
+}

@@ -1,0 +1,120 @@
+internal import JSONCoding
+package import MetricsModel
+internal import PromQL
+
+/// Finds the days that have to be read.
+extension ReadServer {
+    /// One UTC day, or the part of it that is wanted.
+    package struct Day: Sendable, Equatable {
+        package var range: TimeRange
+        /// How much there is to read compared with other days; at least 1.
+        package var work: Int
+    }
+
+    /// The days, oldest first, and what the user has to know of them.
+    package struct Plan: Sendable, Equatable {
+        package var days: [Day] = []
+        /// Samples that the server cannot give.
+        package var warnings: [String] = []
+        package var notes: [String] = []
+    }
+
+    static let dayLength: Int64 = 86_400_000
+    /// The years 1 to 9999, which all servers can read.
+    private static let allTimes = TimeRange(start: -62_135_596_800_000, end: 253_402_300_800_000)
+    /// How far after the present other servers may have samples, in milliseconds.
+    private static let future: Int64 = 3_600_000
+
+    /// The days of a range that may have samples.
+    ///
+    /// - Parameters:
+    ///   - range: If it starts at `Int64.min`, the oldest samples are looked for.
+    ///   - now: Milliseconds since the Unix epoch.
+    /// - Throws: ``ReadFailure``.
+    package func plan(_ range: TimeRange, now: Int64) async throws -> Plan {
+        var wanted = range.clamped(to: Self.allTimes)
+        guard !wanted.isEmpty else { return Plan() }
+        if isEngram, let plan = try await listedDays(wanted) { return plan }
+        var plan = Plan()
+        wanted.end = min(wanted.end, now + Self.future)
+        if range.start == .min {
+            wanted.start = try await oldestDay(before: wanted.end) * Self.dayLength
+            plan.notes.append(
+                "the oldest series that the server names are of \(CalendarDate.text(milliseconds: wanted.start).prefix(10)); "
+                    + "give --start if it has older ones"
+            )
+        }
+        let passed = (wanted.start % Self.dayLength + Self.dayLength) % Self.dayLength
+        for start in stride(from: wanted.start - passed, to: wanted.end, by: Int(Self.dayLength)) {
+            let day = TimeRange(start: start, end: start + Self.dayLength).clamped(to: wanted)
+            if !day.isEmpty { plan.days.append(Day(range: day, work: 1)) }
+        }
+        return plan
+    }
+
+    /// - Returns: nil if the server is older than this list, or the token may see only some series.
+    private func listedDays(_ range: TimeRange) async throws -> Plan? {
+        let answer: JSON
+        do {
+            answer = try await json("status/days", Self.parameters(range))
+        } catch let failure as ReadFailure where failure.status == 404 || failure.status == 403 {
+            return nil
+        }
+        var days = try (answer["data"]?.elements ?? []).map { day in
+            guard let start = day["start"]?.number.flatMap({ Int64(exactly: $0 * 1000) }),
+                Self.allTimes.contains(start),
+                let samples = day["samples"]?.number.flatMap({ Int(exactly: $0) })
+            else { throw ReadFailure(.final, "the list of days is not valid") }
+            let whole = TimeRange(start: start, end: start + Self.dayLength)
+            return Day(range: whole.clamped(to: range), work: min(max(samples, 0), 1 << 40))
+        }.filter { !$0.range.isEmpty }
+        // Samples in ingesters are not counted.
+        let mean = days.reduce(0) { $0 + $1.work } / max(days.count, 1)
+        for index in days.indices where days[index].work == 0 { days[index].work = max(mean, 1) }
+        return Plan(days: days, warnings: answer["warnings"]?.strings ?? [])
+    }
+
+    /// The number of the first day with series, by halving.
+    private func oldestDay(before end: Int64) async throws -> Int64 {
+        func fail(_ reason: String) -> ReadFailure {
+            ReadFailure(.final, "cannot find the oldest sample of \(url): \(reason); give --start")
+        }
+        var (low, high) = (Int64(-1), max(end - 1, 0) / Self.dayLength)
+        do {
+            guard try await hasSeries(through: high) else { throw fail("it names no series") }
+            guard try await !hasSeries(through: low) else {
+                throw fail("it names series for any time")
+            }
+            while high - low > 1 {
+                let middle = (low + high) / 2
+                if try await hasSeries(through: middle) { high = middle } else { low = middle }
+            }
+        } catch let failure as ReadFailure where failure.status != nil {
+            throw fail(failure.description)
+        }
+        return high
+    }
+
+    /// Whether there are series up to the end of a day.
+    ///
+    /// If the server refuses so long a range, the last days before that end stand for it.
+    private func hasSeries(through day: Int64) async throws -> Bool {
+        let end = (day + 1) * Self.dayLength
+        var starts = [min(day, 0), day - 27, day - 5, day][...]
+        while true {
+            let range = TimeRange(start: starts.removeFirst() * Self.dayLength, end: end)
+            do {
+                let names = try await json("labels", Self.parameters(range))["data"]
+                return !(names?.elements ?? []).isEmpty
+            } catch let failure as ReadFailure where failure.kind != .final && !starts.isEmpty {
+                continue
+            }
+        }
+    }
+}
+
+extension TimeRange {
+    func clamped(to other: TimeRange) -> TimeRange {
+        TimeRange(start: max(start, other.start), end: min(end, other.end))
+    }
+}

@@ -1,0 +1,178 @@
+internal import JSONCoding
+package import MetricsModel
+internal import RemoteWrite
+internal import YAMLCoding
+
+/// A server that answers remote read: Engram, Prometheus, Cortex, Mimir or the like.
+package struct ReadServer {
+    package typealias Pause = (Duration) async throws -> Void
+
+    private let transport: any ReadTransport
+    private let pause: Pause
+    /// What stands before `/api/v1`.
+    private var prefix = ""
+    private(set) var forms: [ReadRequest.Form] = [.streamedChunks, .samples]
+    package private(set) var isEngram = false
+    /// The labels that a Prometheus adds to each series of remote read, unless the series has them.
+    package private(set) var externalLabels = Labels.empty
+
+    /// How often a request is sent while its failure may pass; the pauses between them add up to a minute.
+    static let maximumTries = 7
+    /// Most seconds between two tries.
+    private static let maximumPause = 60
+    /// Most bytes of an answer in JSON.
+    private static let maximumJSONSize = 32 << 20
+
+    /// Finds where a server answers remote read, and what it is.
+    ///
+    /// - Parameter path: The path of its URL: that of remote read, or a beginning of it.
+    /// - Throws: ``ReadFailure``, or the error of the transport if the server cannot be reached.
+    package init(
+        _ transport: any ReadTransport,
+        path: String,
+        pause: @escaping Pause = { try await Task.sleep(for: $0) }
+    ) async throws {
+        self.transport = transport
+        self.pause = pause
+        try await findPrefix(path)
+        let build = try await optional("status/buildinfo")
+        isEngram = build?["data"]?["application"]?.string == "Engram"
+        guard !isEngram, let text = try await optional("status/config")?["data"]?["yaml"]?.string
+        else { return }
+        let labels = (try? YAMLReader.document(in: text))?["global"]?["external_labels"]?.mapping
+        externalLabels = Labels((labels ?? []).map { ($0.name, $0.value.text ?? "") })
+    }
+
+    /// Where it answers, without credentials.
+    package var url: String { transport.origin + prefix }
+
+    /// Sends a request once.
+    ///
+    /// - Parameter name: What follows `/api/v1/`.
+    /// - Returns: An answer with status 200.
+    func send(_ name: String, body: [UInt8]? = nil) async throws -> ServerReply {
+        let reply: ServerReply
+        do {
+            reply = try await transport.send("\(prefix)/api/v1/\(name)", body: body)
+        } catch {
+            try Task.checkCancellation()
+            throw ReadFailure(.passing, "\(error)")
+        }
+        guard reply.status == 200 else { throw await ReadFailure(reply) }
+        return reply
+    }
+
+    /// Gets an answer in JSON, again while its failure may pass.
+    func json(_ name: String, _ parameters: [(String, String)] = []) async throws -> JSON {
+        let query = parameters.map { "\(Self.escaped($0))=\(Self.escaped($1))" }
+        return try await retrying {
+            let reply = try await send(
+                name + (query.isEmpty ? "" : "?") + query.joined(separator: "&")
+            )
+            let body = try await reply.body(limit: Self.maximumJSONSize)
+            guard let json = try? JSONReader.read(body), json["status"]?.string == "success" else {
+                throw ReadFailure(.final, "the answer of \(name) is not that of the query API")
+            }
+            return json
+        }
+    }
+
+    /// Runs the body again while its failure may pass.
+    func retrying<Value>(_ body: () async throws -> Value) async throws -> Value {
+        for attempt in 1... {
+            do {
+                return try await body()
+            } catch var failure as ReadFailure where failure.kind == .passing {
+                guard attempt < Self.maximumTries else {
+                    failure.kind = .final
+                    failure.description += " (tried \(attempt) times)"
+                    throw failure
+                }
+                let seconds = max(failure.retryAfter ?? 0, 1 << (attempt - 1))
+                try await pause(.seconds(min(seconds, Self.maximumPause)))
+            }
+        }
+        preconditionFailure("the loop ends only by returning")
+    }
+
+    /// An answer that some servers do not have.
+    private func optional(_ name: String) async throws -> JSON? {
+        do {
+            return try await json(name)
+        } catch let failure as ReadFailure
+            where failure.status.map({ $0 < 500 || $0 == 501 }) ?? true
+        {
+            return nil
+        }
+    }
+
+    /// Asks each possible path for a series that does not exist.
+    private mutating func findPrefix(_ path: String) async throws {
+        let base = path.replacing(#/(/api/v1(/read)?)?/*$/#, with: "", maxReplacements: 1)
+        let probe = ReadRequest.compressed(
+            [LabelMatcher(name: Labels.metricName, equals: "engram_remote_read_probe")],
+            in: TimeRange(start: 0, end: 1),
+            accepting: forms
+        )
+        var first: String?
+        for candidate in [base, base + "/prometheus", base + "/api/prom"] {
+            let reply = try await transport.send("\(candidate)/api/v1/read", body: probe)
+            if reply.status == 200, try await Self.isRemoteRead(reply) {
+                prefix = candidate
+                // A stream has no end of its own, so one that is cut off between two series would look whole.
+                if reply.isStream, !reply.hasMarkedEnd { forms = [.samples] }
+                return
+            }
+            guard reply.status != 200 else { continue }
+            var failure = await ReadFailure(reply)
+            first = first ?? failure.description
+            guard [401, 403, 422, 429].contains(reply.status) || reply.status >= 500 else {
+                continue
+            }
+            failure.description = "\(transport.origin): \(failure)"
+            throw failure
+        }
+        throw ReadFailure(
+            .final,
+            "\(transport.origin)\(base) does not answer remote read (\(first ?? "it sends something else")); "
+                + "of Thanos take the blocks, of VictoriaMetrics the answer of /api/v1/export"
+        )
+    }
+
+    private static func isRemoteRead(_ reply: ServerReply) async throws -> Bool {
+        guard let body = try? await reply.body(limit: 1 << 20) else { return false }
+        return reply.isStream
+            || (try? ReadAnswer.read(samples: body, limit: 1 << 20) { _ in }) != nil
+    }
+
+    /// Percent escapes for all but letters, digits and `-._`.
+    static func escaped(_ text: String) -> String {
+        text.utf8.map { byte in
+            let character = Character(Unicode.Scalar(byte))
+            let isPlain =
+                byte < 0x80
+                && (character.isLetter || character.isNumber || "-._".contains(character))
+            return isPlain
+                ? String(character) : "%" + String(0x100 + Int(byte), radix: 16).dropFirst()
+        }.joined()
+    }
+
+    /// The parameters for a range that is not empty.
+    static func parameters(_ range: TimeRange) -> [(String, String)] {
+        [("start", seconds(range.start)), ("end", seconds(range.end - 1))]
+    }
+
+    private static func seconds(_ milliseconds: Int64) -> String {
+        let size = milliseconds.magnitude
+        return (milliseconds < 0 ? "-" : "") + "\(size / 1000)."
+            + String(1000 + size % 1000).dropFirst()
+    }
+}
+
+extension JSON {
+    /// The elements of an array; none for other values.
+    var elements: [JSON] { if case .array(let elements) = self { elements } else { [] } }
+
+    /// An object of texts as labels.
+    var labels: Labels { Labels(members.map { ($0.name, $0.value.string ?? "") }) }
+}

@@ -1,0 +1,90 @@
+internal import JSONCoding
+internal import MetricsModel
+internal import PromQL
+
+/// The series and the time that one request asks for.
+struct Selection {
+    /// None selects all series.
+    var matchers: [LabelMatcher]
+    var range: TimeRange
+
+    /// Most matchers after divisions; each division adds one.
+    private static let maximumMatcherCount = 100
+    /// Most characters of a value that a division compares, because each nests a group.
+    private static let maximumPivotLength = 300
+
+    /// The matchers with one that needs a label, as selectors must have.
+    var namedMatchers: [LabelMatcher] {
+        guard matchers.allSatisfy(\.matchesEmpty),
+            let named = try? LabelMatcher(name: Labels.metricName, operation: .notEqual, value: "")
+        else { return matchers }
+        return matchers + [named]
+    }
+
+    /// Two selections for the halves of the time; nil if it is short already.
+    var halvesOfTime: [Selection]? {
+        let length = range.end - range.start
+        guard length > ReadPace.minimumLength else { return nil }
+        let middle = range.start + length / 2
+        return [
+            TimeRange(start: range.start, end: middle), TimeRange(start: middle, end: range.end),
+        ]
+        .map { Selection(matchers: matchers, range: $0) }
+    }
+
+    /// Two selections that each have some of the series; nil if no label tells them apart.
+    ///
+    /// One has the opposite matcher of the other. So together they have all series, whatever the server has listed.
+    func halvesOfSeries(on server: ReadServer) async throws -> [Selection]? {
+        guard matchers.count < Self.maximumMatcherCount else { return nil }
+        let parameters = [("match[]", namedMatchers.selectorText)] + ReadServer.parameters(range)
+        let names = try await server.json("labels", parameters)["data"]?.strings ?? []
+        var undivided: [String] = []
+        for name in names.filter({ $0 == Labels.metricName })
+            + names.filter({ $0 != Labels.metricName })
+        {
+            let path = "label/\(ReadServer.escaped(name))/values"
+            let values = (try await server.json(path, parameters)["data"]?.strings ?? [])
+                .map(ByteString.init(_:)).sorted()
+            guard values.count > 1 else {
+                undivided.append(name)
+                continue
+            }
+            let middle = values.count / 2
+            if let pattern = Self.pattern(
+                below: values[middle].string,
+                taking: values[middle - 1].string
+            ),
+                let halves = halves(name, pattern)
+            {
+                return halves
+            }
+        }
+        // Series may differ only in which labels they have.
+        return undivided.lazy.filter { $0 != Labels.metricName }.compactMap { halves($0, "") }.first
+    }
+
+    /// - Returns: nil if the selection is such a half already.
+    private func halves(_ name: String, _ pattern: String) -> [Selection]? {
+        let both = [LabelMatcher.Operation.matches, .notMatches].compactMap {
+            try? LabelMatcher(name: name, operation: $0, value: pattern)
+        }
+        guard both.count == 2, !both.contains(where: matchers.contains) else { return nil }
+        return both.map { Selection(matchers: matchers + [$0], range: range) }
+    }
+
+    /// A regular expression for the texts that sort before one value, short however many values there are.
+    ///
+    /// - Parameter lower: The greatest value that it has to match.
+    static func pattern(below value: String, taking lower: String) -> String? {
+        let common = zip(value.unicodeScalars, lower.unicodeScalars).prefix { $0 == $1 }.count
+        guard common < maximumPivotLength else { return nil }
+        var pattern = ""
+        for scalar in value.unicodeScalars.prefix(common + 1).reversed() {
+            let code = "\\x{\(String(scalar.value, radix: 16))}"
+            // The text ends here, goes on with a lower character, or with the same one and less behind it.
+            pattern = "(?:|[^\(code)-\\x{10ffff}].*\(pattern.isEmpty ? "" : "|" + code + pattern))"
+        }
+        return "(?s)" + pattern
+    }
+}

@@ -1,0 +1,69 @@
+internal import ClusterInterface
+package import MetricsModel
+internal import PromQL
+
+/// Tells readers of all samples where to look.
+extension Querier {
+    /// One UTC day of a tenant.
+    package struct Day: Sendable, Equatable {
+        package let range: TimeRange
+        /// Samples in blocks, with the copies that are not merged yet.
+        package let storedSampleCount: Int
+    }
+
+    private static let dayLength: Int64 = 86_400_000
+    /// The numbers of the days of the years 1 to 9999.
+    private static let allDays: Range<Int64> = -719_162..<2_932_897
+
+    /// The days on which ingesters or blocks may have samples, oldest first.
+    ///
+    /// Days before the tenant's retention are included as long as their blocks exist.
+    ///
+    /// - Throws: ``QueryError``.
+    package func days(of tenant: TenantID) async throws -> [Day] {
+        let subject = QuerySubject(.metadata, TenantSet(tenant), "", in: .all)
+        return try await timed(subject) { running in
+            var counts: [Int64: Int] = [:]
+            // Ingesters before blocks, so that a sample that is flushed meanwhile is found at least once.
+            var open = [Self.allDays]
+            while let days = open.popLast() {
+                try running.check()
+                guard try await self.hasRecentSamples(of: tenant, on: days) else { continue }
+                let middle = days.lowerBound + Int64(days.count / 2)
+                if days.count == 1 {
+                    counts[middle] = 0
+                } else {
+                    open += [days.lowerBound..<middle, middle..<days.upperBound]
+                }
+            }
+            let blocks = try await QueryError.translating {
+                try await self.fetcher.blocks.store.blocks(
+                    of: tenant,
+                    overlapping: Self.range(of: Self.allDays)
+                )
+            }
+            for block in blocks where !block.range.isEmpty {
+                let days = (Self.day(block.range.start)..<Self.day(block.range.end - 1) + 1)
+                    .clamped(to: Self.allDays)
+                for day in days { counts[day, default: 0] += block.sampleCount / days.count }
+            }
+            return counts.sorted { $0.key < $1.key }.map {
+                Day(range: Self.range(of: $0.key..<$0.key + 1), storedSampleCount: $0.value)
+            }
+        }
+    }
+
+    private func hasRecentSamples(of tenant: TenantID, on days: Range<Int64>) async throws -> Bool {
+        let request = SelectRequest(tenant: tenant, matchers: [], range: Self.range(of: days))
+        return try await fetcher.askIngesters(of: tenant) { try await $0.labelNames(request) }
+            .contains { !$0.isEmpty }
+    }
+
+    private static func day(_ time: Int64) -> Int64 {
+        time / dayLength - (time % dayLength < 0 ? 1 : 0)
+    }
+
+    private static func range(of days: Range<Int64>) -> TimeRange {
+        TimeRange(start: days.lowerBound * dayLength, end: days.upperBound * dayLength)
+    }
+}

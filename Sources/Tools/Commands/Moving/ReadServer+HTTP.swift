@@ -1,0 +1,49 @@
+internal import Foundation
+internal import QueryClient
+internal import RemoteReading
+
+extension ReadServer {
+    /// Finds remote read at a server.
+    ///
+    /// - Parameters:
+    ///   - authorities: A PEM file that takes the place of `SSL_CERT_FILE`.
+    ///   - options: Names the options with the tenant and the token, for an error about them.
+    init(
+        at server: ServerURL,
+        tenant: String?,
+        token: String?,
+        authorities: String? = nil,
+        options: String
+    ) async throws {
+        var environment = ProcessInfo.processInfo.environment
+        if let authorities { environment["SSL_CERT_FILE"] = authorities }
+        let connection = try ServerConnection(
+            server,
+            tenant: tenant,
+            token: token,
+            environment: environment
+        )
+        do {
+            try await self.init(HTTPTransport(connection: connection), path: connection.path)
+        } catch let failure as ReadFailure where failure.status == 401 || failure.status == 403 {
+            throw CommandFailure("\(failure)\ncheck \(options)")
+        }
+    }
+}
+
+private struct HTTPTransport: ReadTransport {
+    let connection: ServerConnection
+
+    var origin: String { connection.server.origin }
+
+    func send(_ path: String, body: [UInt8]?) async throws -> ServerReply {
+        let answer = try await connection.send(path, body: body)
+        return ServerReply(
+            status: answer.status,
+            contentType: answer.contentType,
+            hasMarkedEnd: answer.hasMarkedEnd,
+            retryAfter: answer.retryAfter,
+            next: answer.next
+        )
+    }
+}

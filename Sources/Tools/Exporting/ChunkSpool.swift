@@ -1,0 +1,83 @@
+internal import ChunkCoding
+internal import Glibc
+internal import MetricsModel
+internal import PrometheusBlocks
+
+/// Keeps the chunks of one block in a file without a name, until they are written in the order of their series.
+final class ChunkSpool {
+    private let file: OutputFile
+    private var pending: [UInt8] = []
+    /// Where the chunks of each series are.
+    private var places: [Labels: [Range<Int>]] = [:]
+    /// About how many bytes the series take in memory, here and in the index that is made of them.
+    private(set) var memorySize = 0
+
+    /// Bytes that are written together.
+    private static let partSize = 1 << 20
+
+    init(in folder: String) throws {
+        let path = folder + "/chunks.tmp"
+        file = try OutputFile(creating: path)
+        unlink(path)
+    }
+
+    /// Adds chunks that are later than the others of their series.
+    func add(_ chunks: [PrometheusChunk], of labels: Labels) throws {
+        let start = file.size + pending.count
+        for chunk in chunks {
+            pending.append(chunk.encoding.rawValue)
+            pending.appendSignedVarint(chunk.minTime)
+            pending.appendSignedVarint(chunk.maxTime)
+            pending.appendVarint(UInt64(chunk.bytes.count))
+            pending += chunk.bytes
+        }
+        memorySize += places[labels] == nil ? 2 * labels.key.count + 400 : 32
+        places[labels, default: []].append(start..<file.size + pending.count)
+        if pending.count >= Self.partSize { try flush() }
+    }
+
+    /// Writes all chunks as a block.
+    func write(_ id: ULID, to output: PrometheusBlockWriter.Output) throws {
+        try flush()
+        let series = places.sorted { $0.key < $1.key }
+        try PrometheusBlockWriter.write(
+            id,
+            series: series.map(\.key),
+            chunks: { index in
+                try Task.checkCancellation()
+                let chunks = try series[index].value.flatMap(chunks(at:))
+                guard zip(chunks, chunks.dropFirst()).allSatisfy({ $0.maxTime < $1.minTime }) else {
+                    throw ExportError("the server has sent \(series[index].key) twice")
+                }
+                return chunks
+            },
+            to: output
+        )
+    }
+
+    private func flush() throws {
+        try file.append(pending)
+        pending.removeAll(keepingCapacity: true)
+    }
+
+    private func chunks(at place: Range<Int>) throws -> [PrometheusChunk] {
+        try file.bytes(in: place).withUnsafeBytes { bytes in
+            var reader = ByteReader<PrometheusFormatError>(bytes)
+            var chunks: [PrometheusChunk] = []
+            while reader.remaining > 0 {
+                guard let encoding = PrometheusChunk.Encoding(rawValue: try reader.byte()) else {
+                    throw ExportError("a temporary file has changed")
+                }
+                chunks.append(
+                    PrometheusChunk(
+                        encoding: encoding,
+                        minTime: try reader.signedVarint(),
+                        maxTime: try reader.signedVarint(),
+                        bytes: Array(try reader.take(Int(clamping: try reader.varint())))
+                    )
+                )
+            }
+            return chunks
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package import MetricsModel
+package import RemoteReading
+
+/// Copies the samples of a tenant from a server into files, one UTC day after the other.
+///
+/// It reads as a query does. So it has what only ingesters hold, and nothing that is deleted or past retention.
+package struct Export {
+    /// What an export has written.
+    package struct Summary: Sendable, Equatable {
+        package var sampleCount = 0
+        package var size = 0
+        /// From the first sample to just after the last one.
+        package var range = TimeRange(start: 0, end: 0)
+        /// Samples that the server could not give.
+        package var warnings: [String] = []
+        package var notes: [String] = []
+    }
+
+    private let server: ReadServer
+    private let selectors: [[LabelMatcher]]
+    private let range: TimeRange
+
+    /// - Parameter selectors: A series is exported if it matches one of them, or if there are none.
+    package init(from server: ReadServer, selectors: [[LabelMatcher]], range: TimeRange) {
+        self.server = server
+        self.selectors = selectors
+        self.range = range
+    }
+
+    /// Writes everything, or nothing if it fails or is cancelled.
+    ///
+    /// - Parameters:
+    ///   - now: Milliseconds since the Unix epoch.
+    ///   - progress: Gets the time that is reached, and how much of all is done, from 0 to 1.
+    package func run(
+        into output: any ExportOutput,
+        now: Int64,
+        progress: (Int64, Double) -> Void = { _, _ in }
+    ) async throws -> Summary {
+        do {
+            var summary = try await copy(into: output, now: now, progress)
+            guard output.sampleCount > 0 else {
+                let reasons = summary.warnings + (summary.range.isEmpty ? [] : output.notes)
+                throw ExportError(
+                    (["there are no samples to export; check --tenant, --match, --start and --end"]
+                        + reasons).joined(separator: "\n")
+                )
+            }
+            try output.finish()
+            summary.sampleCount = output.sampleCount
+            summary.size = output.size
+            summary.notes += output.notes
+            return summary
+        } catch {
+            output.discard()
+            throw error
+        }
+    }
+
+    private func copy(
+        into output: any ExportOutput,
+        now: Int64,
+        _ progress: (Int64, Double) -> Void
+    ) async throws -> Summary {
+        let plan = try await server.plan(range, now: now)
+        var summary = Summary(warnings: plan.warnings, notes: plan.notes)
+        let reader = HistoryReader(
+            server,
+            selectors: selectors,
+            readsExemplars: output.holdsAnnotations
+        )
+        let total = Double(plan.days.reduce(0) { $0 + $1.work })
+        var done = 0.0
+        var metadata = MetadataQueue()
+        for day in plan.days {
+            func report(_ share: Double) {
+                progress(day.range.start, (done + share * Double(day.work)) / total)
+            }
+            report(0)
+            if output.holdsAnnotations {
+                do {
+                    metadata.add(try await server.metadata(in: day.range))
+                } catch let failure as ReadFailure {
+                    let text = "metadata is missing: \(failure)"
+                    if !summary.warnings.contains(where: { $0.hasPrefix("metadata") }) {
+                        summary.warnings.append(text)
+                    }
+                }
+            }
+            try await reader.read(day.range, progress: report) { series in
+                for times in [series.samples.timestamps, series.samples.histograms.timestamps] {
+                    guard let first = times.first, let last = times.last else { continue }
+                    summary.range = summary.range.union(TimeRange(start: first, end: last + 1))
+                }
+                for entry in metadata.take(for: series.labels) { output.add(entry) }
+                try output.add(series)
+            }
+            try output.endDay()
+            done += Double(day.work)
+        }
+        if let failure = reader.exemplarFailure {
+            summary.warnings.append("the server gives no exemplars: \(failure)")
+        }
+        return summary
+    }
+}

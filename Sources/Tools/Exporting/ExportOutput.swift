@@ -1,0 +1,23 @@
+package import MetricsModel
+package import RemoteReading
+
+/// The files of one format. They look whole only after ``finish()``.
+package protocol ExportOutput: AnyObject {
+    /// Whether the format has exemplars and metadata.
+    var holdsAnnotations: Bool { get }
+    /// Samples and bytes that were written.
+    var sampleCount: Int { get }
+    var size: Int { get }
+    /// What the format cannot hold, and what its readers have to know.
+    var notes: [String] { get }
+
+    /// Adds metadata before the first series that it describes.
+    func add(_ metadata: MetricMetadata)
+    /// Adds a part of a series, which is later than its other parts.
+    func add(_ series: HistoryReader.Series) throws
+    /// Ends a UTC day.
+    func endDay() throws
+    func finish() throws
+    /// Removes what was written, or marks it as unfinished.
+    func discard()
+}

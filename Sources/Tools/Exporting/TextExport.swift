@@ -1,0 +1,52 @@
+package import MetricsModel
+package import RemoteReading
+package import TextFormats
+
+/// One file of OpenMetrics or of JSON lines, or standard output.
+package final class TextExport: ExportOutput {
+    package let holdsAnnotations = true
+
+    private var writer: any SeriesTextWriter
+    private let destination: TextDestination
+    private var addedCount = 0
+
+    /// Bytes that are written together.
+    private static let partSize = 1 << 20
+
+    /// - Parameter path: A file that does not exist, or `-`.
+    package init(_ path: String, writer: any SeriesTextWriter) throws {
+        destination = try TextDestination(path)
+        self.writer = writer
+    }
+
+    package var sampleCount: Int {
+        addedCount - writer.omitted.staleMarkers - writer.omitted.histograms
+    }
+
+    package var size: Int { destination.size }
+
+    package var notes: [String] { writer.omitted.notes }
+
+    package func add(_ metadata: MetricMetadata) { writer.add(metadata) }
+
+    package func add(_ series: HistoryReader.Series) throws {
+        writer.add(series.labels, series.samples, exemplars: series.exemplars)
+        addedCount += series.samples.count
+        if writer.bytes.count >= Self.partSize { try flush() }
+    }
+
+    package func endDay() throws { try flush() }
+
+    package func finish() throws {
+        writer.finish()
+        try flush()
+        try destination.finish()
+    }
+
+    package func discard() { destination.discard() }
+
+    private func flush() throws {
+        try destination.append(writer.bytes)
+        writer.bytes.removeAll(keepingCapacity: true)
+    }
+}
