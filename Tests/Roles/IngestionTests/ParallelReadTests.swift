@@ -66,6 +66,20 @@ import Testing
         #expect(try await fixture.ingester.series(Self.all).count == Self.seriesCount + 3000)
     }
 
+    @Test func `short of memory, large reads of every kind are refused and small ones are not`()
+        async throws
+    {
+        let shortage = IngesterError.overloaded(what: "bytes", limit: 1)
+        let fixture = Fixture { $0.refusalOfLargeReads = { shortage } }
+        let ingester = fixture.ingester
+        _ = try await ingester.write(Self.batch(0..<100, at: Fixture.start))
+        #expect(try await ingester.select(Self.all).count == 100)
+        _ = try await ingester.write(Self.batch(100..<Self.seriesCount, at: Fixture.start))
+        await #expect(throws: shortage) { try await ingester.select(Self.all) }
+        await #expect(throws: shortage) { try await ingester.pages(Self.all) }
+        await #expect(throws: shortage) { try await ingester.series(Self.all) }
+    }
+
     @Test func `a read that is cancelled ends between two slices`() async throws {
         let fixture = Fixture { $0.readConcurrency = 3 }
         _ = try await fixture.ingester.write(Self.batch(0..<Self.seriesCount, at: Fixture.start))

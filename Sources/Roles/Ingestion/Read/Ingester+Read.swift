@@ -239,13 +239,13 @@ extension TenantHead {
     ) async throws -> [Found]? {
         var search = search
         var found: [Found] = []
+        let isLarge = search.leftCount > Self.seriesPerSlice
         while !search.isFinished {
-            try Task.checkCancellation()
-            if found.count >= Self.seriesPerSlice, let refusal = settings.refusalOfLargeReads() {
-                throw refusal
-            }
             // Other requests on this thread do not wait for more than a slice.
             if !found.isEmpty { await Task.yield() }
+            try Task.checkCancellation()
+            // Before the first slice too: with long labels, those of many reads would fill the memory.
+            if isLarge, let refusal = settings.refusalOfLargeReads() { throw refusal }
             let isCurrent = state.withReadLock { state in
                 guard state.head.isCurrent(search) else { return false }
                 found += slice(state.head, &search, Self.seriesPerSlice)
