@@ -1,4 +1,5 @@
 internal import ClusterInterface
+internal import HTTPTypes
 internal import MetricsModel
 internal import PromQL
 internal import Querying
@@ -44,7 +45,9 @@ extension QueryAPI {
         var json = JSONBuffer()
         json.raw("{\"status\":\"success\",\"data\":")
         json.list(days.filter { $0.range.overlaps(range) }) { json, day in
-            json.raw("{\"start\":\(day.range.start / 1000),\"samples\":\(day.storedSampleCount)}")
+            json.raw(
+                json: "{\"start\":\(day.range.start / 1000),\"samples\":\(day.storedSampleCount)}"
+            )
         }
         ResultJSON.notes("warnings", warnings, &json)
         json.raw("}")

@@ -102,9 +102,8 @@ extension PushAPI {
             case .serviceUnavailable: "unavailable"
             default: "invalid"
             }
-        let text = JSON.string(failure.text)
         return failure.completing(
-            .json(JSONBuffer(["code": .string(code), "message": text, "error": text]))
+            .json(JSONBuffer(["code": code, "message": failure.text, "error": failure.text]))
         )
     }
 }

@@ -1,11 +1,13 @@
 import AccessControl
 import ClusterInterface
+import ConfigurationText
 import Distribution
 import HTTPTypes
 import Hummingbird
 import HummingbirdTesting
 import Limits
 import Logging
+import MetricsModel
 import NIOCore
 import OTLP
 import RemoteWrite
