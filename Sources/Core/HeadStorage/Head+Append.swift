@@ -62,7 +62,9 @@ extension Head {
         _ number: UInt32,
         segment: UInt64
     ) {
-        if !record.push(timestamp: timestamp, value: value, in: &chunks.arena) {
+        if record.pointee.flags.contains(.hasStart)
+            || !record.push(timestamp: timestamp, value: value, in: &chunks.arena)
+        {
             startChunk(timestamp, value, number)
         }
         windows.note(timestamp, segment: segment, settings)
@@ -71,7 +73,7 @@ extension Head {
 
     /// Closes the open chunk, if there is one, and starts a new one.
     @inline(never)
-    private mutating func startChunk(_ timestamp: Int64, _ value: Double, _ number: UInt32) {
+    mutating func startChunk(_ timestamp: Int64, _ value: Double, _ number: UInt32) {
         let record = records[number]
         precondition(record.pointee.flags.contains(.live), "series \(number) left memory")
         let start = settings.windowStart(of: timestamp)

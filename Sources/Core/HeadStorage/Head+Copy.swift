@@ -138,9 +138,11 @@ extension Head {
             copy.size += SeriesCopy.chunkFieldsSize + Int(header.size)
             next = chunk(header.older)
         }
-        guard !record.pointee.flags.isDisjoint(with: [.outOfOrder, .others]) else { return copy }
+        let flags = record.pointee.flags
+        guard !flags.isDisjoint(with: [.outOfOrder, .others, .hasStart]) else { return copy }
         copy.others = outOfOrder[number]?.chunks(settings) ?? []
         copy.others += others[number]?.chunks(settings) ?? []
+        if flags.contains(.hasStart) { copy.others.append(encodeOpenChunk(number)) }
         copy.size += copy.others.reduce(0) { $0 + SeriesCopy.chunkFieldsSize + $1.bytes.count }
         if let newest = others[number]?.newestHistogram {
             HistogramBytes.append(newest, to: &copy.newestHistogram)
@@ -155,7 +157,7 @@ extension Head {
         let record = records[copy.number]
         var flags: CopiedSeriesFlags = []
         if isDefined { flags.insert(.isDefined) }
-        if record.pointee.sampleCount > 0 { flags.insert(.hasOpenChunk) }
+        if record.pointee.hasPlainOpenChunk { flags.insert(.hasOpenChunk) }
         if !copy.newestHistogram.isEmpty { flags.insert(.newestIsHistogram) }
         writer.byte(flags.rawValue)
         writer.varint(UInt64(copy.number))
@@ -171,7 +173,7 @@ extension Head {
         let record = records[copy.number]
         writer.signedVarint(record.pointee.newest)
         writer.fixed64(record.pointee.newestBits)
-        if record.pointee.sampleCount > 0 {
+        if record.pointee.hasPlainOpenChunk {
             writer.varint(UInt64(record.pointee.sampleCount))
             writer.varint(UInt64(record.pointee.sampleLimit))
             writer.varint(UInt64(record.pointee.lastDelta))

@@ -72,8 +72,12 @@ extension Head {
             }
             let limit = OutOfOrderLimit(window: lateWindow, now: now)
             if let refusal = limit.refusal(of: timestamp) { return .refused(refusal) }
+        } else if appendToOpenChunk(timestamp, value, start: start, of: number) {
+            noteStored(timestamp, segment: segment)
+            return .stored
         } else {
             closeOpenSamples(of: number, before: timestamp)
+            setLatestStart(start, of: number)
             record.pointee.newest = timestamp
             record.pointee.newestBits = value.bitPattern
             updateOthers(number) { $0.noteNewest(nil) }

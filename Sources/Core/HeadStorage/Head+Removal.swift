@@ -66,6 +66,7 @@ extension Head {
             moved(SeriesReference(number: number), SeriesReference(number: gap))
         }
         records.truncate(to: count)
+        latestStarts.truncate(to: min(count, latestStarts.count))
         freeNumbers = []
         fingerprints = FingerprintIndex()
         for number in 0..<UInt32(count) {
@@ -78,6 +79,7 @@ extension Head {
         var record = records[number].pointee
         record.introducedSegment = 0
         records[gap].pointee = record
+        if number < latestStarts.count { setLatestStart(latestStarts[number].pointee, of: gap) }
         labelIndex.setNumber(gap, of: record.serial)
         if let samples = outOfOrder.removeValue(forKey: number) { outOfOrder[gap] = samples }
         if let samples = others.removeValue(forKey: number) { others[gap] = samples }

@@ -6,7 +6,7 @@ internal import Synchronization
 ///
 /// A series is a number that points into flat tables: a record with its open chunk, and chains of cells with
 /// its closed chunks, including those of pending cuts. Three kinds of samples are kept apart: out-of-order
-/// samples, floats with start timestamps, and histograms. A series never has two samples with the same
+/// samples, floats whose start timestamps keep changing, and histograms. A series never has two samples with the same
 /// timestamp. The same calls in the same order always produce the same head.
 public struct Head: ~Copyable, Sendable {
     public let settings: HeadSettings
@@ -17,6 +17,8 @@ public struct Head: ~Copyable, Sendable {
     ///
     /// Series keep their entry when it is empty.
     var others: [UInt32: OtherSamples] = [:]
+    /// By series number, up to the last series that has any: the start timestamp of the newest float with one.
+    var latestStarts = PagedTable<Int64>(pageShift: 12)
     var labelIndex = LabelIndex()
     /// How many label indexes were replaced so far; numbers of labels are valid in one generation.
     public internal(set) var labelGeneration: UInt64 = 0
@@ -284,6 +286,7 @@ public struct Head: ~Copyable, Sendable {
     private var approximateBytes: Int {
         MemoryLayout<Head>.size + records.size + fingerprints.size + labelIndex.size
             + rebuild.size + freeNumbers.capacity * 4 + chunks.arena.size + counts.otherBytes
+            + latestStarts.size
             + outOfOrder.values.reduce(0) { $0 + $1.size }
             + cuts.reduce(0) { $0 + $1.series.capacity * 4 }
     }

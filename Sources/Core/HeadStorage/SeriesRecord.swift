@@ -57,9 +57,14 @@ struct SeriesRecord {
         static let others = Flags(rawValue: 4)
         /// Equals the head's `cutParity` if the newest cut has visited the series.
         static let cutParity = Flags(rawValue: 8)
+        /// All samples of the open chunk have the start timestamp that the head's `latestStarts` has.
+        static let hasStart = Flags(rawValue: 16)
     }
 
     var hasSamples: Bool { newest != .min || sampleCount > 0 }
+
+    /// Whether there is an open chunk, and its stream is all there is to know about its samples.
+    var hasPlainOpenChunk: Bool { sampleCount > 0 && !flags.contains(.hasStart) }
 
     var fingerprint: Fingerprint { Fingerprint(high: fingerprintHigh, low: fingerprintLow) }
 
@@ -194,11 +199,15 @@ extension UnsafeMutablePointer<SeriesRecord> {
     }
 
     /// Encodes the current samples of the open chunk.
-    func encodeOpenChunk(in arena: borrowing CellArena) -> EncodedChunk {
+    ///
+    /// - Parameter start: The start timestamp of all of them; 0 if it is unknown.
+    func encodeOpenChunk(start: Int64, in arena: borrowing CellArena) -> EncodedChunk {
         withSamples(in: arena) { timestamps, values in
-            EncodedChunk(
+            let starts = start == 0 ? [] : [Int64](repeating: start, count: values.count)
+            return EncodedChunk(
                 timestamps: UnsafeBufferPointer(timestamps).span,
-                values: UnsafeBufferPointer(values).span
+                values: UnsafeBufferPointer(values).span,
+                starts: starts.span
             )
         }
     }
@@ -222,6 +231,7 @@ extension UnsafeMutablePointer<SeriesRecord> {
     /// The newest sample stays known.
     func dropOpenChunk(in arena: inout CellArena) {
         arena.give(backChain: pointee.spilled)
+        pointee.flags.remove(.hasStart)
         pointee.spilled = CellArena.none
         pointee.spilledCount = 0
         pointee.tailSize = 0

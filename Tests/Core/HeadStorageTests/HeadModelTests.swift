@@ -15,6 +15,16 @@ import Testing
         #expect(run.head.labelAnswersHeld > 20)
     }
 
+    @Test(arguments: [5, 6] as [UInt64], [false, true])
+    func `so it does with counters, whose start rarely changes`(seed: UInt64, isSliced: Bool) throws
+    {
+        var run = ModelRun(seed: seed, isSliced: isSliced)
+        run.hasCounters = true
+        for _ in 0..<3000 { try run.step() }
+        try run.check(range: .all, matchers: [])
+        #expect(run.storedCount > 1000)
+    }
+
     @Test func `the same calls give the same head`() throws {
         var first = ModelRun(seed: 99)
         var second = ModelRun(seed: 99)
@@ -37,6 +47,8 @@ import Testing
 private struct ModelRun: ~Copyable {
     let head: TestHead
     var model: HeadModel
+    /// Whether nearly all samples are floats with a start that holds for some time.
+    var hasCounters = false
     var random: SeededGenerator
     let labels: [Labels]
     var storedCount = 0
@@ -98,6 +110,10 @@ private struct ModelRun: ~Copyable {
 
     /// Mostly a plain float; but every series gets all kinds of samples.
     private mutating func sample(at timestamp: Int64) -> HeadSample {
+        if hasCounters, Int.random(in: 0..<20, using: &random) > 0 {
+            let start = timestamp / 20_000 * 20_000 - 1
+            return HeadSample(timestamp: timestamp, value: .float(value().bitPattern), start: start)
+        }
         let start: Int64 = [0, 5, timestamp - 10].randomElement(using: &random) ?? 0
         switch Int.random(in: 0..<8, using: &random) {
         case 0:

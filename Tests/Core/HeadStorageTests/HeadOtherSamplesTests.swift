@@ -19,6 +19,21 @@ import Testing
         HeadSample(timestamp: timestamp, value: .float(value.bitPattern), start: start)
     }
 
+    @Test func `a counter keeps its start in the open chunk, also if its series is moved`() throws {
+        let head = TestHead(settings: .small)
+        for number in 0..<1000 {
+            _ = try head.add(Self.float(100, 1, start: 7), to: ["n": "\(number)"])
+        }
+        let samples = [2100, 2200].map { Self.float($0, 1, start: 9) }
+        for sample in samples { _ = try head.add(sample, to: Self.latency) }
+        #expect(head.head.others.isEmpty)
+        #expect(head.beginCut(id: 1, before: 1000))
+        head.head.finishCut(1, removingSeriesIdleSince: 1000)
+        head.head.compactSeries()
+        #expect(head.reference(of: Self.latency)?.number == 0)
+        #expect(try head.everything() == [Self.latency: samples])
+    }
+
     @Test func `the same histogram twice is stored once, another one is refused`() throws {
         let head = TestHead(settings: .small)
         let latency = Self.latency

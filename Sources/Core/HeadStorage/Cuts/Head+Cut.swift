@@ -119,8 +119,10 @@ extension Head {
     private mutating func splitOpenChunk(of number: UInt32, at end: Int64) {
         let record = records[number]
         let limit = Int(record.pointee.sampleLimit)
+        let startFlag = record.pointee.flags.intersection(.hasStart)
         var samples = SampleColumns()
         OwnChunks.decode(takeOpenChunk(number), into: &samples)
+        record.pointee.flags.formUnion(startFlag)
         let (timestamps, values) = (samples.timestamps, samples.values)
         let middle = timestamps.position(of: end)
         let windowStart = settings.windowStart(of: timestamps[middle])
@@ -138,7 +140,7 @@ extension Head {
             )
             precondition(isPushed, "a part of an open chunk does not fit one")
         }
-        add(EncodedChunk.encode(Array(timestamps[..<middle]), Array(values[..<middle])), to: number)
+        add(samples.floatChunk(0..<middle), to: number)
     }
 
     /// Marks the closed chunks of a series before a time as part of the newest cut.

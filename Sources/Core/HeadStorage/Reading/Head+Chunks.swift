@@ -19,11 +19,14 @@ extension Head {
         return nil
     }
 
+    func encodeOpenChunk(_ number: UInt32) -> EncodedChunk {
+        records[number].encodeOpenChunk(start: openStart(of: number), in: chunks.arena)
+    }
+
     /// Encodes the open chunk and removes its samples from the series.
     mutating func takeOpenChunk(_ number: UInt32) -> EncodedChunk {
-        let record = records[number]
-        let chunk = record.encodeOpenChunk(in: chunks.arena)
-        record.dropOpenChunk(in: &chunks.arena)
+        let chunk = encodeOpenChunk(number)
+        records[number].dropOpenChunk(in: &chunks.arena)
         return chunk
     }
 
@@ -56,7 +59,7 @@ extension Head {
             // A chunk with more samples than this is the result of a merge.
             guard header.cut == 0, header.count <= settings.samplesPerChunk,
                 header.minTime >= windowStart, header.maxTime < start,
-                chunks.kind(chunk) == .floats
+                chunks.kind(chunk) == next.kind
             else { return nil }
             start = header.minTime
             oldest = chunk
@@ -85,6 +88,6 @@ extension Head {
         samples.timestamps.reserveCapacity(count)
         samples.values.reserveCapacity(count)
         for part in parts.reversed() { OwnChunks.decode(part, into: &samples) }
-        return EncodedChunk(timestamps: samples.timestamps.span, values: samples.values.span)
+        return samples.floatChunk(0..<count)
     }
 }

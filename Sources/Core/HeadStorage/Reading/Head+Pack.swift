@@ -105,7 +105,7 @@ extension Head {
             keySize: labelIndex.keySize(of: serial)
         )
         // Almost always, chunks follow each other and can be copied from the newest to the oldest.
-        var isPlain = record.pointee.flags.isDisjoint(with: [.outOfOrder, .others])
+        var isPlain = record.pointee.flags.isDisjoint(with: [.outOfOrder, .others, .hasStart])
         var next = Int64.max
         if isOpenChunk(of: number, in: range) {
             candidate.add(chunkOf: EncodedChunk.size(ofStream: record.pointee.streamSize))

@@ -199,7 +199,10 @@ extension Head {
         visitClosedChunks(of: number, in: range) { _, _ in count += 1 }
         found.reserveCapacity(count)
         if record.pointee.sampleCount > 0, record.pointee.firstTimestamp < range.end {
-            found.append(record.streamOpenChunk(in: chunks.arena))
+            found.append(
+                record.pointee.flags.contains(.hasStart)
+                    ? encodeOpenChunk(number) : record.streamOpenChunk(in: chunks.arena)
+            )
         }
         visitClosedChunks(of: number, in: range) { chunk, _ in found.append(chunks.encoded(chunk)) }
         found.reverse()

@@ -1,0 +1,39 @@
+/// Floats whose start timestamp stays the same, as that of a counter does: they use the open chunk.
+extension Head {
+    /// The start timestamp of all samples in the open chunk; 0 if it is unknown.
+    func openStart(of number: UInt32) -> Int64 {
+        records[number].pointee.flags.contains(.hasStart) ? latestStarts[number].pointee : 0
+    }
+
+    /// Appends the newest sample of a series, unless its start seems to change with every sample, as that of a delta does.
+    ///
+    /// - Returns: Whether it was appended.
+    mutating func appendToOpenChunk(
+        _ timestamp: Int64,
+        _ value: Double,
+        start: Int64,
+        of number: UInt32
+    ) -> Bool {
+        let record = records[number]
+        let isSame = number < latestStarts.count && latestStarts[number].pointee == start
+        if isSame, record.pointee.flags.contains(.hasStart),
+            record.push(timestamp: timestamp, value: value, in: &chunks.arena)
+        {
+            return true
+        }
+        let count = record.pointee.sampleCount
+        guard isSame || count > 1 || count == 0 && !record.pointee.flags.contains(.others) else {
+            return false
+        }
+        startChunk(timestamp, value, number)
+        setLatestStart(start, of: number)
+        record.pointee.flags.insert(.hasStart)
+        return true
+    }
+
+    /// - Precondition: No sample of the open chunk has another start.
+    mutating func setLatestStart(_ start: Int64, of number: UInt32) {
+        while latestStarts.count <= number { latestStarts.append(0) }
+        latestStarts[number].pointee = start
+    }
+}
