@@ -12,8 +12,10 @@ public enum TokenChoice {
     /// Unused tokens for a new member, ascending.
     ///
     /// The first member of a zone gets one token at a random place in each of `count` equal arcs. Later members take
-    /// their share in pieces, each from the largest arc of the member that owns most.
-    /// - Parameter members: The members on the ring. The new one is not among them, or has no tokens.
+    /// their share in pieces, each from the largest arc of the member that owns most. Two that do so at the same time
+    /// would get the same tokens, and one of them no series. So a member that sees another one of its zone without tokens
+    /// chooses at random, too; of two that register and then read the ring, at least one sees the other.
+    /// - Parameter members: The other members on the ring.
     public static func tokens(
         joining zone: String,
         members: [RingMember],
@@ -22,8 +24,8 @@ public enum TokenChoice {
     ) -> [UInt32] {
         precondition((1...1 << 16).contains(count), "token count \(count)")
         var used = Set(members.flatMap(\.tokens))
-        let peers = members.filter { $0.zone == zone && !$0.tokens.isEmpty }
-        guard !peers.isEmpty else {
+        let peers = members.filter { $0.zone == zone }
+        guard !peers.isEmpty, !peers.contains(where: \.tokens.isEmpty) else {
             return stratified(count: count, used: &used, using: &generator)
         }
         var donors = Donors(peers)

@@ -36,7 +36,9 @@ struct RingChecks {
         }
     }
 
-    var problems: [Problem] { heartbeats + availability + sharedAddresses + size + zones }
+    var problems: [Problem] {
+        heartbeats + availability + sharedAddresses + sharedTokens + size + zones
+    }
 
     /// Whether ingesters run and none of them uses this database, which then tells nothing about the cluster.
     var isOutdated: Bool { !unheard.isEmpty && unheard.count + dead.count == members.count }
@@ -177,6 +179,20 @@ struct RingChecks {
                     + "\(Words.span(milliseconds: oldest.heartbeatAge)) old. If it is dead, start it again "
                     + "with its disk; otherwise give each its own ring.advertise.",
                 page: "docs/operations.md#one-ingester-is-gone"
+            )
+        }
+    }
+
+    /// Members whose tokens all belong to others, as earlier versions could choose them at a simultaneous start.
+    private var sharedTokens: [Problem] {
+        zip(ring.members, ring.ownership).filter { !$0.tokens.isEmpty && $1 == 0 }.map {
+            member,
+            _ in
+            Problem(
+                .critical,
+                "The ingester \(member.instance) has the tokens of another one, so it gets no samples.",
+                remedy: "Stop it with SIGTERM, so that it leaves the ring, and start it again.",
+                page: "docs/operations.md#scale-down"
             )
         }
     }

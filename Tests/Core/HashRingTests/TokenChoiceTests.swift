@@ -64,6 +64,21 @@ import Testing
         #expect(Set(all).count == all.count)
     }
 
+    @Test(arguments: [(1, 2), (3, 3), (2, 8)])
+    func `members that join at the same time all get a share`(old: Int, new: Int) {
+        var generator = SeededGenerator(seed: 7)
+        var seen = Self.joined(count: old, zones: 1, using: &generator)
+        var members = seen
+        for number in old..<old + new {
+            var member = Self.member(number, zones: 1, joining: seen, using: &generator)
+            members.append(member)
+            member.tokens = []
+            seen.append(member)
+        }
+        let ownership = HashRing(members: members) { _ in true }.ownership
+        for share in ownership { #expect(abs(share * Double(old + new) - 1) < 0.4, "\(ownership)") }
+    }
+
     @Test func `the same seed chooses the same tokens`() {
         var (one, two) = (SeededGenerator(seed: 5), SeededGenerator(seed: 5))
         let first = Self.joined(count: 4, zones: 2, using: &one)

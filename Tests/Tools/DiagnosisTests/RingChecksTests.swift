@@ -45,6 +45,14 @@ import Testing
         #expect(problems(zones).map { $0.remedy.contains("assumed") } == [false])
     }
 
+    @Test func `an ingester with the tokens of another one is named`() {
+        let members = zip(["a", "b", "c"], [1, 2, 2]).map {
+            RingMember(instance: $0, address: $0, state: .active, tokens: [$1])
+        }
+        let found = RingChecks(members, heartbeatTimeout: 60_000, replicationFactor: 3).problems
+        #expect(found.map { $0.remedy.contains("SIGTERM") } == [true])
+    }
+
     @Test func `ingesters that answer are not taken for dead, and their ring is not to be cleared`()
     {
         let all = problems(["a", "b", "c"], dead: [0, 1, 2], answering: ["i0", "i1"])
