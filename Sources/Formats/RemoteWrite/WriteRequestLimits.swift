@@ -16,8 +16,10 @@ public struct WriteRequestLimits: Sendable, Equatable {
     public var maximumLabels = 4096
     /// Symbols of a 2.0 request; 12 bytes of memory each.
     public var maximumSymbols = 1 << 21
-    /// Label bytes of all series, if they are assembled from symbols; a small body can have many.
-    public var maximumKeyBytes = 64 << 20
+    /// Label bytes of all series, if they are assembled from symbols or attributes; a small body can have many.
+    ///
+    /// OpenTelemetry's collector sends 8192 points, each of which may be a histogram of 20 series with 800 bytes.
+    public var maximumKeyBytes = 128 << 20
 
     /// The tenant's seed, if the caller looks series up before it needs their labels.
     ///

@@ -240,12 +240,15 @@ import Testing
         }
     }
 
-    @Test func `a batch larger than a message is refused and the stream goes on`() async throws {
+    @Test func `a series larger than a message is refused and the stream goes on`() async throws {
         var settings = Loopback.settings
         settings.maximumMessageSize = 2000
         try await Loopback.withPair(FakeIngester(), settings: settings) { client, _ in
+            var batch = WriteBatch.steady(tenant: .anonymous, rows: 1)
+            (batch.keys, batch.keyEnds) = (Array(repeating: 1, count: 3000), [3000])
+            let large = batch
             await #expect(throws: TransportError.tooLarge(peer: client.address, limit: 2000)) {
-                try await client.write(.steady(tenant: .anonymous, rows: 100))
+                try await client.write(large)
             }
             try await #expect(client.write(.steady(tenant: .anonymous, rows: 50)) == WriteAnswer())
         }

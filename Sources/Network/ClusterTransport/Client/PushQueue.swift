@@ -48,7 +48,7 @@ final class PushQueue: Sendable {
     /// The state of the stream.
     var link: Link { state.withLock { $0.window.link } }
 
-    /// Sends a batch and waits for its answer.
+    /// Sends a batch and waits for its answer; one that is too large for a message goes in parts, one after the other.
     func write(_ batch: WriteBatch, in trace: TraceMessage? = nil) async throws -> WriteAnswer {
         let (number, refusal) = state.withLock { state in
             (state.window.takeNumber(), state.window.refusal(ofSize: 0, at: .now))
@@ -59,7 +59,7 @@ final class PushQueue: Sendable {
         }
         let message = PushMessage(sequence: number, batch: batch)
         guard message.encodedSize <= settings.maximumMessageSize else {
-            throw TransportError.tooLarge(peer: peer, limit: settings.maximumMessageSize)
+            return try await writeHalves(of: batch, in: trace)
         }
         var payload = Payload(message)
         payload.trace = trace.map { Payload($0).bytes }
@@ -68,6 +68,18 @@ final class PushQueue: Sendable {
         } onCancel: {
             finish(number, .failure(CancellationError()))
         }
+    }
+
+    private func writeHalves(
+        of batch: WriteBatch,
+        in trace: TraceMessage?
+    ) async throws -> WriteAnswer {
+        guard let halves = BatchPart.halves(of: batch) else {
+            throw TransportError.tooLarge(peer: peer, limit: settings.maximumMessageSize)
+        }
+        var answer = WriteAnswer()
+        for half in halves { half.add(try await write(half.batch, in: trace), to: &answer) }
+        return answer
     }
 
     /// The next message to send; nil once the stream must be closed.

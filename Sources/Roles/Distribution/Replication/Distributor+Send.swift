@@ -85,7 +85,7 @@ extension Distributor {
         case .acknowledged(let refused):
             return makeOutcome(of: write, refused: refused)
         case .failed where progress.isTooLarge:
-            throw .tooLarge("it has too many series or samples for one message to an ingester")
+            throw .tooLarge("one series has too many samples for a message to an ingester")
         case .failed(let accepted, let required):
             throw unavailable(accepted: accepted, required: required, cause: cause)
         case .waiting:

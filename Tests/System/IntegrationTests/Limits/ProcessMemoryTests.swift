@@ -46,9 +46,7 @@ extension IntegrationTests.ProcessMemoryTests {
         #expect(try engram.send(.push(request)).status == 413)
     }
 
-    @Test func `a write that is too large for a message to an ingester is not to be repeated`()
-        throws
-    {
+    @Test func `a write that is too large for a message to an ingester is stored`() throws {
         let cluster = try LocalCluster()
         var request = WriteRequestEncoder()
         let text = (0..<10).map { ("text_\($0)", String(repeating: "x", count: 2000)) }
@@ -60,7 +58,9 @@ extension IntegrationTests.ProcessMemoryTests {
             )
         }
         let answer = try cluster.send(HTTPRequest.push(request).tenant("a"))
-        #expect(answer.status == 413, "\(answer.text)")
+        #expect(answer.isSuccess, "\(answer.text)")
+        let queries = cluster.queriers[0].queries(tenant: "a")
+        #expect(try queries.instant("count(m) == 900", at: Moment.now).count == 1)
     }
 
     @Test func `with little memory a flush of many series writes smaller blocks`() throws {
@@ -108,9 +108,10 @@ extension IntegrationTests.ProcessMemoryTests {
         let running = (large + large + large).map { path, parameters in
             Background { try queries.get(path, parameters) }
         }
+        // The querier ends a query with 422, and the ingester refuses a read with 503.
         for answer in try running.map({ try $0.join() }) {
             #expect(
-                answer.status == 422 && answer.text.contains("memory"),
+                [422, 503].contains(answer.status) && answer.text.contains("memory"),
                 "\(answer.text.prefix(300))"
             )
         }

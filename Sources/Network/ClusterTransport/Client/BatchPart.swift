@@ -1,0 +1,92 @@
+internal import ClusterInterface
+internal import MetricsModel
+
+/// Some rows and metadata of a batch that is too large for one message.
+struct BatchPart {
+    private(set) var batch: WriteBatch
+    private let firstRow: Int
+    /// The numbers that its floats, histograms, exemplars and metadata have in the whole batch.
+    private let numbers: [Range<Int>]
+
+    /// Nil if the batch cannot be divided.
+    ///
+    /// - Precondition: The batch is consistent.
+    static func halves(of whole: WriteBatch) -> [BatchPart]? {
+        let (rows, entries) = (whole.rowCount, whole.metadata.count)
+        guard rows + entries > 1 else { return nil }
+        // Rounded in opposite directions, so that one row and one entry are separated too.
+        let (row, entry) = ((rows + 1) / 2, entries / 2)
+        return [
+            BatchPart(of: whole, rows: 0..<row, metadata: 0..<entry),
+            BatchPart(of: whole, rows: row..<rows, metadata: entry..<entries),
+        ]
+    }
+
+    private init(of whole: WriteBatch, rows: Range<Int>, metadata: Range<Int>) {
+        batch = WriteBatch(tenant: whole.tenant)
+        batch.isFromClient = whole.isFromClient
+        batch.fingerprints = Array(whole.fingerprints[rows])
+        batch.metadata = Array(whole.metadata[metadata])
+        let keys = Self.copy(whole.keyEnds, rows, to: &batch.keyEnds)
+        batch.keys = Array(whole.keys[keys])
+        let floats = Self.copy(whole.sampleEnds, rows, to: &batch.sampleEnds)
+        batch.timestamps = Array(whole.timestamps[floats])
+        batch.values = Array(whole.values[floats])
+        batch.startTimestamps = Self.starts(whole.startTimestamps, floats)
+        let histograms = Self.copy(whole.histogramEnds, rows, to: &batch.histogramEnds)
+        batch.histograms = HistogramColumns(
+            timestamps: Array(whole.histograms.timestamps[histograms]),
+            values: Array(whole.histograms.values[histograms]),
+            startTimestamps: Self.starts(whole.histograms.startTimestamps, histograms)
+        )
+        let exemplars = Self.copy(whole.exemplarEnds, rows, to: &batch.exemplarEnds)
+        batch.exemplars = Array(whole.exemplars[exemplars])
+
+        firstRow = rows.lowerBound
+        let before = [
+            0, whole.timestamps.count, whole.sampleCount, whole.sampleCount + whole.exemplars.count,
+        ]
+        numbers = zip([floats, histograms, exemplars, metadata], before)
+            .map { $0.lowerBound + $1..<$0.upperBound + $1 }
+    }
+
+    /// Adds the answer to this part to that of the whole batch.
+    func add(_ answer: WriteAnswer, to whole: inout WriteAnswer) {
+        whole.unknownRows += answer.unknownRows.map { $0 &+ UInt32(firstRow) }
+        for var refusal in answer.refusals {
+            if refusal.row != WriteAnswer.Refusal.noRow { refusal.row &+= UInt32(firstRow) }
+            refusal.sample = numberInWhole(refusal.sample)
+            whole.refusals.append(refusal)
+        }
+    }
+
+    /// A number that the part does not have becomes one that the whole batch does not have.
+    private func numberInWhole(_ number: UInt32) -> UInt32 {
+        var left = Int(number)
+        for range in numbers {
+            if left < range.count { return UInt32(range.lowerBound + left) }
+            left -= range.count
+        }
+        return .max
+    }
+
+    /// Copies the ends of some rows, counted from the first of them.
+    ///
+    /// - Returns: The elements of these rows.
+    private static func copy(
+        _ ends: [UInt32],
+        _ rows: Range<Int>,
+        to copy: inout [UInt32]
+    )
+        -> Range<Int>
+    {
+        guard !ends.isEmpty, !rows.isEmpty else { return 0..<0 }
+        let first = rows.lowerBound == 0 ? 0 : ends[rows.lowerBound - 1]
+        copy = ends[rows].map { $0 - first }
+        return Int(first)..<Int(ends[rows.upperBound - 1])
+    }
+
+    private static func starts(_ column: [Int64], _ range: Range<Int>) -> [Int64] {
+        column.isEmpty ? [] : Array(column[range])
+    }
+}
