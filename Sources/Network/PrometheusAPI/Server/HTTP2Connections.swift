@@ -50,7 +50,12 @@ struct HTTP2Connections: ServerChildChannel {
             try channel.pipeline.syncOperations.addHandler(HTTP2Close(isStopping: isStopping))
         }.flatMap {
             connections.setup(channel: channel, logger: logger)
-        }.map { connection in
+        }.flatMapThrowing { connection in
+            let pipeline = channel.pipeline.syncOperations
+            try pipeline.addHandler(
+                PingFilter(),
+                position: .after(try pipeline.handler(type: NIOHTTP2Handler.self))
+            )
             channel.writeAndFlush(Self.limits, promise: nil)
             return connection
         }
@@ -58,6 +63,18 @@ struct HTTP2Connections: ServerChildChannel {
 
     func handle(value: Value, logger: Logger) async {
         await connections.handle(value: value, logger: logger)
+    }
+}
+
+/// Hides the client's pings, which are answered already, from the framework.
+///
+/// It would close the connection after three of them in 30 s, but clients of gRPC send one after each response.
+private final class PingFilter: ChannelInboundHandler {
+    typealias InboundIn = HTTP2Frame
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        if case .ping(_, ack: false) = unwrapInboundIn(data).payload { return }
+        context.fireChannelRead(data)
     }
 }
 

@@ -86,6 +86,20 @@ import Testing
         }
     }
 
+    @Test func `a client may ping often, as those of gRPC do`() async throws {
+        try await LoopbackServer.run { server in
+            try await server.connect { connection in
+                let ping = Self.frame(6, "12345678", stream: 0)
+                try await connection.send(
+                    Self.preface + String(repeating: ping, count: 10) + Self.get("7")
+                )
+                let received = try await connection.receive(until: #","7"]"#)
+                #expect(received.ranges(of: "12345678").count == 10)
+                #expect(received.contains(#","7"]"#) && !received.contains("too_many_pings"))
+            }
+        }
+    }
+
     @Test func `a server that is about to stop answers, and ends the connection`() async throws {
         try await LoopbackServer.run(isStopping: true) { server in
             try await server.connect { connection in
