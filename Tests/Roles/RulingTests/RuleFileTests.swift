@@ -1,7 +1,18 @@
+import MetricsModel
 import Ruling
 import Testing
 
 @Suite struct RuleFileTests {
+    @Test(arguments: [("delta", false), ("cumulative", true)])
+    func `a recorded series is no series of deltas`(temporality: String, isKept: Bool) {
+        let rule = Rule(kind: .recording, name: "r", expression: "x")
+        let labels = rule.recordedLabels(of: ["__temporality__": temporality])
+        #expect(
+            labels
+                == (isKept ? ["__name__": "r", "__temporality__": temporality] : ["__name__": "r"])
+        )
+    }
+
     @Test func `a file has groups with recording and alerting rules`() throws {
         let file = try RuleFile(
             yaml: """

@@ -57,6 +57,8 @@ public struct Rule: Sendable {
     public func recordedLabels(of element: Labels) -> Labels {
         var labels = LabelsBuilder(element)
         labels.set(Labels.metricName, name)
+        // A result is no delta: the next evaluation may have the same growth again.
+        if element.value(of: "__temporality__") == "delta" { labels.set("__temporality__", "") }
         for field in self.labels { labels.set(field.name, field.text) }
         return labels.build()
     }

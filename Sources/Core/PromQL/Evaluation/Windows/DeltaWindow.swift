@@ -18,6 +18,9 @@ struct DeltaWindow {
     /// The label that marks a series of deltas.
     static let label = LabelNameSet(["__temporality__"])
 
+    /// The part of its length by which an interval may begin too early or too late.
+    private static let jitter = 0.1
+
     /// Whether a canonical key has the label with the value `delta`.
     static func isMarked(_ key: UnsafeBufferPointer<UInt8>) -> Bool {
         var cursor = LabelCursor(key)
@@ -31,13 +34,16 @@ struct DeltaWindow {
 
     /// The time that the sum of the samples is the growth of.
     ///
-    /// That is the window, unless the samples reach both its edges. Then it is the time that they cover, so that a steady
-    /// rate stays steady if the window is no multiple of the interval.
+    /// That is the window, unless several samples follow each other from one of its edges to the other. Then it is the time
+    /// that they cover, so that a steady rate stays steady if the window is no multiple of the interval.
     var coveredSeconds: Double {
         let (first, last) = (indexes.lowerBound, indexes.upperBound - 1)
-        guard let firstLength = seconds(of: first), let lastLength = seconds(of: last),
+        guard first < last, let firstLength = seconds(of: first),
+            let lastLength = seconds(of: last),
             starts[first] <= start, firstLength <= seconds,
-            HistogramWindow.seconds(from: timestamps[last], to: end) < 1.1 * lastLength
+            HistogramWindow.seconds(from: timestamps[last], to: end) < (1 + Self.jitter)
+                * lastLength,
+            indexes.dropFirst().allSatisfy(followsPrevious)
         else { return seconds }
         return HistogramWindow.seconds(from: starts[first], to: timestamps[last])
     }
@@ -45,9 +51,17 @@ struct DeltaWindow {
     /// The time that the last sample is the growth of; nil if neither its start nor an earlier sample tells it.
     var lastSeconds: Double? {
         let last = indexes.upperBound - 1
-        if let length = seconds(of: last) { return length }
-        guard indexes.count > 1 else { return nil }
-        return HistogramWindow.seconds(from: timestamps[last - 1], to: timestamps[last])
+        guard indexes.count > 1 else { return seconds(of: last) }
+        // Some senders never move their start, and several may share a series.
+        let distance = HistogramWindow.seconds(from: timestamps[last - 1], to: timestamps[last])
+        return min(seconds(of: last) ?? distance, distance)
+    }
+
+    /// Whether a sample starts at the time of the one before, without a gap or an overlap.
+    private func followsPrevious(_ index: Int) -> Bool {
+        guard let length = seconds(of: index) else { return false }
+        let distance = HistogramWindow.seconds(from: timestamps[index - 1], to: timestamps[index])
+        return abs(distance - length) <= Self.jitter * length
     }
 
     private func seconds(of index: Int) -> Double? {
