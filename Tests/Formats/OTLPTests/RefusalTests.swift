@@ -117,6 +117,17 @@ import Testing
         #expect((translated.counts.warning == nil) == (lookback == .max))
     }
 
+    @Test func `old points of many resources do not make a request too large`() throws {
+        let gauge = Sent.metric("gauge", [Sent.point(at: 1), Sent.point(at: 1_800_000_000)])
+        let resources = (0..<10).map {
+            Sent.resource(["a": "\($0)", "job": "a"], metrics: [gauge])
+        }
+        var limits = WriteRequestLimits()
+        limits.maximumSeries = 2000
+        let request = Sent.request(resources.joined(separator: ","))
+        #expect(try Translated(json: request, limits: limits).rows.count == 20 + 600 + 9)
+    }
+
     @Test func `a long attribute of a resource is not used without end`() throws {
         var limits = WriteRequestLimits()
         limits.maximumKeyBytes = 1 << 16

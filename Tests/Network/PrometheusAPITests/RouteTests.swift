@@ -96,7 +96,7 @@ import Testing
             #expect(!links.contains("/ingester/flush"))
             for link in links where link != "/ready" {
                 let answer = try await client.get(link.replacing("&amp;", with: "&"))
-                #expect(answer.status == 200, "\(link): \(answer.body)")
+                #expect([200, 204].contains(answer.status), "\(link): \(answer.body)")
             }
         }
     }

@@ -61,7 +61,7 @@ import Testing
         let values = [
             "1", "2", "48h", "promql-duration-expr", "local",
             "[{label_set: {a: b}, limits: {max_series: 1}}]", "[a]", "[{action: drop}]", "true",
-            "{enabled: true}",
+            "{enabled: true}", "false", "NoTranslation",
         ]
         return try #require(
             values.first { value in

@@ -31,7 +31,7 @@ struct JSONTranscoder: ~Copyable {
     }
 
     private mutating func object(_ fields: [JSONSchema.Field], depth: Int) throws(Failure) {
-        try open("{", depth: depth)
+        try begin("{", depth: depth)
         guard !scanner.take("}") else { return }
         repeat {
             let field = field(named: try scanner.string(), among: fields)
@@ -50,7 +50,7 @@ struct JSONTranscoder: ~Copyable {
     }
 
     private mutating func list(of field: JSONSchema.Field?, depth: Int) throws(Failure) {
-        try open("[", depth: depth)
+        try begin("[", depth: depth)
         guard !scanner.take("]") else { return }
         repeat {
             if let field {
@@ -62,7 +62,7 @@ struct JSONTranscoder: ~Copyable {
         try scanner.require("]")
     }
 
-    private mutating func open(_ bracket: Unicode.Scalar, depth: Int) throws(Failure) {
+    private mutating func begin(_ bracket: Unicode.Scalar, depth: Int) throws(Failure) {
         guard depth < Self.maximumDepth else {
             throw scanner.failure(expected: "at most \(Self.maximumDepth) levels")
         }

@@ -4,7 +4,7 @@ internal import RemoteWrite
 
 /// Adds up the deltas of one request that have the same series and millisecond, because only one sample can be stored.
 ///
-/// They come from scopes or resources that differ in nothing that becomes a label.
+/// They come from scopes or resources that differ in nothing that becomes and stays a label.
 struct DeltaSums: ~Copyable {
     struct Sum {
         var key: Bytes
@@ -26,7 +26,13 @@ struct DeltaSums: ~Copyable {
     private var keys = TextArena()
     private var keysSize = 0
 
-    init(limits: WriteRequestLimits) { self.limits = limits }
+    private let dropped: LabelNameSet
+    private var keptLabels = ByteBuffer()
+
+    init(limits: WriteRequestLimits, droppedLabels: [String]) {
+        self.limits = limits
+        dropped = LabelNameSet(droppedLabels)
+    }
 
     @inline(never)
     mutating func add(
@@ -90,7 +96,7 @@ struct DeltaSums: ~Copyable {
         budget: inout WorkBudget
     ) throws(Fault) {
         try budget.spend(key.count + 4 * WorkBudget.ofLabel)
-        var identity = key.fingerprint(seed: isHistogram ? 1 : 0)
+        var identity = withoutDroppedLabels(key).fingerprint(seed: isHistogram ? 1 : 0)
         identity.low ^= UInt64(bitPattern: timing.time)
         if let position = positions[identity] {
             lastPosition = position
@@ -110,5 +116,16 @@ struct DeltaSums: ~Copyable {
         lastPosition = sums.count
         positions[identity] = lastPosition
         sums.append(Sum(key: keys.keep(key), timing: timing))
+    }
+
+    /// Valid until the next call.
+    private mutating func withoutDroppedLabels(_ key: Bytes) -> Bytes {
+        guard !dropped.isEmpty else { return key }
+        keptLabels.removeAll()
+        var cursor = LabelCursor(key)
+        while let (name, value) = cursor.next() {
+            if !dropped.contains(name) { keptLabels.appendLabel(name, value) }
+        }
+        return keptLabels.bytes
     }
 }

@@ -17,9 +17,9 @@ struct SeriesOutput: ~Copyable {
     private var deltas: DeltaSums
     private var wasDelta = false
 
-    init(limits: WriteRequestLimits) {
+    init(limits: WriteRequestLimits, droppedLabels: [String]) {
         self.limits = limits
-        deltas = DeltaSums(limits: limits)
+        deltas = DeltaSums(limits: limits, droppedLabels: droppedLabels)
     }
 
     @inline(__always)

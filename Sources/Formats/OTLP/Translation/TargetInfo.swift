@@ -31,7 +31,9 @@ struct TargetInfo: ~Copyable {
             numbers[fingerprint] = series
             keys.append(texts.keep(key))
         }
-        let first = max(span.lowerBound, span.upperBound - (Self.maximumSamples - 1) * step)
+        // An old point in each of many resources must not make the request too large.
+        let most = samples.count < limits.maximumSeries / 4 ? Self.maximumSamples : 1
+        let first = max(span.lowerBound, span.upperBound - (most - 1) * step)
         for time in stride(from: first, to: span.upperBound, by: Int(step)) {
             samples.append((series, time))
         }

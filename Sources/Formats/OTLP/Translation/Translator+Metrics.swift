@@ -99,6 +99,7 @@ extension Translator {
         try point.read(message, as: kind, budget: &budget)
         let time = point.time
         guard time != 0 else { throw .refused(.timeMissing) }
+        guard time <= options.latestTime else { return }
         span = min(span?.lowerBound ?? time, time)...max(span?.upperBound ?? time, time)
     }
 

@@ -41,7 +41,7 @@ struct Translator: ~Copyable {
     init(options: OTLPOptions, limits: WriteRequestLimits) {
         self.options = options
         self.limits = limits
-        output = SeriesOutput(limits: limits)
+        output = SeriesOutput(limits: limits, droppedLabels: options.droppedLabels)
         budget = WorkBudget(limits)
         resource = Resource(options: options, maximumAttributes: limits.maximumLabels)
         targetInfo = TargetInfo(lookbackMilliseconds: options.lookbackMilliseconds, limits: limits)
@@ -116,7 +116,7 @@ struct Translator: ~Copyable {
             guard let key = try resource.targetInfoKey(budget: &budget) else { return }
             if try !targetInfo.add(key, during: span) {
                 warn(
-                    "the points of a resource span a long time, and target_info has only its last \(TargetInfo.maximumSamples) samples"
+                    "the points of a resource span a long time, and target_info has samples only at its end"
                 )
             }
         } catch {

@@ -40,7 +40,7 @@ package enum TextBody {
     static func advice(for text: TextBytes) -> String {
         text.contains(.lineFeed)
             ? ""
-            : " (the body has no line end: `curl -d @FILE` removes them, `--data-binary` does not)"
+            : " (if these were several lines: `curl -d` removes line ends, `--data-binary` does not)"
     }
 
     /// Refuses a body that is one comment, as a file that begins with one is after it has lost its line ends.

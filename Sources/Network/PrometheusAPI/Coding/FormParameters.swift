@@ -45,6 +45,9 @@ struct FormParameters {
         return pairs.filter { $0.name == name }.map(\.value)
     }
 
+    /// The first name that the route does not declare.
+    var firstUndeclared: String? { pairs.first { !isDeclared($0.name) }?.name }
+
     private func isDeclared(_ name: String) -> Bool {
         declared?.contains { $0.name == name } ?? true
     }

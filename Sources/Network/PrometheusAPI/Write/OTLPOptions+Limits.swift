@@ -3,8 +3,15 @@ internal import OTLP
 
 extension OTLPOptions {
     /// The options that a tenant's limits ask for.
-    init(_ limits: OTLPLimits) {
+    ///
+    /// - Parameter now: Milliseconds since the Unix epoch.
+    init(_ tenant: TenantLimits, now: Int64) {
         self.init()
+        let (latest, isBeyond) = now.addingReportingOverflow(tenant.creationGracePeriodMilliseconds)
+        if !isBeyond { latestTime = latest }
+        // Rules come first, and may tell the series apart by these labels.
+        if tenant.metricRelabelConfigs.isEmpty { droppedLabels = tenant.dropLabels }
+        let limits = tenant.otlp
         translationStrategy =
             limits.translationStrategy.first.flatMap(TranslationStrategy.init(rawValue:))
             ?? (limits.addsSuffixes

@@ -70,7 +70,13 @@ extension PushAPI {
         _ context: APIContext
     ) async throws -> Response {
         let name = Self.grpcEncoding.flatMap { request.headers[$0] }
-        let compression = try WriteContent.compression(named: name)
+        // In gRPC, snappy is not the format of remote write.
+        guard let compression = BodyCompression(name: name ?? ""), compression != .snappy else {
+            throw WriteFailure(
+                .unsupportedMediaType,
+                "unsupported grpc-encoding \"\(name?.prefix(100) ?? "")\", expected gzip, zstd, deflate or identity"
+            )
+        }
         return GRPCResponse.success(
             try await export(request, context, .protobuf) {
                 GRPCMessageReader(format: $0, compression: compression)
@@ -86,7 +92,7 @@ extension PushAPI {
         reader: (OTLPFormat) -> some WriteRequestReader
     ) async throws -> [UInt8] {
         let tenant = try context.tenant
-        let options = OTLPOptions(endpoint.limits.limits(for: tenant).otlp)
+        let options = OTLPOptions(endpoint.limits.limits(for: tenant), now: endpoint.now())
         let format = OTLPFormat(encoding: encoding, options: options)
         let outcome = try await endpoint.store(request, of: tenant, with: reader(format))
         guard !outcome.isDeduplicated else { return encoding.response() }

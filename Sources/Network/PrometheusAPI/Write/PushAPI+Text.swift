@@ -16,7 +16,7 @@ extension PushAPI {
                 for: .tenant,
                 scope: .write,
                 "Stores samples in the text format of Prometheus or in OpenMetrics.",
-                parameters: [Self.extraLabel],
+                parameters: [Self.extraLabel, Self.timestamp],
                 answers: WriteResponse.answers,
                 failure: WriteResponse.response(to:of:),
                 handler: pushText
@@ -27,6 +27,11 @@ extension PushAPI {
     static let extraLabel = Route.Parameter(
         "extra_label",
         "`NAME=VALUE`, a label for every series; may be repeated"
+    )
+
+    private static let timestamp = Route.Parameter(
+        "timestamp",
+        "milliseconds since 1970, for samples without a time; by default now"
     )
 
     static func extraLabels(in parameters: FormParameters) throws(WriteFailure) -> Labels {
@@ -53,6 +58,17 @@ extension PushAPI {
 
     private static let maximumExtraLabels = 100
 
+    private static func time(in parameters: FormParameters) throws(WriteFailure) -> Int64? {
+        guard let text = parameters.first(timestamp.name) else { return nil }
+        guard let time = Int64(text) else {
+            throw WriteFailure(
+                .badRequest,
+                "timestamp \"\(text.prefix(100))\" is not a whole number of milliseconds"
+            )
+        }
+        return time
+    }
+
     @Sendable private func pushText(
         _ request: Request,
         _ context: APIContext
@@ -64,10 +80,18 @@ extension PushAPI {
                 "the body is a form; send the text itself, as `curl --data-binary` does"
             )
         }
+        let parameters = FormParameters(urlOf: request, context)
+        // A misspelt one would store other series or times.
+        if let name = parameters.firstUndeclared {
+            throw WriteFailure(
+                .badRequest,
+                "\"\(name.prefix(100))\" is not a parameter; parameters are extra_label and timestamp"
+            )
+        }
         let format = MetricsTextFormat(
             dialect: type == "application/openmetrics-text" ? .openMetrics : nil,
-            now: endpoint.now(),
-            extraLabels: try Self.extraLabels(in: FormParameters(urlOf: request, context))
+            now: try Self.time(in: parameters) ?? endpoint.now(),
+            extraLabels: try Self.extraLabels(in: parameters)
         )
         let compression = try WriteContent.compression(named: request.headers[.contentEncoding])
         let reader = BodyReader(format, compression)

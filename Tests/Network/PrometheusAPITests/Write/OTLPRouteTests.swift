@@ -121,6 +121,32 @@ import Testing
         }
     }
 
+    @Test func `deltas that differ only in a dropped label are added up`() async throws {
+        var limits = TenantLimits()
+        limits.dropLabels = ["user"]
+        try await TestNode(limits: LimitsTable(defaults: limits)).serve { client async throws in
+            let points = ["a", "b"].map {
+                #"{"timeUnixNano":\#(TestNode.now)000000,"asInt":1,"#
+                    + #""attributes":[{"key":"user","value":{"stringValue":"\#($0)"}}]}"#
+            }
+            let request = """
+                {"resourceMetrics":[{"scopeMetrics":[{"metrics":[{"name":"d","sum":{
+                 "aggregationTemporality":1,"dataPoints":[\(points.joined(separator: ","))]}}]}]}]}
+                """
+            #expect(try await Self.send(request, by: client).body == "{}")
+            let found = try await client.get("/api/v1/query?query=increase(d[1m])").body
+            #expect(found.contains(#""2""#), "\(found)")
+        }
+    }
+
+    @Test func `a point with a wrong clock does not take target_info along`() async throws {
+        try await TestNode().serve { client async throws in
+            let answer = try await Self.send(Self.request([(0, -3_000_000, 5)]), by: client).body
+            #expect(answer.contains(#""rejectedDataPoints":"1""#), "\(answer)")
+            #expect(try await client.get("/api/v1/query?query=target_info").body.contains("shop"))
+        }
+    }
+
     @Test(arguments: [
         (["otel_translation_strategy": "notranslation"], #""jobs.done""#),
         (["otel_metric_suffixes_enabled": "false"], #""jobs_done""#),

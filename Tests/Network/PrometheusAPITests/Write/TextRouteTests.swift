@@ -60,6 +60,20 @@ import Testing
         }
     }
 
+    @Test func `a parameter gives the time, and a misspelt one stores nothing`() async throws {
+        try await TestNode().serve { client async throws in
+            let (body, earlier) = (ByteBuffer(string: "a 7"), TestNode.now - 60_000)
+            for query in ["?extra_labels=job=x", "?timestamp=soon"] {
+                #expect(try await Self.send(body, query: query, by: client).status == 400)
+            }
+            #expect(
+                try await Self.send(body, query: "?timestamp=\(earlier)", by: client).status == 204
+            )
+            let found = try await client.get("/api/v1/query?query=a[5m]").body
+            #expect(found.contains(#""values":[[\#(earlier / 1000),"7"]]"#), "\(found)")
+        }
+    }
+
     @Test func `a help text that is too long is said, and the sample is stored`() async throws {
         try await TestNode().serve { client async throws in
             let long = String(repeating: "x", count: 100_000)
