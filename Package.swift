@@ -447,8 +447,8 @@ let tools = layer("Tools") {
         [
             "AccessControl", "Assembly", "BlockInspection", "CHashing", "CapacityPlanning",
             "ClusterInterface", "Compaction", "ConfigurationText", "Credentials", "Diagnosis",
-            "Distribution", "EmbeddedStorage", "Exporting", "HashRing", "Importing", "Limits",
-            "Machine", "MetricsModel", "PostgresStorage", "RemoteReading", "TextFormats",
+            "Distribution", "EmbeddedStorage", "Exporting", "HashRing", "Importing", "Ingestion",
+            "Limits", "Machine", "MetricsModel", "PostgresStorage", "RemoteReading", "TextFormats",
             "PromQL", "QueryClient", "QueryScripts", "Querying", "RemoteWrite", "RuleScripts",
             "Ruling", "Services", "Settings", "StorageSchema", argumentParser, logging,
         ]

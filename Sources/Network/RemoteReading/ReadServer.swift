@@ -135,7 +135,7 @@ package struct ReadServer {
         throw ReadFailure(
             .final,
             "\(transport.origin)\(base) does not answer remote read (\(first ?? "it sends something else")); "
-                + "of Thanos take the blocks, of VictoriaMetrics the answer of /api/v1/export"
+                + "of a cluster name a querier, of Thanos take the blocks, of VictoriaMetrics the answer of /api/v1/export"
         )
     }
 

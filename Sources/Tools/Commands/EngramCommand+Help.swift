@@ -22,10 +22,8 @@ extension EngramCommand {
         }
         return """
             Usage: engram [COMMAND] [OPTIONS]
-
             Commands:
             \(lines.joined(separator: "\n"))
-
             engram help COMMAND explains one; engram help configuration lists the keys.
             """
     }

@@ -33,6 +33,9 @@ package struct ImportReport: Sendable, Equatable {
     package var failures = 0
 
     package init() {}
+
+    /// Whether the source had no sample that the store has now.
+    package var isEmpty: Bool { passedDays + counts.samples + counts.known + counts.redundant == 0 }
 }
 
 /// Why an import or one of its days cannot go on.

@@ -32,7 +32,9 @@ struct ImportPlan {
         }
         if limits.relabeling != nil {
             events.append(
-                .note("the relabelling rules of tenant \(tenant) do not apply to an import")
+                .note(
+                    "dropLabels and the relabelling rules of tenant \(tenant) do not apply to an import"
+                )
             )
         }
         let expired = own.count { $0.wanted.end <= allowed.start }

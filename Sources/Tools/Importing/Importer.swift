@@ -16,6 +16,8 @@ package final class Importer {
     private var messages = ImportMessages()
     /// Of all days, and of the day that is read.
     private var metadata = (all: MetadataList(), day: MetadataList?.none)
+    /// The labels to drop that no series has had so far.
+    private var unseenLabels: [String]
     /// Takes the progress of the current call of the source.
     private var onProgress: (Double) -> Void = { _ in }
 
@@ -42,6 +44,7 @@ package final class Importer {
         self.now = now
         self.onEvent = onEvent
         journal = ImportJournal(settings)
+        unseenLabels = settings.droppedLabels
     }
 
     /// Imports all days. A day that fails is reported, and does not affect the others.
@@ -82,6 +85,11 @@ package final class Importer {
             }
             done += day.work
         }
+        if report.passedDays == 0, !report.isEmpty {
+            for name in unseenLabels {
+                tell(.note("no series has the label \(name) of --drop-label"))
+            }
+        }
     }
 
     private func unfinished(_ days: [ImportDay]) async throws -> [ImportDay] {
@@ -110,6 +118,7 @@ package final class Importer {
         onProgress = { progress($0 * Self.readingShare) }
         progress(0)
         try await source.read(day.source, for: context, into: intake.add)
+        checkReplicaLabels(of: day, in: intake)
         var writer = DayWriter(
             day: day,
             intake: intake,
@@ -142,6 +151,19 @@ package final class Importer {
         } catch {
             tell(.note("\(error); a repeated import will read all days again"))
         }
+    }
+
+    private func checkReplicaLabels(of day: ImportDay, in intake: DayIntake) {
+        unseenLabels.removeAll { intake.droppedNames.contains(ByteString($0)) }
+        let name = day.limits.haReplicaLabel
+        guard day.limits.acceptHASamples, intake.labelNames.values.contains(Array(name.utf8)) else {
+            return
+        }
+        tell(
+            .note(
+                "series keep the label \(name), which remote write removes; give --drop-label \(name)"
+            )
+        )
     }
 
     private func lease(of day: ImportDay) async throws -> DayLease? {

@@ -51,8 +51,11 @@ enum OwnNames {
         "QueryClient/ClientConfiguration.swift",
         "QueryClient/Comparison/ServerComparison.swift",
         "QueryClient/PageRequest.swift", "QueryClient/ProxyVariables.swift",
-        "QueryClient/ServerAPI.swift",
+        "QueryClient/ServerAPI.swift", "QueryClient/ServerConnection.swift",
+        "Commands/Moving/ImportCommand.swift",
         "QueryClient/Query.swift", "QueryClient/RuleServer.swift", "QueryClient/SeriesServer.swift",
+        // Names of blocks, and versions that are made of them.
+        "PrometheusBlocks/Writing/ULID.swift", "Importing/Source/ImportSource.swift",
         // Labels of alerts, which are only shown.
         "Commands/Status/StatusCommand+Lists.swift",
         // Errors that are `Hashable` in the public API, and never keys.

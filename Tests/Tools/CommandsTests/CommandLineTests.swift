@@ -268,7 +268,7 @@ import Testing
         let lines = end.text.split(separator: "\n", omittingEmptySubsequences: false)
         #expect(lines.count <= 24)
         #expect(lines.allSatisfy { $0.count <= 80 }, "\(end.text)")
-        #expect(lines[2] == "Commands:" && lines[3].hasPrefix("  serve "))
+        #expect(lines[1] == "Commands:" && lines[2].hasPrefix("  serve "))
         #expect(end.text.contains("engram help configuration"))
     }
 

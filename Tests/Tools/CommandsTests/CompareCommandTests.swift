@@ -1,8 +1,8 @@
 import ArgumentParser
-import QueryClient
 import Testing
 
 @testable import Commands
+@testable import QueryClient
 
 @Suite struct CompareCommandTests {
     private func command(_ arguments: [String]) throws -> CompareCommand {
@@ -42,6 +42,18 @@ import Testing
         #expect(throws: (any Error).self) {
             try ComparedQuery("up[1s]").windows(at: .range(start: "0", end: "11000", step: "1"))
         }
+    }
+
+    @Test(arguments: [("up[1h]", false), ("up", true)])
+    func `a history without samples is not confirmed`(text: String, isAgreement: Bool) throws {
+        var table = ComparisonTable()
+        let time = Query.Time.range(start: "7200", end: "7200", step: "3600")
+        for query in try ComparedQuery(text).windows(at: time) {
+            _ = table.add(
+                .init(query: query, differences: [], durations: (nil, nil), isEmpty: true)
+            )
+        }
+        #expect(table.isAgreement == isAgreement)
     }
 
     @Test(arguments: [

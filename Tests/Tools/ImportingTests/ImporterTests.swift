@@ -108,6 +108,17 @@ struct ImporterTests {
         }
     }
 
+    @Test func `a label that HA deduplication would remove is pointed out`() async throws {
+        try await ImportRig.with { rig throws in
+            var limits = TenantLimits()
+            limits.acceptHASamples = true
+            rig.settings.limits = LimitsTable(defaults: limits)
+            rig.settings.addedLabels = ["__replica__": "a"]
+            _ = try await rig.run([ImportRig.hourly(up, 0..<48)])
+            #expect(rig.events.count { "\($0)".contains("--drop-label __replica__") } == 1)
+        }
+    }
+
     @Test func `each tenant of a source gets its own, and one can be chosen`() async throws {
         try await ImportRig.with { rig throws in
             let (one, other) = (try TenantID("one"), try TenantID("other"))

@@ -30,7 +30,7 @@ struct IndexWriter {
             }
         }
         symbols = texts.sorted { $0.lexicographicallyPrecedes($1) }
-        numbers = Dictionary(uniqueKeysWithValues: zip(symbols, 0...))
+        numbers = Dictionary(zip(symbols, 0...)) { first, _ in first }
         file.pending.appendBigEndian(BlockLayout.indexMagic)
         file.pending.append(2)
         symbolsStart = file.position

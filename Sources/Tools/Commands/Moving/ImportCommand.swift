@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import BlockInspection
 internal import ClusterInterface
 internal import Distribution
 internal import Foundation
@@ -26,7 +27,8 @@ struct ImportCommand: AsyncParsableCommand {
     static let sources = """
         A source is the data directory or a snapshot of Prometheus; a folder with blocks
         of Thanos, Cortex or Mimir; a file of OpenMetrics or of VictoriaMetrics' JSON
-        lines; or the URL of a server with remote read.
+        lines; or the http:// or https:// URL of a server with remote read. Unpack
+        archives first.
         """
 
     @Argument(help: "A folder, a file or a URL.", completion: .file())
@@ -99,6 +101,9 @@ struct ImportCommand: AsyncParsableCommand {
         guard names.distinctByBytes().count == names.count else {
             throw ValidationError("--add-label has the same name twice")
         }
+        if names.contains(Labels.metricName) {
+            throw ValidationError("--add-label cannot change the name of the metric")
+        }
         if dropLabel.contains(where: { $0.isEmpty || $0.contains("=") || $0.contains(",") }) {
             throw ValidationError("--drop-label needs the name of one label; repeat it for more")
         }
@@ -125,7 +130,8 @@ struct ImportCommand: AsyncParsableCommand {
     private func openSource() async throws -> any ImportSource {
         if isURL { return try await remote.source(url: source, tenant: tenant?.name) }
         guard source == "-" || access(source, R_OK) == 0 else {
-            throw CommandFailure("cannot read \(shownSource): \(String(cString: strerror(errno)))")
+            let cause = String(cString: strerror(errno))
+            throw CommandFailure("cannot read \(shownSource): \(cause)\n\(Self.sources)")
         }
         if source != "-", let folder = try FolderSource(path: source) { return folder }
         if let file = try FileSource(path: source) { return file }
@@ -151,6 +157,11 @@ struct ImportCommand: AsyncParsableCommand {
         guard importer.report.failures == 0 else {
             throw CommandFailure("the import is not complete; see the errors above")
         }
+        guard !importer.report.isEmpty else {
+            throw CommandFailure(
+                "there are no samples to import; check --tenant, --match, --start, --end and limits.retention"
+            )
+        }
     }
 
     private func settings(for target: ImportTarget) throws -> ImportSettings {
@@ -162,6 +173,13 @@ struct ImportCommand: AsyncParsableCommand {
         settings.tenant = tenant
         settings.defaultTenant = target.hasTenants ? nil : .anonymous
         settings.range = TimeRange(start: start ?? .min, end: end.map { $0 + 1 } ?? .max)
+        if fillGaps, end == nil {
+            settings.range.end = SystemClock.now() - target.flushedAge
+            printError(
+                "Warning: --fill-gaps stops at \(UTCTime.text(settings.range.end)), because it does not see "
+                    + "what ingesters have in memory; for later samples, flush them and give --end\n"
+            )
+        }
         settings.selectors = match
         settings.addedLabels = Labels(try addedLabels)
         settings.droppedLabels = dropLabel

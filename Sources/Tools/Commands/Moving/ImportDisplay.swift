@@ -60,7 +60,7 @@ final class ImportDisplay {
             (counts.undeleted, "sample", "stored although an earlier deletion request covers them"),
             (report.passedDays, "day", "not read: imported before"),
             (report.failedDays, "day", "failed"),
-            (counts.known, "sample", "in the store already"),
+            (counts.known, "sample", "in the store already; the stored values stay"),
             (counts.repeated, "sample", "left out: the source has another at the same time"),
             (counts.redundant, "sample", "left out: another replica covers the time"),
             (counts.expired, "sample", "left out: older than limits.retention"),

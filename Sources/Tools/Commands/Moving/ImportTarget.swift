@@ -3,6 +3,7 @@ internal import ClusterInterface
 internal import Compaction
 internal import ConfigurationText
 internal import Importing
+internal import Ingestion
 internal import Limits
 internal import Services
 internal import Settings
@@ -16,6 +17,8 @@ struct ImportTarget {
     let compaction: CompactionSettings
     /// Whether requests name a tenant.
     let hasTenants: Bool
+    /// Ingesters have flushed all samples that are older than this many milliseconds, if they work and samples come in time.
+    let flushedAge: Int64
 
     fileprivate init(_ store: (any ImportStore)?, _ settings: ServiceSettings, limits: LimitsTable)
     {
@@ -23,6 +26,8 @@ struct ImportTarget {
         self.limits = limits
         compaction = settings.roles.compactor
         hasTenants = settings.auth.mode != .none
+        let ingestion = settings.roles.ingestion
+        flushedAge = 2 * ingestion.blockDuration + ingestion.flushDelay
     }
 }
 

@@ -22,7 +22,7 @@ struct CompareCommand: ServerCommand {
             Times are as in engram query. The order of series does not matter.
 
             A selector with a range, such as up[1h], compares the samples themselves;
-            with --start, at each step.
+            with --start, at each step. Then it also fails if no step has samples.
             """
     )
 

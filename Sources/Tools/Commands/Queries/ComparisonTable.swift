@@ -11,7 +11,10 @@ struct ComparisonTable {
     private var fasterFirst = 0
     private var total = (first: Duration.zero, second: Duration.zero)
 
-    var isAgreement: Bool { differing == 0 }
+    /// Whether samples of a history are compared, of which some must exist.
+    private var isOfHistory = false
+
+    var isAgreement: Bool { differing == 0 && !(isOfHistory && empty == agreeing) }
 
     func head(_ first: ServerURL, _ second: ServerURL) -> String {
         "A is \(first)\nB is \(second)\n\n" + Self.row("ANSWERS", "A", "B", "QUERY")
@@ -30,7 +33,10 @@ struct ComparisonTable {
         var text = outcome.query.expression.split(whereSeparator: \.isNewline).joined(
             separator: " "
         )
-        if let start = outcome.query.rangeStart { text += " after \(UTCTime.text(start))" }
+        if let start = outcome.query.rangeStart {
+            text += " after \(UTCTime.text(start))"
+            isOfHistory = true
+        }
         return Self.row(
             isEqual ? "agree" : "DIFFER",
             outcome.durations.first.map(Self.text) ?? "-",

@@ -11,6 +11,9 @@ struct LogSegments {
     /// Messages about segments that are missing between the others.
     private(set) var gaps: [String] = []
 
+    /// Whether there is neither a checkpoint nor the first segment.
+    private(set) var lacksBeginning = false
+
     private static let checkpointPrefix = "checkpoint."
 
     /// Empty if there is no such folder.
@@ -20,6 +23,8 @@ struct LogSegments {
         if let checkpoint, let inner = try Folder(folder[checkpoint.name]) {
             add(inner, after: nil)
         }
+        lacksBeginning =
+            checkpoint == nil && (Self.numbered(folder, prefix: "").first?.number ?? 0) > 0
         let first = segments.count
         add(folder, after: checkpoint?.number)
         // A server begins a new segment at each start, before it repairs the one before.

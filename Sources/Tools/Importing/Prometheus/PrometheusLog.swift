@@ -40,7 +40,13 @@ struct PrometheusLog {
         metadata = replay.metadata
         if replay.orphanCount > 0 {
             let samples = replay.orphanCount.of("sample")
-            context.note("\(path): left out \(samples) of series that the log does not name")
+            let text = "\(path): left out \(samples) of series that the log does not name"
+            // A whole log may have some, of series that its server has dropped.
+            if try LogSegments(path: path).lacksBeginning {
+                context.fail(text + "; it lacks its checkpoint")
+            } else {
+                context.note(text)
+            }
         }
         if replay.hasTooMuchMetadata {
             let limit = LogReplay.maximumMetadataCount

@@ -8,6 +8,9 @@ final class DayIntake {
     /// Whether there are histograms or start timestamps.
     private(set) var hasOtherSamples = false
 
+    /// The names among the labels to drop that some series has.
+    private(set) var droppedNames: Set<ByteString> = []
+
     private let day: ImportDay
     private let settings: ImportSettings
     private let dropped: LabelNameSet
@@ -55,10 +58,16 @@ final class DayIntake {
         hasOtherSamples =
             hasOtherSamples || !samples.histograms.isEmpty
             || samples.startTimestamps.contains { $0 != 0 }
+        let replica = dropped.isEmpty ? .empty : whole.keeping(dropped)
+        if droppedNames.count < settings.droppedLabels.count {
+            replica.visitLabels { name, _ in
+                droppedNames.insert(ByteString(String(decoding: name, as: UTF8.self)))
+            }
+        }
         try sorter.add(
             SeriesPiece(
                 labels: labels,
-                replica: dropped.isEmpty ? .empty : whole.keeping(dropped),
+                replica: replica,
                 samples: samples,
                 exemplars: exemplars
             )

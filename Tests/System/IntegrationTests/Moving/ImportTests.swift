@@ -178,6 +178,17 @@ extension IntegrationTests.ImportTests {
         )
         #expect(counted.text.contains("1 day of tenant anonymous left out"), "\(counted.text)")
 
+        let dry = ["import", folder.file("two.txt"), "--dry-run"] + store
+        let none = try CommandRun(dry + ["--match", "b"])
+        #expect(none.status == 1 && none.text.contains("no samples to import"), "\(none.text)")
+        let old = try CommandRun(dry + ["--fill-gaps"])
+        #expect(
+            old.text.contains("would store 1 sample ") && old.text.contains("give --end"),
+            "\(old.text)"
+        )
+        let typo = try CommandRun(dry + ["--drop-label", "replika"])
+        #expect(typo.text.contains("no series has the label replika"), "\(typo.text)")
+
         let unknown = try CommandRun(["import", folder.path] + store)
         #expect(unknown.status == 1 && unknown.text.contains("A source is"), "\(unknown.text)")
         let missing = try CommandRun(["import", folder.file("missing")] + store)

@@ -34,6 +34,14 @@ import Testing
         #expect(content.failures == [] && content.notes == [])
     }
 
+    @Test(arguments: [0, 2])
+    func `samples of unknown series are a failure if the checkpoint is gone`(first: Int) throws {
+        try write("wal/0000000\(first)", up, floats(1), floats(2, of: 9))
+        let content = try FolderContent(folder.url)
+        #expect(content.lines == ["up 1"])
+        #expect((content.notes.count, content.failures.count) == (first == 0 ? (1, 0) : (0, 1)))
+    }
+
     @Test func `deletions apply, and a series that left the head may return`() throws {
         let other = [("__name__", "other")]
         try write("wal/00000000", up, floats(1, 2, 3), MadeUpLog.series(2, other), floats(4, of: 2))
