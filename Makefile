@@ -188,6 +188,7 @@ bench-series: ## tenants with few and with millions of series
 bench-queries: ## 30 queries beside VictoriaMetrics and Prometheus; VICTORIA_METRICS=… and PROMETHEUS=… name their programs
 bench-ingest: ## writes beside the same servers
 bench-otlp: ## OTLP beside remote write, and beside VictoriaMetrics
+bench-import: ## what engram import costs for each kind of source
 bench-months: ## range queries over a month of 20,000 series
 bench-rules: ## 10,000 recording rules beside the writes that they read
 bench-secure bench-neighbour bench-flood bench-series bench-months bench-ingest bench-queries bench-rules \

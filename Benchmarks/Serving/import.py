@@ -1,6 +1,6 @@
 """What `engram import` costs: CPU time and peak memory for each kind of source, at two sizes.
 
-    make build && Benchmarks/Serving/run import [--series 1000] [--days 1 4]
+    make bench-import
 
 The series are counters with a sample every 30 s. Each import goes into a new SQLite store. The blocks of Prometheus
 come from `engram export`.

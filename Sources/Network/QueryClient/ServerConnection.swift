@@ -22,7 +22,9 @@ package final class ServerConnection: Sendable {
     private let token: String?
     private let client: HTTPClient
 
-    /// Most seconds without a byte. Servers end their own work on a request after two minutes or so.
+    /// Most seconds without a byte.
+    ///
+    /// Servers end their own work on a request after two minutes or so.
     private static let silenceLimit: Int64 = 600
 
     /// - Parameter environment: Names the proxies, as in `https_proxy`, and trusted authorities: `SSL_CERT_FILE`.

@@ -1,7 +1,9 @@
 package import MetricsModel
 package import RemoteReading
 
-/// The files of one format. They look whole only after ``finish()``.
+/// The files of one format.
+///
+/// They look whole only after ``finish()``.
 package protocol ExportOutput: AnyObject {
     /// Whether the format has exemplars and metadata.
     var holdsAnnotations: Bool { get }

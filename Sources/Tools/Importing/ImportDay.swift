@@ -11,7 +11,9 @@ struct ImportDay {
     /// The times that the tenant keeps and may write.
     let allowed: TimeRange
 
-    /// The beginning of the year 1. No tenant keeps earlier samples.
+    /// The beginning of the year 1.
+    ///
+    /// No tenant keeps earlier samples.
     private static let earliestTime: Int64 = -62_135_596_800_000
 
     /// - Parameter now: Milliseconds since the Unix epoch.

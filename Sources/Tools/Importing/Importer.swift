@@ -47,7 +47,9 @@ package final class Importer {
         unseenLabels = settings.droppedLabels
     }
 
-    /// Imports all days. A day that fails is reported, and does not affect the others.
+    /// Imports all days.
+    ///
+    /// A day that fails is reported, and does not affect the others.
     ///
     /// - Throws: If the source, the store or temporary files cannot be used at all, and `CancellationError`.
     ///   ``report`` then says what was stored before.

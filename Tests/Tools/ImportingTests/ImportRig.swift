@@ -56,8 +56,8 @@ final class ImportRig {
     @discardableResult
     func run(_ source: any ImportSource) async throws -> ImportReport {
         (events, progress) = ([], [])
-        let importer = Importer(source: source, store: store, settings: settings, now: { Self.now })
-        {
+        let now = { Self.now }
+        let importer = Importer(source: source, store: store, settings: settings, now: now) {
             switch $0 {
             case .surveyed: break
             case .progressed(let done, _, _): self.progress.append(done)

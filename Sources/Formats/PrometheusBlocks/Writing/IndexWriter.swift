@@ -15,7 +15,9 @@ struct IndexWriter {
     /// All names and values, sorted; the first is empty.
     private let symbols: [[UInt8]]
     private let numbers: [[UInt8]: Int]
-    /// The references of series by the numbers of a name (high half) and a value. Key 0 has all series.
+    /// The references of series by the numbers of a name (high half) and a value.
+    ///
+    /// Key 0 has all series.
     private var postings: [UInt64: [UInt32]] = [0: []]
     private let symbolsStart: Int
     private let seriesStart: Int

@@ -193,8 +193,9 @@ public struct RuleConfigurationAPI: Sendable {
                 ? [200: "YAML", 404: "there is no such group"]
                 : [202: "the change is stored; it takes effect within some seconds"],
             // Tools show the whole body of an error, so it is plain text.
-            failure: { error, _ in .text(failure: error) }
-        ) { try await handler(Call(request: $0, context: $1, tenant: try $1.tenant)) }
+            failure: { error, _ in .text(failure: error) },
+            handler: { try await handler(Call(request: $0, context: $1, tenant: try $1.tenant)) }
+        )
     }
 
     // MARK: Handlers

@@ -78,7 +78,8 @@ extension WriteFailure {
     var rpcCode: Int {
         switch status {
         case .forbidden: 7  // PERMISSION_DENIED
-        case .contentTooLarge: 8  // RESOURCE_EXHAUSTED; final, because it comes without a time to try again
+        // It is final, because it comes without a time to try again.
+        case .contentTooLarge: 8  // RESOURCE_EXHAUSTED
         case .unsupportedMediaType: 12  // UNIMPLEMENTED
         case .tooManyRequests, .serviceUnavailable: 14  // UNAVAILABLE
         case .unauthorized: 16  // UNAUTHENTICATED

@@ -54,7 +54,9 @@ extension PushAPI {
     }
 
     private static let warning = HTTPField.Name("X-Engram-Warning")
-    /// Some clients fail without it. Version 1.8 is the one that has the paths of both 1 and 2.
+    /// Some clients fail without it.
+    ///
+    /// Version 1.8 is the one that has the paths of both 1 and 2.
     private static let influxVersion = HTTPField.Name("X-Influxdb-Version")
 
     @Sendable private func pushInflux(

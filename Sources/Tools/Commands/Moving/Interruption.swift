@@ -1,7 +1,9 @@
 internal import Dispatch
 internal import Glibc
 
-/// Lets a command end in order after Ctrl-C or SIGTERM. A second signal ends the process at once.
+/// Lets a command end in order after Ctrl-C or SIGTERM.
+///
+/// A second signal ends the process at once.
 enum Interruption {
     private static let signals = [SIGINT, SIGTERM]
 

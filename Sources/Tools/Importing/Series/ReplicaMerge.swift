@@ -23,7 +23,9 @@ struct ReplicaMerge {
         }
     }
 
-    /// The samples of the replicas that are to be added to those that are stored. All must be in order.
+    /// The samples of the replicas that are to be added to those that are stored.
+    ///
+    /// All must be in order.
     func additions(to stored: SampleColumns, from replicas: [SampleColumns]) -> SampleColumns {
         let lines = replicas.map(Line.init)
         var (all, added) = (stored, SampleColumns())

@@ -10,7 +10,9 @@ extension SampleColumns {
 
     var isStorable: Bool { histograms.values.allSatisfy(\.isStorable) }
 
-    /// Sorts by time. Of samples with the same timestamp the first one stays, and a float before a histogram.
+    /// Sorts by time.
+    ///
+    /// Of samples with the same timestamp the first one stays, and a float before a histogram.
     ///
     /// - Parameter onRemoval: Called with the time of each sample that does not stay.
     mutating func putInOrder(onRemoval: (Int64) -> Void) {
@@ -40,7 +42,9 @@ extension SampleColumns {
         keepHistograms(at: kept)
     }
 
-    /// Removes the samples at the times of other samples. Both must be in order.
+    /// Removes the samples at the times of other samples.
+    ///
+    /// Both must be in order.
     mutating func remove(timesOf other: SampleColumns) {
         guard !other.isEmpty else { return }
         let times = other.allTimestamps
@@ -53,7 +57,9 @@ extension SampleColumns {
         histograms.isEmpty ? timestamps : (timestamps + histograms.timestamps).sorted()
     }
 
-    /// The time of the first sample at or after a time. The columns must be in order.
+    /// The time of the first sample at or after a time.
+    ///
+    /// The columns must be in order.
     func firstTime(notBefore time: Int64) -> Int64? {
         let float = timestamps[timestamps.partitioningIndex { $0 >= time }...].first
         let times = histograms.timestamps
@@ -63,7 +69,9 @@ extension SampleColumns {
         return min(float ?? .max, histogram)
     }
 
-    /// The samples in a range. The columns must be in order.
+    /// The samples in a range.
+    ///
+    /// The columns must be in order.
     func part(in range: TimeRange) -> SampleColumns {
         let (floats, others) = (
             timestamps.indexes(in: range), histograms.timestamps.indexes(in: range)

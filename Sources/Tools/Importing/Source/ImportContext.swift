@@ -12,7 +12,9 @@ package final class ImportContext {
 
     /// The only tenant that is wanted of a source with tenants; nil for all.
     package let tenant: TenantID?
-    /// The wanted times. The importer cuts off other samples, so a source uses this only to save work.
+    /// The wanted times.
+    ///
+    /// The importer cuts off other samples, so a source uses this only to save work.
     package let range: TimeRange
     /// A series is wanted if it matches one of these with its external labels, or if there are none.
     ///
@@ -41,7 +43,9 @@ package final class ImportContext {
     /// Reports how much of the current call of the source is done, from 0 to 1.
     package func progress(_ fraction: Double) { receive(.progress(fraction)) }
 
-    /// Tells the user something that is no failure. The same text is shown once.
+    /// Tells the user something that is no failure.
+    ///
+    /// The same text is shown once.
     package func note(_ text: String) { receive(.note(text)) }
 
     /// Names something that is damaged and left out, with place and reason.

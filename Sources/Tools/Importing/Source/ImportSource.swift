@@ -74,11 +74,17 @@ package struct SourceDay: Sendable, Hashable {
 /// The importer checks all of it, and counts what it leaves out.
 package struct SourceSeries: Sendable {
     package var labels: Labels
-    /// The labels of the server that collected the series, as Thanos has them. They replace labels of the same name.
+    /// The labels of the server that collected the series, as Thanos has them.
+    ///
+    /// They replace labels of the same name.
     package var externalLabels: Labels
-    /// Best in order of time. Of samples with the same timestamp, the first one that is received counts.
+    /// Best in order of time.
+    ///
+    /// Of samples with the same timestamp, the first one that is received counts.
     package var samples: SampleColumns
-    /// In any order. They are stored if the series has a sample on their day, which may come in another call.
+    /// In any order.
+    ///
+    /// They are stored if the series has a sample on their day, which may come in another call.
     package var exemplars: [Exemplar]
 
     package init(

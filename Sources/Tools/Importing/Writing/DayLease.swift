@@ -15,7 +15,9 @@ struct DayLease {
     /// Attempts after which the user is told.
     private static let silentAttempts = 4
 
-    /// Waits until the lease is free. That of a process that was killed expires.
+    /// Waits until the lease is free.
+    ///
+    /// That of a process that was killed expires.
     init(
         of day: ImportDay,
         in store: any ImportStore,
@@ -54,7 +56,9 @@ struct DayLease {
         renewed = .now
     }
 
-    /// Works in a cancelled task too. A lease that cannot be released expires.
+    /// Works in a cancelled task too.
+    ///
+    /// A lease that cannot be released expires.
     func release() async {
         await Task { [store, lease] in try? await store.releaseLease(lease) }.value
     }
