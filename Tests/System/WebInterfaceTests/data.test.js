@@ -226,6 +226,19 @@ test("a cluster is not called well if a part of it was not seen", () => {
   ]);
 });
 
+test("an ingester without a share of the ring or without a zone is a problem", () => {
+  const usual = { state: "ACTIVE", zone: "z", tokens: 512, ownership: 0.5, heartbeat_age_ms: 0 };
+  const members = [
+    { ...usual, instance: "a" },
+    { ...usual, instance: "b", zone: "" },
+    { ...usual, instance: "c", ownership: 0 },
+  ];
+  assert.deepEqual(stateOf({ members, compaction: undefined, readiness: "" }).problems, [
+    "c has the tokens of another ingester, and gets no samples.",
+    "Some ingesters have a zone, but not b.",
+  ]);
+});
+
 test("lost samples and a database that went back or has two primaries are troubles", () => {
   const values = { data_losses: 2, store_surplus_primaries: 1, store_went_back_timestamp_seconds: 5000 };
   const samples = Object.entries(values).map(([name, value]) => ({ name: `engram_${name}`, labels: {}, value }));

@@ -8,6 +8,7 @@ import { ago } from "../text/times.js";
  * @property {string} zone
  * @property {string} [address]
  * @property {number} heartbeat_age_ms
+ * @property {number} [tokens] How many it has on the ring.
  * @property {number} [ownership] The share of all series that are its own, from 0 to 1.
  * @property {number} [unstored_age_ms] Age of its oldest sample that is in no block.
  * @property {string} [unreachable] Why there is no connection to it.
@@ -45,6 +46,15 @@ export function stateOf(
   for (const [address, sharing] of Map.groupBy(members, (member) => member.address)) {
     if (!address || sharing.length < 2) continue;
     problems.unshift(`${sharing.map(({ instance }) => instance).join(" and ")} have the same address ${address}.`);
+  }
+  for (const { instance, tokens, ownership } of members) {
+    if (tokens && ownership === 0) {
+      problems.push(`${instance} has the tokens of another ingester, and gets no samples.`);
+    }
+  }
+  const zoneless = members.filter(({ zone }) => !zone).map(({ instance }) => instance);
+  if (zoneless.length > 0 && zoneless.length < members.length) {
+    mild.push(`Some ingesters have a zone, but not ${zoneless.join(", ")}.`);
   }
   if (!hasStore) problems.unshift("The database does not answer. New samples wait in the ingesters.");
   for (const { instance, unstored_age_ms: age = 0 } of members) {
