@@ -68,6 +68,7 @@ import TraceSending
         ("EXPORTER_OTLP_HEADERS=a=secret%0A", true, "expected NAME=VALUE"),
         ("EXPORTER_OTLP_TIMEOUT=soon", true, "\"soon\" is ignored"),
         ("EXPORTER_OTLP_COMPRESSION=gzip", true, "without compression"),
+        ("PROPAGATORS=b3,jaeger", true, "jaeger is not supported"),
         ("TRACES_SAMPLER=xray", true, "xray is not supported"),
         ("TRACES_SAMPLER_ARG=7", true, "a number from 0 to 1"),
     ])

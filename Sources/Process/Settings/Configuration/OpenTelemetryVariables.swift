@@ -28,6 +28,19 @@ struct OpenTelemetryVariables {
         set("tracing.serviceName", from: variable("OTEL_SERVICE_NAME"))
         set("tracing.attributes", from: variable("OTEL_RESOURCE_ATTRIBUTES"))
         readSampler()
+        checkPropagators()
+    }
+
+    private mutating func checkPropagators() {
+        guard let found = variable("OTEL_PROPAGATORS") else { return }
+        let names = found.value.lowercased().split { $0 == "," || $0 == " " }
+        let usual: [Substring] = ["tracecontext", "b3", "b3multi", "baggage"]
+        guard let other = names.first(where: { !usual.contains($0) }) else { return }
+        warn(
+            "tracing.endpoint",
+            found,
+            "\(other) is not supported; traceparent and B3 are always read"
+        )
     }
 
     private mutating func readReceiver() {
