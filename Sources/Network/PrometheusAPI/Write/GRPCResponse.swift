@@ -7,6 +7,7 @@ internal import NIOCore
 enum GRPCResponse {
     /// Bytes before each message.
     static let prefixSize = 5
+    static let contentType = "application/grpc"
 
     static func success(_ message: [UInt8]) -> Response {
         var body = ByteBuffer(repeating: 0, count: 1)
@@ -31,7 +32,7 @@ enum GRPCResponse {
         Response(
             status: .ok,
             headers: fields([
-                "content-type": "application/grpc",
+                "content-type": contentType,
                 "grpc-accept-encoding": "identity,gzip,deflate,zstd",
             ]),
             body: ResponseBody { writer in
@@ -60,7 +61,7 @@ enum GRPCResponse {
     }
 }
 
-/// Gives every answer of a gRPC method the HTTP status 200, as gRPC wants.
+/// Gives every answer in gRPC the HTTP status 200, as gRPC wants.
 struct GRPCStatusMiddleware: RouterMiddleware {
     func handle(
         _ request: Request,
@@ -68,7 +69,8 @@ struct GRPCStatusMiddleware: RouterMiddleware {
         next: (Request, APIContext) async throws -> Response
     ) async throws -> Response {
         var response = try await next(request, context)
-        response.status = .ok
+        // A refusal without trailers, such as that of another site's page, would look like success.
+        if response.headers[.contentType] == GRPCResponse.contentType { response.status = .ok }
         return response
     }
 }

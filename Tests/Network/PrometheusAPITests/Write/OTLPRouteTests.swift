@@ -189,7 +189,11 @@ import Testing
     }
 
     /// The trailers of a call.
-    private static func call(_ node: TestNode, _ bodies: [[UInt8]]) async throws -> [String] {
+    private static func call(
+        _ node: TestNode,
+        _ bodies: [[UInt8]],
+        headers: HTTPFields = [:]
+    ) async throws -> [String] {
         let router = Router(
             node.parts().routes,
             authentication: .none(.anonymous),
@@ -201,6 +205,7 @@ import Testing
                 let answer = try await client.execute(
                     uri: grpcPath,
                     method: .post,
+                    headers: headers,
                     body: ByteBuffer(bytes: body)
                 )
                 #expect(answer.status == .ok)
@@ -221,5 +226,8 @@ import Testing
         #expect(results[2...].allSatisfy { $0.hasPrefix("grpc-status: 3;") }, "\(results)")
         let blocked = try await Self.call(try Self.node(["block_writes": "true"]), [framed])
         #expect(blocked[0].hasPrefix("grpc-status: 7;"))
+        let snappy = HTTPField(name: try #require(HTTPField.Name("grpc-encoding")), value: "snappy")
+        let refused = try await Self.call(TestNode(), [framed], headers: HTTPFields([snappy]))
+        #expect(refused[0].hasPrefix("grpc-status: 12;"), "\(refused)")
     }
 }
