@@ -132,6 +132,7 @@ extension IntegrationTests.ConfigurationTests {
             environment: environment,
             log: folder.file("log")
         )
-        return (try program.exitStatus(within: 30), folder.tail(of: "log"))
+        let status = try program.exitStatus(within: 30)
+        return (status, try String(contentsOfFile: folder.file("log"), encoding: .utf8))
     }
 }
