@@ -39,7 +39,7 @@ LINTERS := .build-tools/linters
 	build-shared install package test-package test-kubernetes \
 	nightly example fuzz simulate chaos outage sanitize lint lint-swift lint-web lint-others format bench bench-web bench-costs \
 	bench-secure bench-neighbour bench-flood bench-ingest bench-queries bench-series bench-months bench-rules \
-	bench-tracing bench-import bench-otlp test-clients
+	bench-tracing bench-import bench-otlp bench-cluster test-clients
 
 help:
 	@grep -E '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -198,6 +198,9 @@ bench-secure bench-neighbour bench-flood bench-series bench-months bench-ingest 
 
 bench-costs: test-dependencies build ## the CPU time of each role of a cluster, for `engram capacity`
 	Benchmarks/Serving/run costs
+
+bench-cluster: test-dependencies build ## queries and writes of a cluster beside those of one process
+	Benchmarks/Serving/run cluster_speed
 
 bench-web: web-tools ## how quick the pages of the web interface are, in Chromium
 	swift build $(RELEASE) --product engram
