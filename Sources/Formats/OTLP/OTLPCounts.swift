@@ -4,7 +4,7 @@ package struct OTLPCounts: Sendable, Equatable {
     package internal(set) var dataPoints = 0
     /// Those that could not be translated.
     package internal(set) var refusedPoints = 0
-    /// The samples that were made of the others, and those of `target_info`.
+    /// The samples that were made of the others; `target_info` is not among them.
     package internal(set) var samples = 0
     /// The first thing that was left out although no data point is lost with it, such as an exemplar.
     package internal(set) var warning: String?

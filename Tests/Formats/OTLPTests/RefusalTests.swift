@@ -125,7 +125,9 @@ import Testing
         var limits = WriteRequestLimits()
         limits.maximumSeries = 2000
         let request = Sent.request(resources.joined(separator: ","))
-        #expect(try Translated(json: request, limits: limits).rows.count == 20 + 600 + 9)
+        let translated = try Translated(json: request, limits: limits)
+        #expect(translated.rows.count == 20 + 600 + 9)
+        #expect(translated.counts.rejectedPoints(refusedSamples: 10) == 10)
     }
 
     @Test func `a long attribute of a resource is not used without end`() throws {

@@ -63,7 +63,7 @@ struct Translated {
             rows[exemplar.row].exemplars.append(try exemplar.content.get())
         }
         let refused = series.unreadable?.count ?? 0
-        #expect(counts.samples == rows.count && counts.refusedPoints == refused)
+        #expect(counts.samples <= rows.count && counts.refusedPoints == refused)
     }
 
     /// Translates JSON in which apostrophes stand for quotes.

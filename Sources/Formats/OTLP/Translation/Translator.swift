@@ -62,8 +62,8 @@ struct Translator: ~Copyable {
             }
         }
         try output.finish()
-        try targetInfo.finish(into: &output, budget: &budget)
         counts.samples = output.series.sampleCount
+        try targetInfo.finish(into: &output, budget: &budget)
     }
 
     /// Notes something that is left out although no data point is lost; the client is told the first.
