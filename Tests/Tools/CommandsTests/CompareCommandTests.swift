@@ -44,8 +44,8 @@ import Testing
         }
     }
 
-    @Test(arguments: [("up[1h]", false), ("up", true)])
-    func `a history without samples is not confirmed`(text: String, isAgreement: Bool) throws {
+    @Test(arguments: [("up[1h]", true), ("up", false)])
+    func `a history without samples is not confirmed`(text: String, lacksHistory: Bool) throws {
         var table = ComparisonTable()
         let time = Query.Time.range(start: "7200", end: "7200", step: "3600")
         for query in try ComparedQuery(text).windows(at: time) {
@@ -53,7 +53,7 @@ import Testing
                 .init(query: query, differences: [], durations: (nil, nil), isEmpty: true)
             )
         }
-        #expect(table.isAgreement == isAgreement)
+        #expect(table.isAgreement && table.lacksHistory == lacksHistory)
     }
 
     @Test(arguments: [

@@ -173,13 +173,7 @@ struct ImportCommand: AsyncParsableCommand {
         settings.tenant = tenant
         settings.defaultTenant = target.hasTenants ? nil : .anonymous
         settings.range = TimeRange(start: start ?? .min, end: end.map { $0 + 1 } ?? .max)
-        if fillGaps, end == nil {
-            settings.range.end = SystemClock.now() - target.flushedAge
-            printError(
-                "Warning: --fill-gaps stops at \(UTCTime.text(settings.range.end)), because it does not see "
-                    + "what ingesters have in memory; for later samples, flush them and give --end\n"
-            )
-        }
+        if fillGaps { limitGaps(of: &settings.range, to: SystemClock.now() - target.flushedAge) }
         settings.selectors = match
         settings.addedLabels = Labels(try addedLabels)
         settings.droppedLabels = dropLabel
@@ -194,6 +188,22 @@ struct ImportCommand: AsyncParsableCommand {
         settings.journalPath = cache.map { $0 + "/engram/imported-days" }
         settings.sourceName = isURL ? source : URL(filePath: source).resolvingSymlinksInPath().path
         return settings
+    }
+
+    /// Samples that are only in the memory of ingesters would look like a gap.
+    private func limitGaps(of range: inout TimeRange, to flushed: Int64) {
+        guard range.end > flushed else { return }
+        let time = UTCTime.text(flushed)
+        guard end == nil else {
+            return printError(
+                "Warning: --fill-gaps doubles samples after \(time) that ingesters have not flushed\n"
+            )
+        }
+        range.end = flushed
+        printError(
+            "Warning: --fill-gaps stops at \(time), because it does not see what ingesters have in memory; "
+                + "for later samples, flush them and give --end\n"
+        )
     }
 
     private var addedLabels: [(String, String)] {

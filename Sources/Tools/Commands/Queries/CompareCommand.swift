@@ -110,6 +110,11 @@ struct CompareCommand: ServerCommand {
         }
         print(table.summary, terminator: "")
         guard table.isAgreement else { throw ArgumentParser.ExitCode.failure }
+        guard !table.lacksHistory else {
+            throw CommandFailure(
+                "no samples were compared; check --tenant, the selector and the times"
+            )
+        }
     }
 
     private func readQueries() throws -> [ComparedQuery]? {

@@ -14,7 +14,9 @@ struct ComparisonTable {
     /// Whether samples of a history are compared, of which some must exist.
     private var isOfHistory = false
 
-    var isAgreement: Bool { differing == 0 && !(isOfHistory && empty == agreeing) }
+    var isAgreement: Bool { differing == 0 }
+
+    var lacksHistory: Bool { isOfHistory && empty == agreeing + differing }
 
     func head(_ first: ServerURL, _ second: ServerURL) -> String {
         "A is \(first)\nB is \(second)\n\n" + Self.row("ANSWERS", "A", "B", "QUERY")

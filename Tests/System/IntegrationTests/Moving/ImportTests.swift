@@ -186,6 +186,11 @@ extension IntegrationTests.ImportTests {
             old.text.contains("would store 1 sample ") && old.text.contains("give --end"),
             "\(old.text)"
         )
+        let all = try CommandRun(dry + ["--fill-gaps", "--end", "now"])
+        #expect(
+            all.text.contains("store 2 samples") && all.text.contains("not flushed"),
+            "\(all.text)"
+        )
         let typo = try CommandRun(dry + ["--drop-label", "replika"])
         #expect(typo.text.contains("no series has the label replika"), "\(typo.text)")
 
