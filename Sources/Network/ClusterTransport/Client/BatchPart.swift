@@ -8,18 +8,16 @@ struct BatchPart {
     /// The numbers that its floats, histograms, exemplars and metadata have in the whole batch.
     private let numbers: [Range<Int>]
 
-    /// Nil if the batch cannot be divided.
+    /// Nil if the batch cannot be divided; each half is copied only when it is read.
     ///
     /// - Precondition: The batch is consistent.
-    static func halves(of whole: WriteBatch) -> [BatchPart]? {
+    static func halves(of whole: WriteBatch) -> (some Sequence<BatchPart>)? {
         let (rows, entries) = (whole.rowCount, whole.metadata.count)
-        guard rows + entries > 1 else { return nil }
         // Rounded in opposite directions, so that one row and one entry are separated too.
         let (row, entry) = ((rows + 1) / 2, entries / 2)
-        return [
-            BatchPart(of: whole, rows: 0..<row, metadata: 0..<entry),
-            BatchPart(of: whole, rows: row..<rows, metadata: entry..<entries),
-        ]
+        let halves = [(0..<row, 0..<entry), (row..<rows, entry..<entries)].lazy
+            .map { BatchPart(of: whole, rows: $0, metadata: $1) }
+        return rows + entries > 1 ? halves : nil
     }
 
     private init(of whole: WriteBatch, rows: Range<Int>, metadata: Range<Int>) {
