@@ -63,6 +63,7 @@ extension IntegrationTests.DemoTests {
         let failed = #"istio_request_duration_milliseconds_bucket{response_code="503"}"#
         #expect(try !client.exemplars(failed, ready - 1_200_000...ready).isEmpty)
         #expect(try client.metadata()["istio_requests_total"]?.first?.type == "counter")
+        try checkMeshDashboard(with: client, at: ready)
 
         try eventually(within: 60, "firing alert", every: 0.5) {
             try workloads(#"ALERTS{alertstate="firing", mesh_id="made-up"}"#) == ["ratings-v2"]
@@ -79,6 +80,30 @@ extension IntegrationTests.DemoTests {
         #expect(try FileManager.default.contentsOfDirectory(atPath: folder.path) == ["log"])
         let log = folder.tail(of: "log")
         #expect(log.contains("made up") && !log.contains("Refused"), "\(log)")
+    }
+
+    /// Every panel has series, and the failures of the demo's incident are those of its alert.
+    private func checkMeshDashboard(with client: QueryClient, at time: Int64) throws {
+        struct Dashboard: Decodable {
+            struct Panel: Decodable {
+                struct Target: Decodable { let expr: String }
+
+                let title: String
+                let targets: [Target]
+            }
+
+            let panels: [Panel]
+        }
+        let file = try Data(contentsOf: Checkout.file("deploy/grafana/dashboards/mesh.json"))
+        for panel in try JSONDecoder().decode(Dashboard.self, from: file).panels {
+            let query = panel.targets[0].expr.replacing("$__rate_interval", with: "5m")
+                .replacing(#/\$(namespace|workload)/#, with: ".*")
+            let series = try client.instant(query, at: time)
+            #expect(!series.isEmpty, "\(panel.title)")
+            guard panel.title == "Failures" else { continue }
+            let worst = series.first { $0.metric["destination_workload"] == "ratings-v2" }
+            #expect(abs((worst?.value.flatMap { Double($0.text) } ?? 0) - 0.3) < 0.05)
+        }
     }
 
     @Test(
