@@ -1,8 +1,8 @@
 internal import ChunkCoding
 internal import MetricsModel
 
-/// Samples of one series that are neither plain floats nor in a chunk yet: histograms, and floats with a start
-/// timestamp.
+/// Samples of one series that are in no chunk yet: histograms, and floats whose start timestamp keeps changing or
+/// that are out of order and have one.
 ///
 /// They are kept apart from ``SeriesRecord`` because few series have any.
 struct OtherSamples {
