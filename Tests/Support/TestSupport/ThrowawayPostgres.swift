@@ -174,10 +174,12 @@ public final class ThrowawayPostgres: Sendable {
     private func waitUntilReady(_ cluster: Cluster, binaries: String) throws {
         let deadline = ContinuousClock.now + .seconds(30)
         while ContinuousClock.now < deadline {
-            let ready = try? Command.run([
-                binaries + "/pg_isready", "-q", "-h", cluster.address, "-p", "\(cluster.port)",
-            ])
-            if ready != nil { return }
+            // At the socket in its folder too, because the server of another test may have taken the port.
+            let isReady = [cluster.folder.path, cluster.address].allSatisfy { host in
+                let command = [binaries + "/pg_isready", "-q", "-h", host, "-p", "\(cluster.port)"]
+                return (try? Command.run(command)) != nil
+            }
+            if isReady { return }
             guard kill(cluster.server.processID, 0) == 0 else { break }
             usleep(20_000)
         }
