@@ -185,6 +185,21 @@ import Testing
         #expect(texts == [isHeld ? "A0: an outage has stopped the recording of up" : "A1", "A2"])
     }
 
+    @Test func `an alert is held while its sender is back, but not yet its recording`() async throws
+    {
+        var bench = try Bench(up: "0x3", "  - {alert: A, expr: up == 0}\n")
+        bench.options.mayLackRecording = { _ in true }
+        for time in 0...15 as ClosedRange<Int64> {
+            _ = try await bench.evaluate(time, sentUntil: 3)
+        }
+        _ = try await bench.evaluate(16, sentUntil: 16)
+        #expect(
+            bench.alerts.map { $0.annotations["engram_held"] } == [
+                "an outage has stopped the recording of up"
+            ]
+        )
+    }
+
     @Test func `of evaluations that catch up, only the ends of alerts are sent at once`()
         async throws
     {
