@@ -39,7 +39,7 @@ LINTERS := .build-tools/linters
 	build-shared install package test-package test-kubernetes \
 	nightly example fuzz simulate chaos outage sanitize lint lint-swift lint-web lint-others format bench bench-web bench-costs \
 	bench-secure bench-neighbour bench-flood bench-ingest bench-queries bench-series bench-months bench-rules \
-	bench-tracing bench-import bench-otlp bench-cluster test-clients
+	bench-tracing bench-import bench-otlp bench-cluster bench-sharing bench-tenant test-clients
 
 help:
 	@grep -E '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -199,8 +199,14 @@ bench-secure bench-neighbour bench-flood bench-series bench-months bench-ingest 
 bench-costs: test-dependencies build ## the CPU time of each role of a cluster, for `engram capacity`
 	Benchmarks/Serving/run costs
 
-bench-cluster: test-dependencies build ## queries and writes of a cluster beside those of one process
+bench-cluster: test-dependencies build ## queries and writes of a cluster beside one process; VICTORIA_METRICS_CLUSTER=… names the folder of a peer's programs
 	Benchmarks/Serving/run cluster_speed
+
+bench-sharing: test-dependencies build ## large queries on four, two and one queriers
+	Benchmarks/Serving/run sharing
+
+bench-tenant: test-dependencies build ## how many cores an ingester uses for one tenant
+	Benchmarks/Serving/run one_tenant
 
 bench-web: web-tools ## how quick the pages of the web interface are, in Chromium
 	swift build $(RELEASE) --product engram

@@ -2,28 +2,42 @@
 
     make bench-cluster
 
-Both get six hours of 20,000 series of a mesh, twice: once to be flushed to blocks, and once in the future, where the
-samples stay in memory. They take turns at each query, and their answers must be equal.
+Both get six hours of 20,000 series of a mesh, twice: once to be flushed to blocks, with 20 scrapes in a request, and
+once in the future, where the samples stay in memory, with one. They take turns at each query, and their answers must
+be equal. The cluster of VictoriaMetrics takes part in the first of both.
 """
 
 import argparse
+import contextlib
+import functools
+import itertools
 import pathlib
 import statistics
 import sys
 import tempfile
+import threading
 import time
+import urllib.parse
 import urllib.request
+from collections.abc import Iterator
 
 import query_set
 import usage
+from connection import Connection
 from local_cluster import ROLES, LocalCluster, Use
 from peers import engram
 from queries import by_rank
 from query_set import Query
+from victoria_cluster import victoria_cluster
 from workload.file import Workload, generate
-from workload.sending import Sender
+from workload.sending import HEADERS, Sender
 
 INTERVAL_SECONDS = 30
+# While samples arrive, a scrape of all series comes so often, in seconds.
+SCRAPE_PAUSE = 2
+LATER_SCRAPES = 60
+# Longer than a querier keeps what the store has said, in seconds.
+QUERY_PAUSE = 0.15
 
 
 def main() -> None:
@@ -35,36 +49,57 @@ def main() -> None:
     parser.add_argument("--only", default="", help="regular expression on names of queries")
     parser.add_argument("--port-base", type=int, default=19000)
     options = parser.parse_args()
-    tomorrow = (int(time.time()) // 86400 + 1) * 86400
-    for place, start in [("blocks", None), ("memory", tomorrow)]:
-        with tempfile.TemporaryDirectory(prefix="engram-bench-") as directory:
-            path, scrapes = pathlib.Path(directory, "mesh.rw"), options.hours * 3600 // INTERVAL_SECONDS
-            workload = generate(path, options.series, scrapes, INTERVAL_SECONDS, scrapes_per_request=20, start=start)
-            compare(place, workload, options)
+    # Within a chunk, so that later samples change chunks that the queries read.
+    tomorrow = (int(time.time()) // 86400 + 1) * 86400 + 600
+    scrapes = options.hours * 3600 // INTERVAL_SECONDS
+    with tempfile.TemporaryDirectory(prefix="engram-bench-") as directory:
+        make = functools.partial(generate, series=options.series, interval_seconds=INTERVAL_SECONDS)
+        compare(make(pathlib.Path(directory, "past"), scrapes=scrapes, scrapes_per_request=20), None, options)
+        future = make(pathlib.Path(directory, "future"), scrapes=scrapes, start=tomorrow)
+        later = make(pathlib.Path(directory, "later"), scrapes=LATER_SCRAPES, start=future.end + INTERVAL_SECONDS)
+        compare(future, later, options)
 
 
-def compare(place: str, workload: Workload, options: argparse.Namespace) -> None:
+def compare(workload: Workload, later: Workload | None, options: argparse.Namespace) -> None:
+    """`later` has the samples that arrive at the end; without it, all are flushed to blocks."""
     settings = {"ENGRAM_AUTH_MODE": "none", "ENGRAM_LIMITS_CREATION_GRACE_PERIOD": "7d"}
     with (
         engram("one process", "--limits-creation-grace-period=7d") as single,
         LocalCluster(options.port_base, **settings) as cluster,
+        contextlib.nullcontext() if later else victoria_cluster() as victoria,
     ):
+        urls = [single.queries, cluster.queries]
         before = usage.cpu_seconds(single.process.pid)
         Sender(workload, single.writes).send()
-        alone = usage.cpu_seconds(single.process.pid) - before
+        cpu = [usage.cpu_seconds(single.process.pid) - before]
         written = cluster.use_during(Sender(workload, cluster.writes).send)
-        if place == "blocks":
+        cpu.append(sum(use.cpu_seconds for use in written.values()))
+        if not later:
             urllib.request.urlopen(f"{single.url}/ingester/flush", data=b"").close()
             cluster.flush()
+        if victoria:
+            Sender(workload, victoria.insert.writes).send()
+            victoria.flush()
+            cpu.append(victoria.cpu_seconds())
+            victoria.storages[0].wait_until_idle()
+            urls.append(victoria.select.queries)
 
-        print(f"\n{'from ' + place:32}{'one process':>12}{'cluster':>12}{'ratio':>8}")
+        title = "from memory" if later else "from blocks"
+        print(f"\n{title:36}{'one process':>12}{'cluster':>12}{'ratio':>8}{'VictoriaMetrics' * bool(victoria):>16}")
         queries = query_set.load(options.only)
-        rows = [measure(one, [single.queries, cluster.queries], workload, options) for one in queries]
-        print_row("sum, ms", sum(row[0] for row in rows), sum(row[1] for row in rows))
-        print_row("CPU s to take the samples", alone, sum(use.cpu_seconds for use in written.values()))
+        print_sum("sum, ms", [measure(one, urls, workload, options) for one in queries])
+        print_row(f"{queries[0]['name']} after a pause", [after_pause(queries[0], url, workload) for url in urls])
+        print_row("CPU s to take the samples", cpu)
 
         span = workload.start, workload.end
         asked = cluster.use_during(lambda: [query_set.run(one, cluster.queries, *span, 1) for one in queries])
+        if later:
+            with arriving(later, [single.writes, cluster.writes]):
+                rows = [
+                    [query_set.run(one, url, *span, options.repeats)[0] for url in urls]
+                    for one in queries * options.turns
+                ]
+            print_sum("sum while samples arrive, ms", [[each / options.turns for each in row] for row in rows])
         print_uses({"the writes": written, "three rounds of queries": asked})
 
 
@@ -75,24 +110,69 @@ def measure(one: Query, urls: list[str], workload: Workload, options: argparse.N
         for _ in range(options.turns)
     ]
     answers = [by_rank(answer) if "topk" in one.get("query", "") else answer for _, answer in turns[0]]
-    if not answers[0]:
-        sys.exit(f"{one['name']}: the answer is empty")
-    if difference := query_set.difference(*answers):
+    if not all(answers):
+        sys.exit(f"{one['name']}: an answer is empty")
+    # VictoriaMetrics computes rates in another way.
+    if difference := query_set.difference(*answers[:2]):
         sys.exit(f"{one['name']} differs in the cluster: {difference}")
     medians = [statistics.median(milliseconds for milliseconds, _ in own) for own in zip(*turns, strict=True)]
-    print_row(one["name"], *medians)
+    print_row(one["name"], medians)
     return medians
 
 
-def print_row(title: str, alone: float, together: float) -> None:
-    print(f"{title:32}{alone:12.2f}{together:12.2f}{together / alone:8.2f}", flush=True)
+def after_pause(one: Query, url: str, workload: Workload) -> float:
+    """The median in ms of a query that finds the server idle."""
+    path = urllib.parse.urlsplit(url).path + query_set.request_path(one, workload.start, workload.end)
+    times = []
+    with Connection(url) as connection:
+        for _ in range(21):
+            time.sleep(QUERY_PAUSE)
+            started = time.perf_counter()
+            connection.request("GET", path)
+            times.append(time.perf_counter() - started)
+    return statistics.median(times) * 1000
+
+
+@contextlib.contextmanager
+def arriving(workload: Workload, urls: list[str]) -> Iterator[None]:
+    """Sends a workload to all URLs at an even pace, during a `with` block."""
+    requests = list(workload.requests())
+    stop = threading.Event()
+
+    def send() -> None:
+        with contextlib.ExitStack() as stack:
+            targets = [(stack.enter_context(Connection(url)), urllib.parse.urlsplit(url).path) for url in urls]
+            pause = SCRAPE_PAUSE * LATER_SCRAPES / len(requests)
+            for request in itertools.takewhile(lambda _: not stop.wait(pause), requests):
+                for connection, path in targets:
+                    connection.request("POST", path, HEADERS + workload.headers, request.body)
+
+    sender = threading.Thread(target=send)
+    sender.start()
+    try:
+        yield
+        if not sender.is_alive():
+            sys.exit("the samples have ended before the queries")
+    finally:
+        stop.set()
+        sender.join()
+
+
+def print_sum(title: str, rows: list[list[float]]) -> None:
+    print_row(title, [sum(column) for column in zip(*rows, strict=True)])
+
+
+def print_row(title: str, figures: list[float]) -> None:
+    alone, together, *others = figures
+    rest = "".join(f"{figure:16.2f}" for figure in others)
+    print(f"{title:36}{alone:12.2f}{together:12.2f}{together / alone:8.2f}{rest}", flush=True)
 
 
 def print_uses(phases: dict[str, dict[str, Use]]) -> None:
-    print(f"\n{'':32}" + "".join(f"{role:>12}" for role in ROLES))
+    print(f"\n{'':36}" + "".join(f"{role:>12}" for role in ROLES))
     for phase, uses in phases.items():
-        print(f"{phase + ', CPU s':32}" + "".join(f"{uses[role].cpu_seconds:12.2f}" for role in ROLES))
-        print(f"{phase + ', MB sent':32}" + "".join(f"{uses[role].bytes_sent / 1e6:12.1f}" for role in ROLES))
+        print(f"{phase + ', CPU s':36}" + "".join(f"{uses[role].cpu_seconds:12.2f}" for role in ROLES))
+        print(f"{phase + ', MB sent':36}" + "".join(f"{uses[role].bytes_sent / 1e6:12.1f}" for role in ROLES))
 
 
 if __name__ == "__main__":

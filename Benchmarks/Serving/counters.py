@@ -40,10 +40,15 @@ def scrape(server: Server, series: int, numbers: range, start: int) -> float:
 
     Scrape 0 is at `start`, in milliseconds.
     """
+    return scrape_port(server.port, series, numbers, start)
+
+
+def scrape_port(port: int, series: int, numbers: range, start: int) -> float:
+    """The same for whatever listens on a port of loopback."""
     began = time.monotonic()
     firsts = range(0, series, PER_REQUEST)
     shares = [firsts[number::CONNECTIONS] for number in range(CONNECTIONS)]
-    for sent in [senders().submit(send, server.port, share, series, numbers, start) for share in shares]:
+    for sent in [senders().submit(send, port, share, series, numbers, start) for share in shares]:
         sent.result()
     return time.monotonic() - began
 

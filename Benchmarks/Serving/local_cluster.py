@@ -54,6 +54,12 @@ class LocalCluster:
             url = f"http://127.0.0.1:{self.base + 20 + number}/ingester/flush"
             urllib.request.urlopen(url, data=b"", timeout=600).close()
 
+    def stop(self, name: str) -> None:
+        self._run("stop", name)
+
+    def process_id(self, name: str) -> int:
+        return int((self.directory / f"{name}.pid").read_text().split()[0])
+
     def use_during(self, work: Callable[[], object]) -> dict[str, Use]:
         cpu, sent = self._cpu_seconds(), self._bytes_sent()
         work()
@@ -62,10 +68,10 @@ class LocalCluster:
             grown[role] += count - sent.get((role, connection), 0)
         return {role: Use(cpu_after[role] - cpu[role], grown[role]) for role in ROLES}
 
-    def _run(self, command: str) -> None:
+    def _run(self, *arguments: str) -> None:
         places = {"ENGRAM_CLUSTER_DIR": str(self.directory), "ENGRAM_CLUSTER_PORT_BASE": str(self.base)}
         environment = os.environ | self.settings | places
-        subprocess.run([ROOT / "scripts/cluster", command], env=environment, check=True, stdout=subprocess.DEVNULL)
+        subprocess.run([ROOT / "scripts/cluster", *arguments], env=environment, check=True, stdout=subprocess.DEVNULL)
 
     def _processes(self, role: str) -> list[int]:
         pattern = "postgres/data/postmaster.pid" if role == "postgres" else f"{role}-*.pid"

@@ -41,13 +41,13 @@ struct RingReaders: Sendable {
             guard member.state.takesReads else {
                 return .missing(ReadSet.Missing(instance: member.instance, domain: domain))
             }
-            return .member(
-                ReadSet.Member(
-                    instance: member.instance,
-                    domain: domain,
-                    client: client(member)
-                )
+            var reader = ReadSet.Member(
+                instance: member.instance,
+                domain: domain,
+                client: client(member)
             )
+            reader.zone = member.zone
+            return .member(reader)
         }
     }
 

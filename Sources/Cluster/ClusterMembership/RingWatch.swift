@@ -5,7 +5,7 @@ internal import Synchronization
 
 /// Keeps one process' copy of the ring up to date, and says which ingesters a query has to ask.
 ///
-/// Reads the ring from the store at a regular interval. While the store is unavailable, the last copy is used.
+/// Reads its changes from the store at a regular interval. While the store is unavailable, the last copy is used.
 public final class RingWatch: IngesterDirectory {
     /// Something that has happened, for logs, metrics and the code that writes to ingesters.
     public enum Event: Sendable {
@@ -36,6 +36,8 @@ public final class RingWatch: IngesterDirectory {
         var begunReadings = 0
         /// The number of the read that ``observed`` is from.
         var takenReading = 0
+        /// The uptime at which that read began; nil before the first one.
+        var begunAt: Int64?
     }
 
     private let store: any RingStore
@@ -127,6 +129,9 @@ public final class RingWatch: IngesterDirectory {
 
     public func refreshNow() async throws { _ = try await read() }
 
+    /// Reads all rows, for a page that shows the exact ages of each member.
+    public func refreshAll() async throws { _ = try await read(isWhole: true) }
+
     private func poll() async {
         do {
             for member in try await read() { await forget(member) }
@@ -136,19 +141,21 @@ public final class RingWatch: IngesterDirectory {
     }
 
     /// - Returns: Dead members that can be removed from the ring.
-    private func read() async throws -> [RingMember] {
-        let number = work.withLock { work in
+    private func read(isWhole: Bool = false) async throws -> [RingMember] {
+        let (number, copy) = work.withLock { work in
             work.begunReadings += 1
-            return work.begunReadings
+            return (work.begunReadings, work.begunAt.map { (work.observed.members, $0) })
         }
+        let begunAt = clock.uptime
         // Read before and after the members, because some may leave or come back in between.
         let departedBefore = await departedMembers()
-        let members = try await store.members()
+        let members = try await members(since: isWhole ? nil : copy)
         let departedAfter = await departedMembers()
         return work.withLock { work in
             // If a later read has finished before this one, its result is newer.
             guard number > work.takenReading else { return [] }
             work.takenReading = number
+            work.begunAt = begunAt
             if let departedBefore, let departedAfter {
                 work.observed.take(
                     departed: departedBefore + departedAfter,
@@ -157,6 +164,25 @@ public final class RingWatch: IngesterDirectory {
             }
             return take(members, by: &work.observed)
         }
+    }
+
+    /// Reads only what has changed since an earlier read, if that is possible.
+    private func members(
+        since copy: (members: [RingMember], begunAt: Int64)?
+    ) async throws -> [RingMember] {
+        var request = RingChanges.Request(
+            heartbeatAge: settings.heartbeatTimeout.milliseconds / 2,
+            registeredAge: (settings.pollInterval * 3).milliseconds
+        )
+        if let copy, clock.uptime - copy.begunAt < request.registeredAge {
+            request.instances = copy.members.filter { !request.isSteady($0) }.map(\.instance)
+            let changes = try await store.changes(request)
+            let elapsed = clock.uptime - copy.begunAt
+            if let members = changes.apply(to: copy.members, request, elapsed: elapsed) {
+                return members
+            }
+        }
+        return try await store.members()
     }
 
     /// The members that left before the first read; nil if they are not known, and after that read.

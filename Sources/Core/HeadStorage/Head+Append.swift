@@ -1,3 +1,4 @@
+internal import CHashing
 internal import ChunkCoding
 internal import MetricsModel
 
@@ -92,13 +93,18 @@ extension Head {
         if record.pointee.flags.contains(.others) { noteNewestIsFloat(number) }
     }
 
-    /// The place of a series' scrape target among all targets; some number if it has no label `instance`.
+    /// A number that the series of a scrape target have in common; some number if it has no label `instance`.
+    ///
+    /// It depends only on the labels, so that replicas cut the same chunks, whose digests queriers compare.
     private func place(ofInstance number: UInt32) -> UInt32 {
         let record = records[number]
         if let name = labelIndex.name("instance"),
             let place = labelIndex.place(of: record.pointee.serial, name: name)
         {
-            return place
+            let pair = labelIndex.pairs.names[Int(name)].pairs[Int(place)]
+            return labelIndex.symbols.withBytes(of: labelIndex.pairs.pairs[Int(pair)].value) {
+                UInt32(truncatingIfNeeded: engram_xxh3_64($0.baseAddress, $0.count))
+            }
         }
         return UInt32(truncatingIfNeeded: record.pointee.fingerprintLow >> 32)
     }

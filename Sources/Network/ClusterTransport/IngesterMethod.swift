@@ -1,6 +1,8 @@
 internal import ClusterInterface
 internal import MetricsModel
 internal import NIOHPACK
+internal import Synchronization
+internal import Telemetry
 
 /// The methods of `engram.Ingester`, the same for clients and servers.
 enum IngesterMethod: String, CaseIterable {
@@ -28,6 +30,8 @@ enum IngesterMethod: String, CaseIterable {
     case statistics = "Statistics"
     /// Takes a ``SelectMessage`` without matchers; returns a list with one number, or none.
     case newestSent = "NewestSent"
+    /// Takes a ``ReplicaReadMessage`` and returns ``ReplicaAnswerMessage``s.
+    case read = "Read"
 
     private static let service = "/engram.Ingester/"
 
@@ -46,7 +50,7 @@ enum IngesterMethod: String, CaseIterable {
     var readsSamples: Bool {
         switch self {
         case .select, .streamSeries, .series, .labelNames, .labelValues, .exemplars, .countedSeries,
-            .changes:
+            .changes, .read:
             true
         case .write, .metadata, .storeSamples, .statistics, .wholeSince, .newestSent: false
         }
@@ -62,15 +66,39 @@ enum IngesterMethod: String, CaseIterable {
     /// The headers of a read.
     ///
     /// - Parameter common: The headers of all calls.
-    static func headers(of tenant: TenantID, beside common: HPACKHeaders) -> HPACKHeaders {
+    static func headers(
+        of tenant: TenantID,
+        beside common: HPACKHeaders,
+        _ span: TraceSpan?
+    ) -> HPACKHeaders {
         var headers = common
         headers.add(name: tenantHeader, value: tenant.name)
+        for (name, value) in span?.headers.fields ?? [] {
+            // Each value comes once, so it is not worth a place in the table of headers.
+            headers.add(name: name.rawValue, value: value, indexing: .nonIndexable)
+        }
         return headers
     }
 }
 
 /// The server's side of each method but writes.
 extension IngesterService {
+    func answer(_ read: ReplicaRead, _ call: Call) async throws {
+        let count = Atomic<UInt64>(0)
+        let end = try await ingester.read(read) { piece in
+            var pieces = [piece]
+            if case .texts(let texts) = piece {
+                pieces = texts.pieces(ofSize: settings.pieceSize).map(ReplicaPiece.texts)
+            }
+            for piece in pieces {
+                count.add(1, ordering: .relaxed)
+                try await call.sendSoon(Payload(ReplicaAnswerMessage.piece(piece)))
+            }
+        }
+        let last = ReplicaAnswerMessage.end(end, pieceCount: count.load(ordering: .relaxed))
+        try await call.sendSoon(Payload(last))
+    }
+
     func answer(
         _ method: IngesterMethod,
         _ message: SelectMessage,
@@ -78,7 +106,7 @@ extension IngesterService {
     ) async throws {
         let request = message.request
         switch method {
-        case .write: preconditionFailure("writes are no reads")
+        case .write, .read: preconditionFailure("\(method) has a message of its own")
         case .select: try await send(try await ingester.select(request), call)
         case .streamSeries:
             let sender = SeriesSender { try await call.send($0) }

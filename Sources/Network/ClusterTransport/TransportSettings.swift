@@ -1,3 +1,4 @@
+internal import NIOCore
 internal import NIOHTTP2
 
 /// Limits and timeouts of the calls between Engram's processes, for clients and servers.
@@ -57,6 +58,11 @@ public struct TransportSettings: Sendable, Equatable {
     /// for the receiver.
     static let frameSize = 1 << 20
     static let windowSize = 8 << 20
+
+    /// Lets one read of the socket take a whole frame, which is otherwise copied together from many.
+    static var receiving: some RecvByteBufferAllocator {
+        AdaptiveRecvByteBufferAllocator(minimum: 1 << 10, initial: 4 << 10, maximum: frameSize)
+    }
 
     /// The limits that both ends of a connection tell each other.
     ///

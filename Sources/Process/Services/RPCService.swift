@@ -6,20 +6,23 @@ struct RPCService: Service {
     /// The server cannot listen, or has stopped by itself.
     struct Failure: Error, CustomStringConvertible {
         let address: String
+        let key: String
         let cause: any Error
 
-        var description: String { "cannot serve on \(address) (rpc.listen): \(cause)" }
+        var description: String { "cannot serve on \(address) (\(key)): \(cause)" }
     }
 
-    let server: IngesterServer
+    let server: RPCServer
     let address: String
+    /// The key of the configuration that has the address.
+    let key: String
 
     func run() async throws {
         try await withGracefulShutdownHandler {
             do {
                 try await server.run()
             } catch {
-                throw Failure(address: address, cause: error)
+                throw Failure(address: address, key: key, cause: error)
             }
         } onGracefulShutdown: {
             server.beginGracefulShutdown()

@@ -71,7 +71,11 @@ extension ServiceProcess {
     func ringAPI(_ watch: RingWatch) -> RingAPI {
         let (ring, membership) = (store.kind, settings.roles.membership)
         return RingAPI(
-            members: { watch.members },
+            members: {
+                // While the store is away, the page shows the last copy.
+                try? await watch.refreshAll()
+                return watch.members
+            },
             forget: { instance, force in
                 try await ring.forget(
                     instance,

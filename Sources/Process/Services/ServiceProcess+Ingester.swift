@@ -50,7 +50,13 @@ extension ServiceProcess {
         parts.ring = ringAPI(node.watch)
 
         var services = shared + node.services + server(parts)
-        services.append(RPCService(server: rpc, address: settings.rpc.listen.description))
+        services.append(
+            RPCService(
+                server: rpc.server,
+                address: settings.rpc.listen.description,
+                key: "rpc.listen"
+            )
+        )
         let bound = Self.shutdownBound + settings.roles.membership.leaveTimeout
         let code = await run(services + node.life, shutdownBound: bound)
         node.close()

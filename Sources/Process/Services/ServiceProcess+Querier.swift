@@ -11,6 +11,9 @@ internal import StorageSchema
 internal import Telemetry
 
 extension ServiceProcess {
+    /// As long as `engram` takes to notice what other processes change in SQLite.
+    private static let catalogCacheTime = Duration.milliseconds(100)
+
     /// Runs `engram-querier`, which may answer queries, evaluate rules and compact.
     func runQuerier(after shared: [any Service]) async throws -> ExitCode {
         let roles = settings.roles.querier.roles
@@ -28,7 +31,13 @@ extension ServiceProcess {
             }
             let copy = DeletionCopy()
             services.append(builder.refreshing(copy))
-            let querier = try builder.querier(ring.watch, losses: losses, deletionCopy: copy)
+            let peers = answers ? peers() : nil
+            let querier = try builder.querier(ring.watch, losses: losses, deletionCopy: copy) {
+                $0.zone = settings.ring.zone
+                $0.catalogCacheTime = Self.catalogCacheTime
+                $0.peers = peers
+            }
+            if let peers { services += try sharing(querier, with: peers) }
             let sources = try ruleSources()
             var ruler: Ruler?
             if evaluates {

@@ -113,8 +113,8 @@ struct ServiceProcess {
     /// Tells `engram doctor` where this process runs.
     func presence(as role: KnownProcess.Role) -> some Service {
         ProcessPresence(
-            role,
-            url: "\(settings.http.scheme)://\(settings.http.listen.reachable())",
+            leasePrefix: role.leasePrefix,
+            holder: "\(settings.http.scheme)://\(settings.http.listen.reachable())",
             settings: settings.roles.membership,
             store: store.kind,
             logger: logger

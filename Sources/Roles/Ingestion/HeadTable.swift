@@ -18,6 +18,8 @@ final class HeadTable: Sendable {
         var isClosed = false
         /// Timestamp of the newest sample in any head that was removed, in milliseconds.
         var newestForgotten = Int64.min
+        /// See ``flushedAt(of:)``; for heads that were removed, and for earlier runs.
+        var flushedAt = Int64.min
     }
 
     /// - Parameter isAside: Whether the heads are temporary ones for the time of a replay; see ``ReplayGate``.
@@ -79,6 +81,7 @@ final class HeadTable: Sendable {
                 state.isForgotten = state.holdsNothing
                 if state.isForgotten {
                     table.newestForgotten = max(table.newestForgotten, state.head.newestDropped)
+                    table.flushedAt = max(table.flushedAt, state.flushedAt)
                 }
                 return state.isForgotten
             }
@@ -108,6 +111,15 @@ final class HeadTable: Sendable {
             max(newest, head.state.withReadLock { $0.head.newestDropped })
         }
     }
+
+    /// The uptime at which flushed samples of a tenant last left memory, or a later one; in milliseconds.
+    func flushedAt(of tenant: TenantID) -> Int64 {
+        let (head, forgotten) = state.withLock { ($0.heads[tenant], $0.flushedAt) }
+        return max(forgotten, head?.state.withReadLock { $0.flushedAt } ?? .min)
+    }
+
+    /// Notes that samples of any tenant may have been flushed until now.
+    func noteFlushOfAll() { state.withLock { $0.flushedAt = settings.uptime() } }
 
     /// Makes all heads, including later ones, refuse samples.
     func close() {

@@ -72,7 +72,11 @@ public final class Ingester: IngesterClient {
     /// Changes whether the ingester accepts writes and reads.
     ///
     /// Samples that are in a head by then can still be read, and later flushes include them.
-    public func setLife(_ life: MemberLife) { lifecycle.withLock { $0 = life } }
+    public func setLife(_ life: MemberLife) {
+        // The last run may have flushed just before its end.
+        if life.takesReads, !self.life.takesReads { heads.noteFlushOfAll() }
+        lifecycle.withLock { $0 = life }
+    }
 
     /// Sets what blocks say about deletions from now on; see ``NewBlock/deletionsSeen``.
     public func setDeletionsSeen(_ number: Int64?) { deletionsSeen.withLock { $0 = number } }

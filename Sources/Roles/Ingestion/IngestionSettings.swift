@@ -38,6 +38,10 @@ public struct IngestionSettings: Sendable {
     package var refusalOfLargeReads: @Sendable () -> IngesterError? = { nil }
     /// An error while the whole process is so short of memory that nothing may be written.
     package var refusalOfWrites: @Sendable () -> IngesterError? = { nil }
+    /// Milliseconds of a clock that does not go back.
+    package var uptime: @Sendable () -> Int64 = { [start = ContinuousClock.now] in
+        Int64((ContinuousClock.now - start) / .milliseconds(1))
+    }
 
     public init() {}
 }

@@ -39,6 +39,8 @@ final class TenantHead: Sendable {
         /// All samples that were received before this time are in blocks; milliseconds since the Unix epoch.
         var storedThrough: Int64
         var arrivals = ArrivalTimes()
+        /// The uptime at which flushed samples last left memory, in milliseconds.
+        var flushedAt = Int64.min
 
         /// Bytes of memory, about.
         var approximateSize: Int { head.statistics.approximateBytes }

@@ -20,6 +20,8 @@ public final class Querier: Sendable {
     /// Limits how many queries of rules run at the same time, apart from those of clients, so that neither wait for the
     /// others.
     let ruleLimiter: ConcurrencyLimiter
+    /// The same for parts of the queries of other queriers, whose own queries may wait for this one.
+    let partLimiter: ConcurrencyLimiter
     /// Limits how many queries fetch series at the same time; more would only make each other wait.
     let fetchLimiter: ConcurrencyLimiter
     let scheduler: Scheduler
@@ -60,10 +62,14 @@ public final class Querier: Sendable {
                 cacheSize: settings.cacheSize,
                 workers: evaluationWorkers
             ),
+            senders: SenderChoice(zone: settings.zone, clock: clock),
+            catalogCache: settings.catalogCacheTime > .zero
+                ? CatalogCache(lifetime: settings.catalogCacheTime, clock: clock) : nil,
             deletions: deletions,
             deletionCopy: deletionCopy,
             clock: clock,
             onGivenUp: { [metrics] in metrics.count(ingestersGivenUp: $0.count) },
+            onFetchedAgain: { [metrics] in metrics.count(seriesFetchedAgain: $0) },
             onWithoutStore: { [metrics] in metrics.countAnswerWithoutStore() }
         )
         metricUse = MetricUse(since: settings.now())
@@ -75,6 +81,12 @@ public final class Querier: Sendable {
             limits: settings.limits,
             use: use,
             waiting: metrics.waiting
+        )
+        partLimiter = ConcurrencyLimiter(
+            count: settings.maximumConcurrent,
+            maximumWaiting: settings.maximumWaiting,
+            limits: settings.limits,
+            use: use
         )
         ruleLimiter = ConcurrencyLimiter(
             count: max(4, 2 * evaluationWorkers.count),

@@ -14,6 +14,14 @@ final class QueryingMetrics: Sendable {
         case metadata
         case cardinality
         case remoteRead = "remote_read"
+        /// Of a query that another querier has divided.
+        case part
+    }
+
+    /// What has become of a part that another querier was given.
+    enum PartOutcome {
+        case delivered
+        case takenBack
     }
 
     private struct PerKind {
@@ -47,6 +55,13 @@ final class QueryingMetrics: Sendable {
         label: "engram_querier_ingesters_given_up_total",
         help: "Slow ingesters that a query did not wait for because other replicas had answered."
     )
+    private let fetchedAgain = Counter(
+        label: "engram_querier_series_fetched_by_digest_total",
+        help:
+            "Series that were fetched in a second call, because a replica had something else than was sent."
+    )
+    private let partsDelivered = QueryingMetrics.parts("delivered")
+    private let partsTakenBack = QueryingMetrics.parts("taken_back")
     private let withoutStore = Counter(
         label: "engram_querier_answers_without_store_total",
         help: "Selectors answered from ingesters alone because the store was unavailable."
@@ -63,6 +78,21 @@ final class QueryingMetrics: Sendable {
 
     /// Counts ingesters that a query did not wait for, because they were slow and not needed.
     func count(ingestersGivenUp count: Int) { ingestersGivenUp.increment(by: count) }
+
+    func count(seriesFetchedAgain count: Int) { fetchedAgain.increment(by: count) }
+
+    func count(part: PartOutcome) {
+        (part == .delivered ? partsDelivered : partsTakenBack).increment()
+    }
+
+    private static func parts(_ outcome: String) -> Counter {
+        Counter(
+            label: "engram_querier_shared_parts_total",
+            help:
+                "Parts of large queries that went to other queriers, by whether they delivered them.",
+            dimensions: [("outcome", outcome)]
+        )
+    }
 
     /// Counts an answer that ingesters gave alone because the store did not answer.
     func countAnswerWithoutStore() { withoutStore.increment() }

@@ -49,6 +49,15 @@ public struct QueryingSettings: Sendable {
     /// The losses of samples that answers warn of; nil if none are recorded.
     public var losses: LossCopy?
 
+    /// The zone whose ingesters are asked to send samples; empty for any.
+    package var zone = ""
+    /// How long what the store says of blocks and deletions may be used again; zero if each query reads it.
+    package var catalogCacheTime = Duration.zero
+    /// The queriers that take parts of large queries; nil if none do.
+    package var peers: QuerierPeers?
+    /// A query is large if it reads more samples; a series counts as a hundred more.
+    package var largeQuerySize = 20_000_000
+
     /// Milliseconds since the Unix epoch, for rules about the age of samples.
     public var now: @Sendable () -> Int64 = { 0 }
     /// Called for each request that has ended.

@@ -7,7 +7,7 @@ public struct TenantSet: Sendable, Equatable {
     /// Only series that match all of these are read; empty if the query may read all.
     public let visible: [LabelMatcher]
     /// The tenant of a rule that names its source tenants; nil for any other query.
-    package private(set) var ruleTenant: TenantID?
+    package internal(set) var ruleTenant: TenantID?
 
     /// The label that holds the tenant of a series in answers for several tenants.
     public static let label = "__tenant_id__"

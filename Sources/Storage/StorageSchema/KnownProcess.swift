@@ -39,13 +39,7 @@ extension SQLStore {
     public func knownProcesses(heartbeatTimeout: Duration) async throws -> [KnownProcess] {
         try await read(.allTenants) { connection in
             func holders(_ prefix: String) throws -> [String] {
-                try connection.query(
-                    """
-                    select holder from leases
-                    where tenant_id = \(KnownProcess.leaseTenant) and name like \(prefix + "%")
-                        and expires_at > \(.now)
-                    """
-                ) { try $0.text(0) }
+                try Self.holders(prefix, connection)
             }
             // The name of a distributor is its address, a hyphen and a random number.
             let distributors = try connection.query(
@@ -63,6 +57,21 @@ extension SQLStore {
                 return (current + earlier).sorted { $0.address < $1.address }
             }
         }
+    }
+
+    /// The holders of the leases of processes whose names begin with a prefix.
+    public func leaseHolders(_ prefix: String) async throws -> [String] {
+        try await read(.tenant(KnownProcess.leaseTenant)) { try Self.holders(prefix, $0) }
+    }
+
+    private static func holders(_ prefix: String, _ connection: Connection) throws -> [String] {
+        try connection.query(
+            """
+            select holder from leases
+            where tenant_id = \(KnownProcess.leaseTenant) and name like \(prefix + "%")
+                and expires_at > \(.now)
+            """
+        ) { try $0.text(0) }
     }
 }
 

@@ -104,7 +104,7 @@ public struct CapacityModel: Sendable, Equatable {
     }
 
     /// Bytes a second that all processes read to follow the ring.
-    public var polledBytes: Double { polls * Double(ingesters) * figures.polledBytesPerMember }
+    public var polledBytes: Double { polls * figures.bytesPerPoll }
 
     public var storeCores: Double {
         let stored = millions(load.samplesPerSecond) * figures.storeSecondsPerMillion

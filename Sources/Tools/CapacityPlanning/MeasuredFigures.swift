@@ -33,10 +33,10 @@ public struct MeasuredFigures: Sendable, Equatable {
     /// Bytes of a series that a distributor knows, in its memory.
     public var knownSeriesBytes = 43.0
 
-    /// Bytes for each member when a process reads the ring.
-    public var polledBytesPerMember = 195.0
+    /// Bytes that a process reads from the database when it polls a ring that has not changed.
+    public var bytesPerPoll = 3800.0
     /// CPU seconds of PostgreSQL for each member when a process reads the ring.
-    public var polledSecondsPerMember = 2.5e-6
+    public var polledSecondsPerMember = 1.1e-6
     /// CPU seconds of PostgreSQL for a heartbeat.
     public var heartbeatSeconds = 0.000135
 

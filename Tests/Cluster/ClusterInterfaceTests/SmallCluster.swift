@@ -23,11 +23,20 @@ struct SmallCluster: Sendable {
     static let now: Int64 = 1_700_000_000_000
 
     let ingesters: [Ingester]
+    /// Of the ingesters, in the same order.
+    let clients: [any IngesterClient]
+    let store: EmbeddedStore
     let writer: any SampleWriter
     let evaluator: any ExpressionEvaluator
 
     /// Runs the body with a new cluster, and removes it afterwards.
-    static func run(_ way: Way, _ body: (SmallCluster) async throws -> Void) async throws {
+    ///
+    /// - Parameter settings: Of the ingesters.
+    static func run(
+        _ way: Way,
+        settings: IngestionSettings = IngestionSettings(),
+        _ body: (SmallCluster) async throws -> Void
+    ) async throws {
         let folder = FileManager.default.temporaryDirectory
             .appendingPathComponent("engram-cluster-\(UUID().uuidString.prefix(13))").path
         defer { try? FileManager.default.removeItem(atPath: folder) }
@@ -37,7 +46,7 @@ struct SmallCluster: Sendable {
         defer { for log in logs { log.close() } }
         let ingesters = logs.map { log in
             let ingester = Ingester(
-                settings: IngestionSettings(),
+                settings: settings,
                 log: log,
                 store: store,
                 workers: CallersThread(),
@@ -63,6 +72,8 @@ struct SmallCluster: Sendable {
     ) {
         let ring = FixedRing(clients)
         self.ingesters = ingesters
+        self.clients = clients
+        self.store = store
         writer = TenantWriter(
             distributor: Distributor(settings: DistributorSettings(), ring: ring),
             limits: LimitsTable(),
@@ -127,7 +138,7 @@ struct SmallCluster: Sendable {
 }
 
 /// A ring that never changes, for writes and for queries.
-private struct FixedRing: RingView, IngesterDirectory {
+struct FixedRing: RingView, IngesterDirectory {
     private let targets: WriteTargets
     private let readSet: ReadSet
 
@@ -163,7 +174,7 @@ private struct FixedRing: RingView, IngesterDirectory {
 }
 
 /// Runs work on the calling task.
-private struct CallersThread: WorkerPool {
+struct CallersThread: WorkerPool {
     func run<Value: Sendable>(
         _ work: @escaping @Sendable () throws -> Value
     ) async throws -> Value {

@@ -1,5 +1,6 @@
 import ClusterInterface
 import MetricsModel
+import NIOHPACK
 import Testing
 import Tracing
 
@@ -7,6 +8,24 @@ import Tracing
 @testable import Telemetry
 
 @Suite(.timeLimit(.minutes(3))) struct TraceTests {
+    /// An ingester with a tracer of its own.
+    private struct TracedService: CallService {
+        let tracer: any Tracer
+        let draining: StopSignal
+
+        func answer(_ call: Call, _ headers: HPACKHeaders) async throws {
+            let service = IngesterService(
+                ingester: FakeIngester(),
+                executors: { _ in nil },
+                settings: Loopback.settings,
+                draining: draining
+            )
+            try await withTracer(tracer) { try await service.answer(call, headers) }
+        }
+
+        static func status(of error: any Error) -> CallError { IngesterService.status(of: error) }
+    }
+
     /// Makes two writes and two reads, of which one each is sampled; returns the spans of both ends.
     ///
     /// - Parameter isTracing: Whether the server is.
@@ -18,8 +37,13 @@ import Tracing
         let (ours, theirs) = (ProcessTracer(sampling), ProcessTracer(sampling))
         let serving: any Tracer = isTracing ? theirs : NoOpTracer()
         let request = SelectRequest(tenant: .anonymous, matchers: [], range: .all)
-        try await withTracer(serving) {
-            try await Loopback.withPair(FakeIngester()) { client, _ in
+        let server = try RPCServer(address: "127.0.0.1:0", settings: Loopback.settings) {
+            TracedService(tracer: serving, draining: $0)
+        }
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            group.addTask { try await server.run() }
+            defer { group.cancelAll() }
+            try await Loopback.withClient(of: try await server.listeningAddress) { client in
                 try await withTracer(ours) {
                     // After its answer, the client knows what the server takes.
                     _ = try await client.write(WriteBatch(tenant: .anonymous))

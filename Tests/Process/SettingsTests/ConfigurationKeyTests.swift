@@ -37,7 +37,7 @@ import Testing
     @Test func `every fixed default is accepted as a value of its key`() throws {
         let derived = [
             "ring.instanceID", "ring.zone", "ring.advertise", "ring.leaveTimeout", "process.cores",
-            "process.memory", "rules.externalURL",
+            "process.memory", "rules.externalURL", "querier.rpcListen",
         ]
         for executable in Executable.allCases {
             var arguments: [String] = []

@@ -24,7 +24,10 @@ import Testing
         ),
         (["--data-directory", "a", "b"], "unexpected argument \"b\""),
         (["serve"], "unexpected argument \"serve\""),
-        (["--ring-zone=a"], "engram has no flag --ring-zone; it belongs to engram-ingester"),
+        (
+            ["--ring-zone=a"],
+            "engram has no flag --ring-zone; it belongs to engram-ingester, engram-querier"
+        ),
     ])
     func `wrong arguments are named, and exit with 64`(arguments: [String], message: String) throws
     {

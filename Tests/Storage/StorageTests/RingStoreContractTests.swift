@@ -29,6 +29,36 @@ import Testing
     }
 
     @Test(arguments: StoreKind.available)
+    func `changes have the rows of members that are not steady, and the others together`(
+        kind: StoreKind
+    ) async throws {
+        try await kind.withStore { store in
+            var request = RingChanges.Request(heartbeatAge: 600_000, registeredAge: -1000)
+            #expect(try await store.changes(request) == RingChanges(of: [], for: request))
+            for number in 0..<6 {
+                var row = try await store.register(
+                    member("ingester-\(number)", tokens: [UInt32(number)])
+                )
+                row.state = number == 1 ? .leaving : .active
+                row.unstoredAge = number == 2 ? nil : 1_000_000 * Int64(number)
+                row.gap = number == 3 ? LogGap(startAge: 2000, endAge: 1000) : nil
+                try await store.heartbeat(row)
+            }
+            request.instances = ["ingester-5", "gone"]
+            let changes = try await store.changes(request)
+            #expect(changes.members.map(\.tokens) == [[1], [2], [3], [5]])
+            #expect(changes.rest.count == 2 && changes.rest.epochSum == 2)
+            #expect((4_000_000..<4_600_000).contains(changes.rest.unstoredAge))
+            for (heartbeat, registered): (Int64, Int64) in [(-1000, -1000), (600_000, 600_000)] {
+                let all = try await store.changes(
+                    RingChanges.Request(heartbeatAge: heartbeat, registeredAge: registered)
+                )
+                #expect(all.members.count == 6 && all.rest == RingChanges.Rest())
+            }
+        }
+    }
+
+    @Test(arguments: StoreKind.available)
     func `the age of unstored samples is stored with the heartbeat and grows`(
         kind: StoreKind
     ) async throws {

@@ -37,6 +37,8 @@ public struct SimulationFigures: Sendable, Equatable {
     public var answersWithoutDatabase = 0
     /// Answers with parts from the results cache that were compared with computed ones.
     public var cachedAnswersCompared = 0
+    /// Parts of queries that another querier computed.
+    public var partsDelivered = 0
     public var deletions = 0
     public var crashes = 0
     public var faults = 0
@@ -57,6 +59,7 @@ public struct SimulationFigures: Sendable, Equatable {
         queriesFailed += other.queriesFailed
         answersWithoutDatabase += other.answersWithoutDatabase
         cachedAnswersCompared += other.cachedAnswersCompared
+        partsDelivered += other.partsDelivered
         deletions += other.deletions
         crashes += other.crashes
         faults += other.faults

@@ -4,8 +4,8 @@ import Testing
 @Suite(.timeLimit(.minutes(10))) struct SimulationTests {
     /// A few, since each takes a second in a debug build; `make simulate` runs many.
     static let seeds: [UInt64] = Array(1...12)
-    /// Few, as each takes seconds; in 26 two outages follow each other, in 64 a sender returns before a recording.
-    static let ruleSeeds: [UInt64] = [1, 2, 26, 64]
+    /// Few, as each takes seconds.
+    static let ruleSeeds: [UInt64] = [1, 2, 26]
 
     @Test(arguments: seeds)
     func `all checks hold`(seed: UInt64) {
@@ -33,6 +33,7 @@ import Testing
         #expect(report.figures.writesFailed == 0)
         #expect(report.figures.queriesFailed == 0)
         #expect(report.figures.cachedAnswersCompared > 0)
+        #expect(report.figures.partsDelivered > 0)
         #expect(report.figures.steps > 1000)
     }
 

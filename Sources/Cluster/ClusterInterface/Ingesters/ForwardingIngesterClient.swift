@@ -41,6 +41,13 @@ extension ForwardingIngesterClient {
         try await forward(.samples(request)) { try await $0.streamSeries(request, take) }
     }
 
+    public func read(
+        _ read: ReplicaRead,
+        _ take: @escaping @Sendable (ReplicaPiece) async throws -> Void
+    ) async throws -> ReplicaReadEnd {
+        try await forward(.samples(read.request)) { try await $0.read(read, take) }
+    }
+
     public func series(_ request: SelectRequest) async throws -> [Labels] {
         try await forward(.samples(request)) { try await $0.series(request) }
     }

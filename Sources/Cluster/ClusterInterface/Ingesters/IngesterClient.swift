@@ -29,6 +29,14 @@ public protocol IngesterClient: Sendable {
         _ take: @escaping @Sendable (PackedSeries) async throws -> Void
     ) async throws
 
+    /// Answers in pieces; each is made after `take` has returned for the one before.
+    ///
+    /// - Parameter take: An error that it throws ends the call.
+    func read(
+        _ read: ReplicaRead,
+        _ take: @escaping @Sendable (ReplicaPiece) async throws -> Void
+    ) async throws -> ReplicaReadEnd
+
     /// Label sets of series with samples in the range, sorted.
     func series(_ request: SelectRequest) async throws -> [Labels]
 
@@ -94,6 +102,12 @@ public protocol IngesterClient: Sendable {
 extension IngesterClient {
     /// By default the series have to be streamed.
     public func pages(_ request: SelectRequest) async throws -> SeriesPages? { nil }
+
+    /// By default the other calls have to be used.
+    public func read(
+        _ read: ReplicaRead,
+        _ take: @escaping @Sendable (ReplicaPiece) async throws -> Void
+    ) async throws -> ReplicaReadEnd { .unsupported }
 
     /// Calls ``select(_:)``, for clients that cannot stream.
     public func streamSeries(
@@ -172,6 +186,8 @@ public struct SelectRequest: Sendable, Equatable {
     /// A series must pass all of them; without matchers, every series is selected.
     public var matchers: [LabelMatcher]
     public var range: TimeRange
+    /// Samples of other series are not needed; only ``IngesterClient/read(_:_:)`` leaves them out.
+    public var shards = SeriesShards.all
 
     public init(tenant: TenantID, matchers: [LabelMatcher], range: TimeRange) {
         self.tenant = tenant

@@ -44,6 +44,24 @@ public struct SeriesPacker {
     }
 }
 
+extension PackedSeries {
+    /// The same series in pieces that are not much larger than twice a size.
+    ///
+    /// - Precondition: The items were checked, or made here.
+    public func pieces(ofSize size: Int) throws(PackedSeriesError) -> [PackedSeries] {
+        guard bytes.count > 2 * size else { return [self] }
+        var packer = SeriesPacker(pieceSize: size)
+        var pieces: [PackedSeries] = []
+        for index in 0..<count {
+            var series = SelectedSeries(labels: labels(at: index), chunks: [])
+            var cursor = try chunks(at: index)
+            while let chunk = try next(&cursor) { series.chunks.append(encoded(chunk)) }
+            pieces += packer.add(fingerprints[index], series)
+        }
+        return pieces + (packer.finish().map { [$0] } ?? [])
+    }
+}
+
 extension SelectedSeries {
     /// The size of its item in ``PackedSeries``, bytes.
     public var packedSize: Int {

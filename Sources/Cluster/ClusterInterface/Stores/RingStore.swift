@@ -24,4 +24,14 @@ public protocol RingStore: Sendable {
 
     /// All rows, by instance.
     func members() async throws -> [RingMember]
+
+    /// The rows of members that are not steady, by instance, and what the others have in common.
+    func changes(_ request: RingChanges.Request) async throws -> RingChanges
+}
+
+extension RingStore {
+    /// By default all rows are read.
+    public func changes(_ request: RingChanges.Request) async throws -> RingChanges {
+        RingChanges(of: try await members(), for: request)
+    }
 }

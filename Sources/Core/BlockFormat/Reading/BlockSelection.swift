@@ -9,6 +9,7 @@ public struct BlockSelection: Sendable {
     private let directory: BlockDirectory
     private let plan: SelectionPlan
     private let seed: TenantSeed
+    private let shards: SeriesShards
     private let pages: [NeededPage]
     private var isDone: Bool
     /// The series that match, in the order of the block; empty until the pages are supplied.
@@ -21,7 +22,14 @@ public struct BlockSelection: Sendable {
     /// - Parameters:
     ///   - matchers: A series must pass all of them. Without matchers all series match.
     ///   - seed: The seed of the block's tenant.
-    public init(directory: BlockDirectory, matchers: [LabelMatcher], seed: TenantSeed) {
+    ///   - shards: Other series are left out.
+    public init(
+        directory: BlockDirectory,
+        matchers: [LabelMatcher],
+        seed: TenantSeed,
+        shards: SeriesShards = .all
+    ) {
+        self.shards = shards
         self.directory = directory
         self.seed = seed
         plan = SelectionPlan(matchers, directory: directory)
@@ -113,7 +121,7 @@ public struct BlockSelection: Sendable {
             guard !rows.isEmpty else { continue }
             let number = tables.append(table)
             let fingerprints = table.fingerprints(of: rows, seed: seed)
-            for (row, fingerprint) in zip(rows, fingerprints) {
+            for (row, fingerprint) in zip(rows, fingerprints) where shards.contains(fingerprint) {
                 found.append(BlockSeries(table, number: number, row: row, fingerprint))
             }
         }

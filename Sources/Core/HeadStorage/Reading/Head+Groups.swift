@@ -19,19 +19,46 @@ extension Head {
         limit: Int,
         by names: [UInt32?]
     ) -> [SeriesGroup]? {
-        let range = search.range
         var groups: [SeriesGroup] = []
         // Neighbours usually belong to the same group.
-        var current = SeriesGroup(values: SeriesGroup.Values(), count: 0)
+        var current: SeriesGroup?
+        let isPlain = visitNewest(&search, limit: limit, by: names) { fingerprint, _, values in
+            guard let values else { return }
+            let one = SeriesGroup(values: values, count: 1, first: fingerprint)
+            if values == current?.values {
+                current?.add(one)
+            } else {
+                if let current { groups.append(current) }
+                current = one
+            }
+        }
+        if let current { groups.append(current) }
+        return isPlain ? groups : nil
+    }
+
+    /// Calls the body for the next series that match and have a float in the search's range.
+    ///
+    /// - Parameter body: Gets the time of the newest float, and the group of the series; no group if that float is a
+    ///   staleness marker.
+    /// - Returns: false if the newest sample of a series may be a histogram.
+    @inline(__always)
+    public func visitNewest(
+        _ search: inout SeriesSearch,
+        limit: Int,
+        by names: [UInt32?],
+        _ body: (Fingerprint, _ time: Int64, SeriesGroup.Values?) -> Void
+    ) -> Bool {
+        let range = search.range
         var isPlain = true
         visit(&search, limit: limit) { serial, number in
             let record = records[number]
             guard record.pointee.newest >= range.start else { return }
             if record.pointee.flags.contains(.others) { isPlain = false }
-            let value =
+            let newest =
                 record.pointee.newest < range.end
-                ? Double(bitPattern: record.pointee.newestBits) : newestValue(of: number, in: range)
-            guard let value, !StaleMarker.isMarker(value) else { return }
+                ? (record.pointee.newest, Double(bitPattern: record.pointee.newestBits))
+                : newestFloat(of: number, in: range)
+            guard let (time, value) = newest else { return }
             var values = SeriesGroup.Values()
             for (index, name) in names.enumerated() {
                 guard let name, let place = labelIndex.place(of: serial, name: name) else {
@@ -39,18 +66,13 @@ extension Head {
                 }
                 values[index] = place + 1
             }
-            if values != current.values {
-                if current.count > 0 { groups.append(current) }
-                current = SeriesGroup(values: values, count: 0)
-            }
-            current.count += 1
+            body(record.pointee.fingerprint, time, StaleMarker.isMarker(value) ? nil : values)
         }
-        if current.count > 0 { groups.append(current) }
-        return isPlain ? groups : nil
+        return isPlain
     }
 
-    /// The newest value in a range that ends before the newest sample of the series.
-    private func newestValue(of number: UInt32, in range: TimeRange) -> Double? {
+    /// The newest float in a range that ends before the newest sample of the series.
+    private func newestFloat(of number: UInt32, in range: TimeRange) -> (Int64, Double)? {
         let record = records[number]
         let isOpen = record.pointee.sampleCount > 0 && record.pointee.firstTimestamp < range.end
         // If no sample is apart, the open chunk has the newest ones.
@@ -59,22 +81,28 @@ extension Head {
         {
             return record.withSamples(in: chunks.arena) { timestamps, values in
                 timestamps.lastIndex { $0 < range.end }.flatMap { index in
-                    timestamps[index] < range.start ? nil : values[index]
+                    timestamps[index] < range.start ? nil : (timestamps[index], values[index])
                 }
             }
         }
         var samples = SampleColumns()
         OwnChunks.merge(chunks(of: number, in: range), into: &samples)
-        return samples.timestamps.lastIndex { range.contains($0) }.map { samples.values[$0] }
+        return samples.timestamps.lastIndex { range.contains($0) }
+            .map { (samples.timestamps[$0], samples.values[$0]) }
     }
 
     /// The labels of a group that was counted by these names.
     public func labels(of group: SeriesGroup, _ names: [UInt32?]) -> Labels {
+        labels(of: group.values, names)
+    }
+
+    /// The labels with these names and values.
+    public func labels(of values: SeriesGroup.Values, _ names: [UInt32?]) -> Labels {
         var pairs: [(String, String)] = []
-        for (index, name) in names.enumerated() where group.values[index] > 0 {
+        for (index, name) in names.enumerated() where values[index] > 0 {
             guard let name else { continue }
             let found = labelIndex.pairs.names[Int(name)]
-            let value = labelIndex.pairs.pairs[Int(found.pairs[Int(group.values[index] - 1)])].value
+            let value = labelIndex.pairs.pairs[Int(found.pairs[Int(values[index] - 1)])].value
             pairs.append(
                 (labelIndex.symbols.string(found.symbol), labelIndex.symbols.string(value))
             )
@@ -90,6 +118,14 @@ public struct SeriesGroup: Sendable {
 
     public let values: Values
     public var count: Int
+    /// The smallest fingerprint of its series.
+    package var first: Fingerprint
+
+    /// Adds other series of the same group.
+    package mutating func add(_ other: SeriesGroup) {
+        count += other.count
+        first = min(first, other.first)
+    }
 
     /// For each label the place of its value among those of the name, plus one; 0 if the series lack it.
     public struct Values: Sendable, Hashable {

@@ -1,5 +1,5 @@
 public import ChunkCoding
-internal import MetricsModel
+public import MetricsModel
 
 /// Reads series into a few large arrays: a query of thousands of series would otherwise spend a third of its time
 /// on allocating and freeing small ones.
@@ -9,9 +9,40 @@ extension Head {
     ///
     /// - Parameter limit: How many candidates to look at.
     public func pack(_ search: inout SeriesSearch, limit: Int) -> [SeriesPage] {
-        let range = search.range
+        pack(&search, limit: limit, of: .all, .whole)
+    }
+
+    /// The same for some shards, and with only a part of each item.
+    public func pack(
+        _ search: inout SeriesSearch,
+        limit: Int,
+        of shards: SeriesShards,
+        _ content: ItemContent
+    ) -> [SeriesPage] {
         var candidates: [(serial: UInt32, number: UInt32)] = []
         visit(&search, limit: limit) { serial, number in candidates.append((serial, number)) }
+        if shards != .all {
+            for candidate in candidates { records.prefetch(candidate.number) }
+            candidates.removeAll { !shards.contains(records[$0.number].pointee.fingerprint) }
+        }
+        return pack(candidates, in: search.range, content)
+    }
+
+    /// The series with these fingerprints that may have samples in a range.
+    public func pack(
+        _ fingerprints: ArraySlice<Fingerprint>,
+        in range: TimeRange,
+        _ content: ItemContent
+    ) -> [SeriesPage] {
+        let numbers = fingerprints.compactMap { find($0) }
+        return pack(numbers.map { (records[$0].pointee.serial, $0) }, in: range, content)
+    }
+
+    private func pack(
+        _ candidates: [(serial: UInt32, number: UInt32)],
+        in range: TimeRange,
+        _ content: ItemContent
+    ) -> [SeriesPage] {
         var found: [PackedCandidate] = []
         found.reserveCapacity(candidates.count)
         // The records and chunks are scattered in memory: without this, each series would wait for them.
@@ -27,9 +58,10 @@ extension Head {
                 }
             }
             let (serial, number) = candidates[index]
-            if let candidate = measure(serial, number, in: range) { found.append(candidate) }
+            guard let candidate = measure(serial, number, in: range, content) else { continue }
+            found.append(candidate)
         }
-        found.sort { $0.fingerprint < $1.fingerprint }
+        if content.contains(.labels) { found.sort { $0.fingerprint < $1.fingerprint } }
         var pages: [SeriesPage] = []
         var rest = found[...]
         while let page = Self.takePage(from: &rest) { pages.append(pack(page, in: range)) }
@@ -94,7 +126,8 @@ extension Head {
     private func measure(
         _ serial: UInt32,
         _ number: UInt32,
-        in range: TimeRange
+        in range: TimeRange,
+        _ content: ItemContent
     ) -> PackedCandidate? {
         let record = records[number]
         guard record.pointee.newest >= range.start, !range.isEmpty else { return nil }
@@ -102,8 +135,11 @@ extension Head {
             fingerprint: record.pointee.fingerprint,
             serial: serial,
             number: number,
-            keySize: labelIndex.keySize(of: serial)
+            keySize: content.contains(.labels) ? labelIndex.keySize(of: serial) : 0
         )
+        guard content.contains(.chunks) else {
+            return hasSamples(number, in: range) ? candidate : nil
+        }
         // Almost always, chunks follow each other and can be copied from the newest to the oldest.
         var isPlain = record.pointee.flags.isDisjoint(with: [.outOfOrder, .others, .hasStart])
         var next = Int64.max
@@ -141,8 +177,9 @@ extension Head {
                 fetchChunks(of: next.lazy.map(\.number), in: range, &lists)
             }
             writer.writeKey(size: candidate.keySize, chunkCount: candidate.chunkCount) {
-                labelIndex.writeKey(of: candidate.serial, to: $0)
+                if !$0.isEmpty { labelIndex.writeKey(of: candidate.serial, to: $0) }
             }
+            guard candidate.chunkCount > 0 else { return }
             guard candidate.copies.isEmpty else {
                 for chunk in candidate.copies.reversed() { writer.writeChunkBefore(chunk) }
                 return
@@ -179,6 +216,19 @@ extension Head {
             }
         }
     }
+}
+
+/// What the items of a page have.
+///
+/// Pages without labels are only good for their checksums, and their items have no order.
+public struct ItemContent: OptionSet, Sendable {
+    public let rawValue: UInt8
+
+    public init(rawValue: UInt8) { self.rawValue = rawValue }
+
+    public static let labels = ItemContent(rawValue: 1)
+    public static let chunks = ItemContent(rawValue: 2)
+    public static let whole: ItemContent = [.labels, .chunks]
 }
 
 /// A series that will be packed.

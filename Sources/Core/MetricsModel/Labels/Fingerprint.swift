@@ -7,7 +7,8 @@ internal import CHashing
 /// It is the XXH3-128 of the series key (``Labels/key``), seeded with the XXH3-64 of the tenant's name. Stored
 /// digests and all other processes depend on it, so a golden test checks it. Two series of one tenant have the
 /// same fingerprint with a probability of 2⁻¹²⁸, any two of a billion series with about 10⁻²¹.
-public struct Fingerprint: Sendable, Hashable, Comparable {
+public struct Fingerprint: Sendable, Hashable, Comparable, BitwiseCopyable {
+    // Messages have both halves in this order, as they are in memory.
     public var high: UInt64
     public var low: UInt64
 

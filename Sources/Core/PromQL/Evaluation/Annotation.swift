@@ -31,6 +31,8 @@ struct Annotation: Hashable, Sendable {
         case fractionExcludesNaN
         /// The annotation for a ``MonotonicityFix`` until its numbers are known.
         case forcedMonotonicity
+        /// One of the others, as another querier tells it.
+        case told(ByteString, isWarning: Bool, hasDetails: Bool)
     }
 
     let kind: Kind
@@ -57,6 +59,7 @@ struct Annotation: Hashable, Sendable {
 
     var isWarning: Bool {
         switch kind {
+        case .told(_, let isWarning, _): isWarning
         case .invalidQuantile, .invalidRatio, .badBucketLabel, .sortInRangeQuery,
             .incompatibleBuckets, .mixedKinds, .mixedKindsInAggregation, .mixedClassicAndNative,
             .mixedSchemas, .notACounter, .notAGauge, .conflictingResets, .overlappingStartTime:
@@ -71,8 +74,9 @@ struct Annotation: Hashable, Sendable {
     /// The text without counts and place.
     var text: String { (isWarning ? "PromQL warning: " : "PromQL info: ") + body }
 
-    private var body: String {
+    var body: String {
         switch kind {
+        case .told(let body, _, _): body.string
         case .invalidQuantile(let value):
             "quantile value should be between 0 and 1, got \(value)"
         case .invalidRatio(let value, let capped):

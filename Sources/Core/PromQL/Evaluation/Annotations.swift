@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// The annotations of one evaluation.
 ///
 /// Those with the same text are one, wherever in the query they come from.
@@ -67,10 +69,52 @@ struct Annotations: Sendable {
     }
 }
 
+extension Annotations: PartCodable {
+    /// The same as they are after ``write(to:)``, so that those of this querier and of others are equal.
+    var told: Annotations {
+        var told = Annotations()
+        for annotation in order {
+            if let found = occurrences[annotation] { told.add(annotation.told, found) }
+        }
+        return told
+    }
+
+    /// - Precondition: None has a ``MonotonicityFix``.
+    func write(to writer: inout PartWriter) {
+        writer.value(order.map(\.body))
+        for annotation in order {
+            writer.value(annotation.isWarning)
+            writer.value(annotation.hasDetails)
+            writer.value(occurrences[annotation]?.place)
+            writer.number(Int32(clamping: occurrences[annotation]?.count ?? 1))
+        }
+    }
+
+    init(from reader: inout PartReader) throws(PartError) {
+        for body in try reader.value() as [String] {
+            let kind = Annotation.Kind.told(
+                ByteString(body),
+                isWarning: try reader.value(),
+                hasDetails: try reader.value()
+            )
+            guard let place = try reader.value() as SourceRange? else { throw .invalid("place") }
+            add(
+                Annotation(kind),
+                Occurrences(place: place, count: Int(try reader.number() as Int32))
+            )
+        }
+    }
+}
+
 extension Annotation {
+    fileprivate var told: Annotation {
+        Annotation(.told(ByteString(body), isWarning: isWarning, hasDetails: hasDetails))
+    }
+
     /// Whether the text has counts, which are added up.
     fileprivate var hasDetails: Bool {
-        kind == .forcedMonotonicity || kind == .overlappingStartTime
+        if case .told(_, _, let hasDetails) = kind { return hasDetails }
+        return kind == .forcedMonotonicity || kind == .overlappingStartTime
     }
 }
 

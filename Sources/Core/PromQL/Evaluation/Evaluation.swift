@@ -20,6 +20,7 @@ final class Evaluation {
     let recorder: WorkRecorder?
     /// The time it took to sort the result.
     var resultSort = Duration.zero
+    var sharding = Sharding.none
 
     init(
         plan: QueryPlan,

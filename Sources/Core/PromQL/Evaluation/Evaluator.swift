@@ -14,6 +14,39 @@ public enum Evaluator {
         control: EvaluationControl = .unbounded,
         workers: any EvaluationWorkers = SerialWorkers()
     ) throws(EvaluationError) -> QueryResult {
+        try evaluate(plan, sources: sources, joining: nil, control: control, workers: workers)
+    }
+
+    /// Computes the ``ShardedAggregations`` of a query for the shards of series that the sources have.
+    ///
+    /// - Parameter sources: Those of other selectors are empty. The places of series are their fingerprints.
+    package static func aggregate(
+        _ plan: QueryPlan,
+        sources: [any SeriesSource],
+        control: EvaluationControl = .unbounded,
+        workers: any EvaluationWorkers = SerialWorkers()
+    ) throws(EvaluationError) -> PartialAggregates {
+        let evaluation = Evaluation(
+            plan: plan,
+            sources: sources,
+            control: control,
+            workers: workers
+        )
+        // The rest of the query tells the steps of each aggregation, and has nothing to compute.
+        evaluation.sharding = .part(ShardedAggregations(plan), PartialAggregates())
+        _ = try evaluation.result()
+        guard case .part(_, let partial) = evaluation.sharding else { return PartialAggregates() }
+        return partial
+    }
+
+    /// - Parameter partial: The groups of all shards, whose selectors then have empty sources; nil if there are none.
+    package static func evaluate(
+        _ plan: QueryPlan,
+        sources: [any SeriesSource],
+        joining partial: PartialAggregates?,
+        control: EvaluationControl = .unbounded,
+        workers: any EvaluationWorkers = SerialWorkers()
+    ) throws(EvaluationError) -> QueryResult {
         precondition(
             sources.count == plan.selectors.count,
             "\(sources.count) of \(plan.selectors.count)"
@@ -24,7 +57,9 @@ public enum Evaluator {
             control: control,
             workers: workers
         )
+        if let partial { evaluation.sharding = .joined(ShardedAggregations(plan), partial) }
         let value = try evaluation.result()
+        if partial != nil { evaluation.annotations = evaluation.annotations.told }
         return QueryResult(
             value: value,
             warnings: evaluation.annotations.warnings(in: plan.text),

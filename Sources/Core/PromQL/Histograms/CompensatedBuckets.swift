@@ -118,3 +118,15 @@ extension KahanSum {
         compensation /= divisor
     }
 }
+
+extension CompensatedBuckets: PartCodable {
+    func write(to writer: inout PartWriter) {
+        writer.numbers(indexes)
+        writer.numbers(sums)
+    }
+
+    init(from reader: inout PartReader) throws(PartError) {
+        indexes = try reader.numbers()
+        sums = try reader.numbers(count: indexes.count)
+    }
+}

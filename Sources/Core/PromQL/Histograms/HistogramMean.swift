@@ -84,3 +84,19 @@ extension Histogram {
         return total
     }
 }
+
+extension HistogramMean: PartCodable {
+    func write(to writer: inout PartWriter) {
+        writer.value(state)
+        writer.number(count)
+        writer.value(isIncremental)
+        writer.number(magnitudeLimit)
+    }
+
+    init(from reader: inout PartReader) throws(PartError) {
+        state = try reader.value()
+        count = try reader.number()
+        isIncremental = try reader.value()
+        magnitudeLimit = try reader.number()
+    }
+}

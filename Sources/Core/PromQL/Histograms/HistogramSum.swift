@@ -178,3 +178,35 @@ struct HistogramSum: Sendable {
         }
     }
 }
+
+extension HistogramSum: PartCodable {
+    func write(to writer: inout PartWriter) {
+        writer.number(schema)
+        writer.value(resetHint)
+        writer.number(zeroThreshold)
+        writer.number(zeroCount)
+        writer.number(count)
+        writer.number(sum)
+        writer.value(positive)
+        writer.value(negative)
+        writer.numbers(customBounds)
+        writer.value(hasSeenReset)
+        writer.value(hasSeenNoReset)
+        writer.value(hasReconciledBounds)
+    }
+
+    init(from reader: inout PartReader) throws(PartError) {
+        schema = try reader.number()
+        resetHint = try reader.value()
+        zeroThreshold = try reader.number()
+        zeroCount = try reader.number()
+        count = try reader.number()
+        sum = try reader.number()
+        positive = try reader.value()
+        negative = try reader.value()
+        customBounds = try reader.numbers()
+        hasSeenReset = try reader.value()
+        hasSeenNoReset = try reader.value()
+        hasReconciledBounds = try reader.value()
+    }
+}

@@ -20,26 +20,37 @@ final class Call: Sendable {
         var hasAnswered = false
         /// Size of the messages that have not left this process.
         var unsentSize = 0
+        /// Frames that go with the next one that is sent.
+        var held: [HTTP2Frame.FramePayload] = []
+        var heldSize = 0
+        /// Those with which the other end has begun, once they were read.
+        var headers: HPACKHeaders?
     }
 
     /// With this many unsent bytes, a sender waits.
-    private static let maximumUnsentSize = 64 << 10
+    static let maximumUnsentSize = 64 << 10
+    private static let maximumHeldSize = 48 << 10
 
     private let channel: any Channel
     private let state = Mutex(State())
-    /// Set when the stream is closed, for whatever reason.
-    let closed = StopSignal()
 
     /// - Parameter channel: The stream's, whose handler passes on to this call what it receives.
     init(channel: any Channel) { self.channel = channel }
+
+    /// Runs a body on the thread of the connection; it must not compute much, nor may its child tasks.
+    func onLoop<Result: Sendable>(_ body: () async throws -> Result) async rethrows -> Result {
+        try await withTaskExecutorPreference(LoopExecutor(channel.eventLoop), operation: body)
+    }
 
     // MARK: Receiving
 
     /// Waits for the headers with which the other end begins.
     func headers() async throws -> HPACKHeaders {
+        if let headers = state.withLock({ $0.headers }) { return headers }
         guard case .headers(let headers)? = try await next() else {
             throw CallError(.unknown, "the stream has no headers")
         }
+        state.withLock { $0.headers = headers }
         return headers
     }
 
@@ -84,16 +95,33 @@ final class Call: Sendable {
     ///
     /// - Parameter isUrgent: Whether the client waits for them; otherwise they are sent with the first message.
     func begin(_ headers: HPACKHeaders, isUrgent: Bool) {
-        state.withLock { $0.hasAnswered = true }
-        channel.write(HTTP2Frame.FramePayload.headers(.init(headers: headers)), promise: nil)
-        if isUrgent { channel.flush() }
+        let frame = HTTP2Frame.FramePayload.headers(.init(headers: headers))
+        state.withLock { state in
+            state.hasAnswered = true
+            if !isUrgent { state.held.append(frame) }
+        }
+        if isUrgent { enqueue(frame) }
+    }
+
+    /// Sends a message that may wait for the next ones, or for the end of the answer.
+    ///
+    /// So a small answer is one packet, and wakes one thread at each end.
+    func sendSoon(_ message: Payload) async throws {
+        let isHeld = state.withLock { state in
+            guard state.heldSize + message.size <= Self.maximumHeldSize else { return false }
+            state.held.append(Self.frame(message, isLast: false))
+            state.heldSize += message.size
+            return true
+        }
+        // The next piece is made while this one is sent.
+        if !isHeld { try await send(message, waitingAbove: TransportSettings.frameSize) }
     }
 
     /// Sends a message.
     ///
     /// Returns at once while little is unsent. A larger message waits until it has left this process, so that a slow
     /// receiver delays the sender.
-    func send(_ message: Payload) async throws {
+    func send(_ message: Payload, waitingAbove limit: Int = maximumUnsentSize) async throws {
         let size = message.size
         let unsentSize = state.withLock { state in
             state.unsentSize += size
@@ -101,38 +129,44 @@ final class Call: Sendable {
         }
         let sent = enqueue(Self.frame(message, isLast: false))
         sent.whenComplete { _ in self.state.withLock { $0.unsentSize -= size } }
-        if unsentSize > Self.maximumUnsentSize { try await finish(sent) }
+        if unsentSize > limit { try await finish(sent) }
     }
 
     /// Ends a request after its last message.
     func endRequest() async throws {
-        try await write(.data(.init(data: .byteBuffer(ByteBuffer()), endStream: true)))
+        try await finish(enqueue(.data(.init(data: .byteBuffer(ByteBuffer()), endStream: true))))
     }
 
     /// Ends an answer.
     ///
     /// - Parameter error: Nil for success.
-    func endAnswer(_ error: CallError?) async throws {
+    func endAnswer(_ error: CallError?) {
         let hasAnswered = state.withLock { $0.hasAnswered }
         let trailers = CallHeaders.trailers(error, isWholeAnswer: !hasAnswered)
-        try await refuse(trailers)
+        refuse(trailers)
     }
 
     /// Answers with headers only.
-    func refuse(_ headers: HPACKHeaders) async throws {
-        try await write(.headers(.init(headers: headers, endStream: true)))
+    func refuse(_ headers: HPACKHeaders) {
+        enqueue(.headers(.init(headers: headers, endStream: true)))
     }
 
     static func frame(_ message: Payload, isLast: Bool) -> HTTP2Frame.FramePayload {
         .data(.init(data: .byteBuffer(message.bytes), endStream: isLast))
     }
 
-    private func write(_ frame: HTTP2Frame.FramePayload) async throws {
-        try await finish(enqueue(frame))
-    }
-
+    @discardableResult
     private func enqueue(_ frame: HTTP2Frame.FramePayload) -> EventLoopFuture<Void> {
-        channel.writeAndFlush(frame)
+        let held = state.withLock { state in
+            defer { (state.held, state.heldSize) = ([], 0) }
+            return state.held
+        }
+        let sent = channel.eventLoop.makePromise(of: Void.self)
+        channel.eventLoop.execute { [channel] in
+            for frame in held { channel.write(frame, promise: nil) }
+            channel.writeAndFlush(frame, promise: sent)
+        }
+        return sent.futureResult
     }
 
     private func finish(_ sent: EventLoopFuture<Void>) async throws {

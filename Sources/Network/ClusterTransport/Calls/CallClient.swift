@@ -64,12 +64,12 @@ final class CallClient: Sendable {
     /// Makes a call, which ends when the body returns.
     ///
     /// - Parameters:
-    ///   - timeout: How long the server may work on it; the caller has to watch the time, too.
+    ///   - timeout: How long it may take, with the wait for a connection.
     ///   - message: The only message of the request; nil if the body sends messages and ends the request.
     ///   - isPatient: Whether to wait for a connection even if attempts fail.
     /// - Throws: ``CallError``, ``TransportError/stopped(peer:)``, or an error of the body.
     func call<Result: Sendable>(
-        _ method: IngesterMethod,
+        _ path: String,
         _ custom: HPACKHeaders,
         timeout: Duration? = nil,
         message: Payload? = nil,
@@ -77,18 +77,24 @@ final class CallClient: Sendable {
         _ body: (Call) async throws -> Result
     ) async throws -> Result {
         let headers = CallHeaders.request(
-            path: method.path,
+            path: path,
             authority: address,
             hasTLS: settings.security.protectsCalls,
             timeout: timeout,
             custom: custom
         )
         var attempts = 0
+        let end = timeout.map { ContinuousClock.now + $0 }
         while true {
-            let connection = try await connection(isPatient: isPatient)
+            let connection = try await connection(isPatient: isPatient, until: end)
             attempts += 1
             do {
-                return try await connection.call(headers, message, body)
+                return try await connection.call(
+                    headers,
+                    message,
+                    timeout: end.map { $0 - .now },
+                    body
+                )
             } catch let error as CallError
                 where error.isUnprocessed && message != nil && attempts < Self.maximumAttempts
             {
@@ -97,7 +103,10 @@ final class CallClient: Sendable {
         }
     }
 
-    private func connection(isPatient: Bool) async throws -> ClientConnection {
+    private func connection(
+        isPatient: Bool,
+        until end: ContinuousClock.Instant?
+    ) async throws -> ClientConnection {
         while true {
             try Task.checkCancellation()
             let (answer, change) = state.withLock {
@@ -105,11 +114,22 @@ final class CallClient: Sendable {
             }
             switch answer {
             case .use(let connection) where !connection.retired.isSet: return connection
-            case .use, .wait: await change.wait()
+            case .use, .wait: try await wait(for: change, until: end)
             case .fail(let error): throw error
             case .stopped: throw TransportError.stopped(peer: address)
             }
         }
+    }
+
+    private func wait(for change: StopSignal, until end: ContinuousClock.Instant?) async throws {
+        guard let end else { return await change.wait() }
+        try await first(
+            { await change.wait() },
+            {
+                try await Task.sleep(until: end, clock: .continuous)
+                throw CallError(.deadlineExceeded, "there was no connection in time")
+            }
+        )
     }
 
     /// Tries the addresses of the server one after the other.

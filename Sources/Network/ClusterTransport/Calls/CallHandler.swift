@@ -16,6 +16,8 @@ final class CallHandler: ChannelDuplexHandler {
     private let role: Role
     private var payloads: PayloadReader
     private var isFlushPending = false
+    /// Ends the call when its time has passed; a timer of the event loop wakes no other thread.
+    private var deadline: Scheduled<Void>?
 
     /// - Parameter limit: Maximum size of a received message.
     init(_ call: Call, _ role: Role, limit: Int) {
@@ -28,6 +30,17 @@ final class CallHandler: ChannelDuplexHandler {
         // Frames are read only while the call has room for them.
         try? context.channel.syncOptions?.setOption(.autoRead, value: false)
     }
+
+    /// Ends the call after a time; must be called on the event loop.
+    func limit(to timeout: Duration, on loop: any EventLoop) {
+        deadline?.cancel()
+        deadline = loop.scheduleTask(in: TimeAmount(timeout)) { [call] in
+            call.end(CallError(.deadlineExceeded, "the time of the call has passed"))
+            call.abandon()
+        }
+    }
+
+    func handlerRemoved(context: ChannelHandlerContext) { deadline?.cancel() }
 
     func channelActive(context: ChannelHandlerContext) { context.read() }
 
@@ -76,7 +89,6 @@ final class CallHandler: ChannelDuplexHandler {
         let connection = try? context.channel.parent?.pipeline.syncOperations
             .handler(type: ConnectionHandler.self)
         call.end(CallError(.unavailable, connection?.cause ?? "the other end closed it"))
-        call.closed.set()
     }
 
     /// Sends what was written, together with what other tasks are writing.
@@ -95,6 +107,10 @@ final class CallHandler: ChannelDuplexHandler {
     ) {
         switch role {
         case .server:
+            // The client gives up then, too (`PROTOCOL-HTTP2`, "Client Cancellation").
+            if let timeout = CallHeaders.timeout(of: frame.headers) {
+                limit(to: timeout, on: context.eventLoop)
+            }
             call.receive(.headers(frame.headers))
             if frame.endStream { end() }
         case .client where frame.endStream:

@@ -10,17 +10,22 @@ final class CallServer: Sendable {
         var connections: [ObjectIdentifier: any Channel] = [:]
         /// Whether no more connections are accepted.
         var isLeaving = false
+        /// Tasks that answer a call.
+        var taskCount = 0
+
+        var hasEnded: Bool { isLeaving && connections.isEmpty && taskCount == 0 }
     }
 
     private let settings: TransportSettings
     private let state = Mutex(State())
-    /// Finished when the server is leaving and all connections are closed.
-    private let calls: AsyncStream<Call>
-    private let accepted: AsyncStream<Call>.Continuation
+    private let answer: @Sendable (Call) async -> Void
+    /// Set when the server is leaving, all connections are closed and all tasks have ended.
+    private let ended = StopSignal()
 
-    init(settings: TransportSettings) {
+    /// - Parameter answer: Called for each call in a task of its own, which is cancelled if its client has gone.
+    init(settings: TransportSettings, _ answer: @escaping @Sendable (Call) async -> Void) {
         self.settings = settings
-        (calls, accepted) = AsyncStream.makeStream()
+        self.answer = answer
     }
 
     /// Starts to listen.
@@ -29,6 +34,7 @@ final class CallServer: Sendable {
     func listen(on address: SocketAddress) async throws -> SocketAddress? {
         let listener = try await ServerBootstrap(group: .singletonMultiThreadedEventLoopGroup)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
+            .childChannelOption(.recvAllocator, value: TransportSettings.receiving)
             .childChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture { try self.configure(channel) }
             }
@@ -41,25 +47,18 @@ final class CallServer: Sendable {
         return listener.localAddress
     }
 
-    /// Answers each call in a task of its own, which is cancelled if its client has gone.
+    /// Returns when the server has left and all calls have ended.
     ///
-    /// Returns when the server has left and all connections are closed. Cancelling the task closes them at once.
-    func run(_ answer: @escaping @Sendable (Call) async -> Void) async {
+    /// Cancelling the task closes all connections at once.
+    func waitUntilEnded() async {
+        // In a task of its own, the wait goes on after a cancellation.
+        let wait = Task { await ended.wait() }
         await withTaskCancellationHandler {
-            await withDiscardingTaskGroup { group in
-                for await call in calls {
-                    group.addTask {
-                        try? await first({ await answer(call) }, { await call.closed.wait() })
-                    }
-                }
-            }
+            await wait.value
         } onCancel: {
             close()
         }
-        let open = state.withLock { state in
-            state.connections.values + (state.listener.map { [$0] } ?? [])
-        }
-        for channel in open { try? await channel.closeFuture.get() }
+        try? await state.withLock { $0.listener }?.closeFuture.get()
     }
 
     /// Accepts no more connections, and asks clients to close theirs after the calls that they have begun.
@@ -80,7 +79,7 @@ final class CallServer: Sendable {
             return (state.listener, Array(state.connections.values))
         }
         listener?.close(promise: nil)
-        if connections.isEmpty { accepted.finish() }
+        change { _ in }
         return connections
     }
 
@@ -111,11 +110,7 @@ final class CallServer: Sendable {
         }
         if isLeaving { throw ChannelError.ioOnClosedChannel }
         connection.closeFuture.whenComplete { _ in
-            let isLast = self.state.withLock { state in
-                state.connections[ObjectIdentifier(connection)] = nil
-                return state.isLeaving && state.connections.isEmpty
-            }
-            if isLast { self.accepted.finish() }
+            self.change { $0.connections[ObjectIdentifier(connection)] = nil }
         }
     }
 
@@ -124,6 +119,20 @@ final class CallServer: Sendable {
         try stream.pipeline.syncOperations.addHandler(
             CallHandler(call, .server, limit: settings.maximumMessageSize)
         )
-        accepted.yield(call)
+        change { $0.taskCount += 1 }
+        // Not a child task: to get into a group and to watch the stream from there would wake three more threads.
+        let task = Task {
+            await answer(call)
+            change { $0.taskCount -= 1 }
+        }
+        stream.closeFuture.whenComplete { _ in task.cancel() }
+    }
+
+    private func change(_ body: (inout State) -> Void) {
+        let hasEnded = state.withLock { state in
+            body(&state)
+            return state.hasEnded
+        }
+        if hasEnded { ended.set() }
     }
 }

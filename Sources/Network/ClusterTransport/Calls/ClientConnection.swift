@@ -67,15 +67,26 @@ final class ClientConnection: Sendable {
     func call<Result: Sendable>(
         _ headers: HPACKHeaders,
         _ message: Payload?,
+        timeout: Duration?,
         _ body: (Call) async throws -> Result
     ) async throws -> Result {
-        let streams = state.withLock { state in
+        let (streams, loop) = state.withLock { state in
             state.callCount += state.cause == nil ? 1 : 0
-            return state.cause == nil ? state.streams : nil
+            return (state.cause == nil ? state.streams : nil, state.channel?.eventLoop)
         }
         guard let streams else { throw Self.unprocessed("the connection has ended") }
         defer { endCall() }
-        let call = try await begin(headers, message, on: streams)
+        let call = try await withTaskExecutorPreference(loop.map(LoopExecutor.init)) {
+            let call = try await begin(headers, message, timeout, on: streams)
+            guard message != nil else { return call }
+            // No other thread is woken before the answer is there. The body gets the same error again.
+            await withTaskCancellationHandler {
+                _ = try? await call.headers()
+            } onCancel: {
+                call.abandon()
+            }
+            return call
+        }
         return try await withTaskCancellationHandler {
             defer { call.abandon() }
             return try await body(call)
@@ -96,6 +107,7 @@ final class ClientConnection: Sendable {
         let limit = settings.connectTimeout
         do {
             try await ClientBootstrap(group: .singletonMultiThreadedEventLoopGroup)
+                .channelOption(.recvAllocator, value: TransportSettings.receiving)
                 .connectTimeout(TimeAmount(limit))
                 .connect(to: address) { channel in
                     channel.eventLoop.makeCompletedFuture { try self.configure(channel, host) }
@@ -140,6 +152,7 @@ final class ClientConnection: Sendable {
     private func begin(
         _ headers: HPACKHeaders,
         _ message: Payload?,
+        _ timeout: Duration?,
         on streams: NIOHTTP2Handler.AsyncStreamMultiplexer<Void>
     ) async throws(CallError) -> Call {
         let limit = settings.maximumMessageSize
@@ -153,6 +166,7 @@ final class ClientConnection: Sendable {
                     let call = Call(channel: stream)
                     let handler = CallHandler(call, .client, limit: limit)
                     try stream.pipeline.syncOperations.addHandler(handler)
+                    if let timeout { handler.limit(to: timeout, on: stream.eventLoop) }
                     stream.write(HTTP2Frame.FramePayload.headers(.init(headers: headers)))
                         .whenFailure { call.end(Self.unprocessed("\($0)")) }
                     if let message {

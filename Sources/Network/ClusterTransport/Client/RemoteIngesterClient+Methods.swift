@@ -19,6 +19,18 @@ extension RemoteIngesterClient {
         }
     }
 
+    public func read(
+        _ read: ReplicaRead,
+        _ take: @escaping @Sendable (ReplicaPiece) async throws -> Void
+    ) async throws -> ReplicaReadEnd {
+        do {
+            return try await stream(read, take)
+        } catch let error as CallError where error.code == .unimplemented {
+            // An ingester of an earlier version.
+            return .unsupported
+        }
+    }
+
     public func series(_ request: SelectRequest) async throws -> [Labels] {
         try await read(.series, SelectMessage(request))
     }

@@ -1,4 +1,5 @@
 internal import ClusterInterface
+internal import MetricsModel
 internal import NIOHPACK
 internal import Telemetry
 
@@ -8,7 +9,7 @@ extension RemoteIngesterClient {
         _ method: IngesterMethod,
         _ message: SelectMessage
     ) async throws -> [Item] {
-        try await call(method, message) { try await self.collect($0) }
+        try await call(method, message, for: message.request.tenant) { try await self.collect($0) }
     }
 
     /// Passes on series piece by piece; each piece is read after the previous one was processed, and the ingester waits
@@ -19,7 +20,7 @@ extension RemoteIngesterClient {
         _ request: SelectRequest,
         _ take: @escaping @Sendable (PackedSeries) async throws -> Void
     ) async throws {
-        try await call(.streamSeries, SelectMessage(request)) { call in
+        try await call(.streamSeries, SelectMessage(request), for: request.tenant) { call in
             var pieces = SeriesPieceCount()
             var size = 0
             while let payload = try await call.message() {
@@ -43,53 +44,61 @@ extension RemoteIngesterClient {
         }
     }
 
-    /// Calls a method whose request is one message.
-    private func call<Result: Sendable>(
-        _ method: IngesterMethod,
-        _ message: SelectMessage,
-        _ receive: @escaping @Sendable (Call) async throws -> Result
-    ) async throws -> Result {
-        try await traced(.calling(method, at: address)) { span in
-            var headers = IngesterMethod.headers(of: message.request.tenant, beside: self.headers)
-            for (name, value) in span?.headers.fields ?? [] {
-                // Each value comes once, so it is not worth a place in the table of headers.
-                headers.add(name: name.rawValue, value: value, indexing: .nonIndexable)
+    /// Passes on the pieces of the method `Read`; whoever takes them limits their size.
+    ///
+    /// - Throws: ``CallError`` if the ingester does not know the method.
+    func stream(
+        _ read: ReplicaRead,
+        _ take: @escaping @Sendable (ReplicaPiece) async throws -> Void
+    ) async throws -> ReplicaReadEnd {
+        try await call(.read, ReplicaReadMessage(read), for: read.request.tenant) { call in
+            var count: UInt64 = 0
+            while let payload = try await call.message() {
+                switch try payload.decode(ReplicaAnswerMessage.self) {
+                case .piece(let piece): try await take(piece)
+                case .end(let end, let told):
+                    guard told == count, try await call.message() == nil else {
+                        throw WireError.invalidField("pieces", found: told)
+                    }
+                    return end
+                }
+                count += 1
             }
-            return try await call(method, headers, Payload(message), receive)
+            throw TransportError.disconnected(
+                peer: self.address,
+                cause: "the response ended before its last piece"
+            )
         }
     }
 
+    /// Calls a method whose request is one message.
     private func call<Result: Sendable>(
         _ method: IngesterMethod,
-        _ headers: HPACKHeaders,
-        _ payload: Payload,
-        _ receive: @escaping @Sendable (Call) async throws -> Result
+        _ message: some WireMessage,
+        for tenant: TenantID,
+        _ receive: (Call) async throws -> Result
     ) async throws -> Result {
-        guard payload.size <= settings.maximumMessageSize else {
+        guard message.encodedSize <= settings.maximumMessageSize else {
             throw TransportError.tooLarge(peer: address, limit: settings.maximumMessageSize)
         }
-        let timeout = settings.readTimeout
-        do {
-            return try await first(
-                {
-                    try await self.client.call(method, headers, timeout: timeout, message: payload)
-                    {
-                        call in
-                        let start = try await call.headers()
-                        self.positions?.learn(from: start)
-                        if let mismatch = ProtocolVersion.mismatch(start) {
-                            throw TransportError.notSupported(peer: self.address, cause: mismatch)
-                        }
-                        return try await receive(call)
+        return try await traced(.calling(method.spanName, at: address)) { span in
+            do {
+                return try await client.call(
+                    method.path,
+                    IngesterMethod.headers(of: tenant, beside: headers, span),
+                    timeout: settings.readTimeout,
+                    message: Payload(message)
+                ) { call in
+                    let start = try await call.headers()
+                    positions?.learn(from: start)
+                    if let mismatch = ProtocolVersion.mismatch(start) {
+                        throw TransportError.notSupported(peer: address, cause: mismatch)
                     }
-                },
-                {
-                    try await Task.sleep(for: timeout)
-                    throw TransportError.timedOut(peer: self.address, after: timeout)
+                    return try await receive(call)
                 }
-            )
-        } catch {
-            throw translated(error, of: method)
+            } catch {
+                throw translated(error, of: method)
+            }
         }
     }
 
@@ -126,7 +135,7 @@ extension RemoteIngesterClient {
         }
         let cause = error.message
         switch error.code {
-        case .unimplemented where method == .streamSeries: return error
+        case .unimplemented where method == .streamSeries || method == .read: return error
         // An ingester cancels only reads whose time has passed.
         case .deadlineExceeded, .cancelled:
             return TransportError.timedOut(peer: address, after: settings.readTimeout)

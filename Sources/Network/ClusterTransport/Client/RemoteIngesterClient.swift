@@ -85,7 +85,7 @@ public final class RemoteIngesterClient: IngesterClient {
     public func shutdown() { pushes.stop() }
 
     public func write(_ batch: WriteBatch) async throws -> WriteAnswer {
-        try await traced(.calling(.write, at: address)) { span in
+        try await traced(.calling(IngesterMethod.write.spanName, at: address)) { span in
             try await pushes.write(batch, in: span.map { TraceMessage($0.headers) })
         }
     }
@@ -115,13 +115,15 @@ public final class RemoteIngesterClient: IngesterClient {
             headers.add(name: IngesterMethod.ownWritesHeader, value: "1")
         }
         do {
-            return try await client.call(.write, headers, isPatient: isRetry) {
+            return try await client.call(IngesterMethod.write.path, headers, isPatient: isRetry) {
                 call in
-                async let _ = self.send(on: call)
-                let result = await self.receive(call)
-                // Otherwise the sending task may wait for a server that takes nothing any more.
-                call.abandon()
-                return result
+                await call.onLoop {
+                    async let _ = self.send(on: call)
+                    let result = await self.receive(call)
+                    // Otherwise the sending task may wait for a server that takes nothing any more.
+                    call.abandon()
+                    return result
+                }
             }
         } catch {
             logger.debug("ingester cannot be reached", metadata: ["error": "\(error)"])

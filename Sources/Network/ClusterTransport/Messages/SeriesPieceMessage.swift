@@ -17,16 +17,12 @@ struct SeriesPieceMessage: WireMessage, Equatable {
         self.total = total
     }
 
-    var bodySize: Int { 1 + 8 + 4 + 4 + series.count * 20 + series.bytes.count }
+    var bodySize: Int { 1 + 8 + series.encodedSize }
 
     func write(into writer: inout WireWriter) {
         writer.integer(UInt8(isLast ? 1 : 0))
         writer.integer(total)
-        writer.integer(UInt32(series.count))
-        writer.integer(UInt32(series.bytes.count))
-        writer.fingerprints(series.fingerprints)
-        writer.column(series.ends)
-        writer.bytes(series.bytes)
+        series.write(into: &writer)
     }
 
     init(from reader: inout WireReader) throws(WireError) {
@@ -34,13 +30,29 @@ struct SeriesPieceMessage: WireMessage, Equatable {
         guard last <= 1 else { throw .invalidField("last", found: UInt64(last)) }
         isLast = last == 1
         total = try reader.integer(UInt64.self)
+        series = try PackedSeries(from: &reader)
+    }
+}
+
+extension PackedSeries {
+    var encodedSize: Int { 4 + 4 + count * 20 + bytes.count }
+
+    func write(into writer: inout WireWriter) {
+        writer.integer(UInt32(count))
+        writer.integer(UInt32(bytes.count))
+        writer.fingerprints(fingerprints)
+        writer.column(ends)
+        writer.column(bytes)
+    }
+
+    init(from reader: inout WireReader) throws(WireError) {
         let count = try reader.count(itemsOfAtLeast: 20 + PackedSeries.leastItemSize)
         let size = Int(try reader.integer(UInt32.self))
         let fingerprints = try reader.fingerprints(count)
         let ends: [UInt32] = try reader.column(count)
         let bytes = try reader.bytes(size)
         do throws(PackedSeriesError) {
-            series = try PackedSeries(fingerprints: fingerprints, ends: ends, bytes: bytes)
+            self = try PackedSeries(fingerprints: fingerprints, ends: ends, bytes: bytes)
         } catch {
             throw .invalidSeries(error)
         }

@@ -43,8 +43,8 @@ extension TraceHeaders {
 
 extension TraceSpan {
     /// Begins the client's span of a call, within the current trace.
-    static func calling(_ method: IngesterMethod, at address: String) -> TraceSpan? {
-        let span = step(method.spanName, isCall: true)
+    static func calling(_ name: String, at address: String) -> TraceSpan? {
+        let span = step(name, isCall: true)
         span?.set("server.address", address)
         return span
     }

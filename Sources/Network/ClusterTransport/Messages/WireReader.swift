@@ -75,21 +75,7 @@ struct WireReader {
     }
 
     mutating func fingerprints(_ count: Int) throws(WireError) -> [Fingerprint] {
-        try check(count, itemsOfAtLeast: 16)
-        let source = try take(count * 16)
-        return (0..<count).map { row in
-            Fingerprint(
-                high: UInt64(
-                    littleEndian: source.loadUnaligned(fromByteOffset: row * 16, as: UInt64.self)
-                ),
-                low: UInt64(
-                    littleEndian: source.loadUnaligned(
-                        fromByteOffset: row * 16 + 8,
-                        as: UInt64.self
-                    )
-                )
-            )
-        }
+        try column(count)
     }
 
     /// Reads the name of a tenant and checks it.

@@ -39,21 +39,7 @@ struct WireWriter {
     }
 
     /// Writes 16 bytes for each, with the high half first.
-    mutating func fingerprints(_ fingerprints: [Fingerprint]) {
-        let target = take(fingerprints.count * 16)
-        for (row, fingerprint) in fingerprints.enumerated() {
-            target.storeBytes(
-                of: fingerprint.high.littleEndian,
-                toByteOffset: row * 16,
-                as: UInt64.self
-            )
-            target.storeBytes(
-                of: fingerprint.low.littleEndian,
-                toByteOffset: row * 16 + 8,
-                as: UInt64.self
-            )
-        }
-    }
+    mutating func fingerprints(_ fingerprints: [Fingerprint]) { column(fingerprints) }
 
     /// A text with its size before it.
     mutating func text(_ text: String) {

@@ -4,7 +4,7 @@ internal import NIOHPACK
 internal import Telemetry
 
 /// Passes the calls of clients on to an ingester.
-struct IngesterService: Sendable {
+struct IngesterService: CallService {
     let ingester: any IngesterClient
     var admission: (any CallAdmission)?
     var positions: (any PositionExchange)?
@@ -14,22 +14,7 @@ struct IngesterService: Sendable {
     /// Set when clients have to stop sending writes.
     let draining: StopSignal
 
-    /// Answers one call; errors go to the client.
-    func answer(_ call: Call) async {
-        do {
-            let headers = try await call.headers()
-            guard CallHeaders.areOfGRPC(headers) else {
-                return try await call.refuse([":status": "415"])
-            }
-            try await answer(call, headers)
-            try await call.endAnswer(nil)
-        } catch {
-            // Fails if the client has gone.
-            try? await call.endAnswer(Self.status(of: error))
-        }
-    }
-
-    private func answer(_ call: Call, _ headers: HPACKHeaders) async throws {
+    func answer(_ call: Call, _ headers: HPACKHeaders) async throws {
         let path = headers.first(name: ":path") ?? ""
         guard let method = IngesterMethod(path: path) else {
             throw CallError(.unimplemented, "this ingester has no method \(path)")
@@ -60,33 +45,21 @@ struct IngesterService: Sendable {
             )
             return try await receiver.serve(call)
         }
-        let message = try await Self.message(of: call, headers)
+        let payload = try await call.onlyMessage()
+        let read = method == .read ? try payload.decode(ReplicaReadMessage.self).read : nil
+        let message =
+            try read.map { SelectMessage($0.request) } ?? payload.decode(SelectMessage.self)
+        let tenant = message.request.tenant
+        guard headers[IngesterMethod.tenantHeader].allSatisfy({ $0 == tenant.name }) else {
+            throw IngesterError.invalidRequest("the tenants of header and message differ")
+        }
         if method.readsSamples { try admission?.admit(message.request) }
         call.begin(start, isUrgent: false)
-        let trace = TraceHeaders(headers)
-        guard let timeout = CallHeaders.timeout(of: headers) else {
-            return try await read(method, message, call, trace)
-        }
-        try await first(
-            { try await read(method, message, call, trace) },
-            {
-                try await Task.sleep(for: timeout)
-                // The client has given up, too (`PROTOCOL-HTTP2`, "Client Cancellation").
-                call.abandon()
-            }
-        )
-    }
-
-    private func read(
-        _ method: IngesterMethod,
-        _ message: SelectMessage,
-        _ call: Call,
-        _ trace: TraceHeaders
-    ) async throws {
-        let tenant = message.request.tenant
-        try await traced(.call(method.spanName, of: tenant.name, headers: trace)) { _ in
+        let span = TraceSpan.call(method.spanName, of: tenant.name, headers: TraceHeaders(headers))
+        try await traced(span) { _ in
             try await withTaskExecutorPreference(executors(tenant)) {
-                try await answer(method, message, call)
+                guard let read else { return try await answer(method, message, call) }
+                try await answer(read, call)
             }
         }
     }
@@ -95,32 +68,11 @@ struct IngesterService: Sendable {
     func send(_ items: [some ListItem], _ call: Call) async throws {
         for piece in items.pieces(ofSize: settings.pieceSize) {
             try Task.checkCancellation()
-            try await call.send(Payload(ListMessage(piece)))
+            try await call.sendSoon(Payload(ListMessage(piece)))
         }
     }
 
-    /// The only message of a read; its tenant must match the header.
-    private static func message(
-        of call: Call,
-        _ headers: HPACKHeaders
-    ) async throws -> SelectMessage {
-        guard let payload = try await call.message() else {
-            throw IngesterError.invalidRequest("no message")
-        }
-        guard try await call.message() == nil else {
-            throw IngesterError.invalidRequest("more than one message")
-        }
-        let message = try payload.decode(SelectMessage.self)
-        for tenant in headers[IngesterMethod.tenantHeader]
-        where tenant != message.request.tenant.name {
-            throw IngesterError.invalidRequest("the tenants of header and message differ")
-        }
-        return message
-    }
-
-    private static func status(of error: any Error) -> CallError {
-        if let error = error as? CallError { return error }
-        if error is CancellationError { return CallError(.cancelled, "cancelled") }
+    static func status(of error: any Error) -> CallError {
         let failure = RemoteFailure(error)
         var status =
             switch failure {

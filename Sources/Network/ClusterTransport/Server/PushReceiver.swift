@@ -28,7 +28,7 @@ struct PushReceiver: Sendable {
                 // The client may have gone already, which the reading task notices.
                 if draining.isSet { try? await call.send(Payload(PushReply.goodbye)) }
             }
-            try await answer(call)
+            try await call.onLoop { try await answer(call) }
             group.cancelAll()
         }
     }
@@ -54,7 +54,8 @@ struct PushReceiver: Sendable {
                 nextTrace = TraceHeaders()
                 running += 1
                 runningSize += size
-                group.addTask(executorPreference: executors(message.batch.tenant)) {
+                let executor = executors(message.batch.tenant) ?? globalConcurrentExecutor
+                group.addTask(executorPreference: executor) {
                     try await call.send(Payload(await reply(to: message, in: trace)))
                     return size
                 }

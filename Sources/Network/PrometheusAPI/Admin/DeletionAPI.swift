@@ -125,11 +125,7 @@ public struct DeletionAPI: Sendable {
                 preview(try await querier.preview(of: tenant, matching: selectors, in: range))
             )
         }
-        let deletion = try await store.order(
-            texts,
-            of: tenant,
-            in: range
-        )
+        let deletion = try await order(texts, of: tenant, in: range)
         var response = Response(status: .noContent)
         if let name = HTTPField.Name("X-Engram-Deletion") {
             response.headers[name] = String(deletion.number)
@@ -143,12 +139,23 @@ public struct DeletionAPI: Sendable {
         _ parameters: QueryParameterReader
     ) async throws -> Response {
         try await willDeleteTenant(tenant)
-        _ = try await store.order(
+        _ = try await order(
             [],
             of: tenant,
             in: TimeRange(start: .min, end: parameters.now + 1)
         )
         return Response(status: .ok)
+    }
+
+    /// Returns once every querier knows the deletion.
+    private func order(
+        _ selectors: [String],
+        of tenant: TenantID,
+        in range: TimeRange
+    ) async throws -> SeriesDeletion {
+        let deletion = try await store.order(selectors, of: tenant, in: range)
+        try await Task.sleep(for: querier.settings.catalogCacheTime)
+        return deletion
     }
 
     /// Counts the rows that the store still has of a tenant, by table.

@@ -12,7 +12,7 @@ public struct RingAPI: Sendable {
     /// Returns why samples may be missing now, and throws ``ForgetRefusal``.
     public typealias Forget = @Sendable (_ instance: String, _ force: Bool) async throws -> String?
 
-    private let members: @Sendable () -> [ShownMember]
+    private let members: @Sendable () async -> [ShownMember]
     private let forget: Forget?
     /// Milliseconds since the Unix epoch.
     private let now: @Sendable () -> Int64
@@ -21,7 +21,7 @@ public struct RingAPI: Sendable {
     ///   - members: Returns the members as last read from the store.
     ///   - forget: nil if the ring never changes.
     public init(
-        members: @escaping @Sendable () -> [ShownMember],
+        members: @escaping @Sendable () async -> [ShownMember],
         forget: Forget?,
         now: @escaping @Sendable () -> Int64
     ) {
@@ -42,7 +42,7 @@ public struct RingAPI: Sendable {
                 200:
                     "JSON: `members` with state, zone, addresses, age of the heartbeat, `ownership` from 0 to 1, `unstored_age_ms` of the oldest sample in no block, and `unreachable` with the reason if this process has no connection; `shards` is the same as in Cortex"
             ]
-        ) { _, _ in .json(Self.json(members(), now: now())) }
+        ) { _, _ in .json(Self.json(await members(), now: now())) }
         return [shown] + (forget.map { [Self.forgetting($0, now: now)] } ?? [])
     }
 

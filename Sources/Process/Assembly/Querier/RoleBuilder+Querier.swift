@@ -9,11 +9,14 @@ extension RoleBuilder {
     /// Enough for 15 tenants with heavy queries at the same time.
     private static let parkedThreads = 30
 
-    /// - Parameter deletionCopy: nil if no query is answered without the store.
+    /// - Parameters:
+    ///   - deletionCopy: nil if no query is answered without the store.
+    ///   - adjust: Adds the settings of a cluster.
     package func querier(
         _ directory: any IngesterDirectory,
         losses: LossWatch,
-        deletionCopy: DeletionCopy? = nil
+        deletionCopy: DeletionCopy? = nil,
+        adjust: (inout QueryingSettings) -> Void = { _ in }
     ) throws -> Querier {
         var querying = settings.querying
         querying.limits = limits
@@ -28,6 +31,7 @@ extension RoleBuilder {
         querying.onFinished = SlowQueryLog(settings.querier.slowQuery, logger).note
         querying.isMemoryShort = { [memory] in memory.level > .normal }
         querying.maximumParked = Self.parkedThreads
+        adjust(&querying)
         let workers = pools.start(count: settings.resources.cores, spare: Self.parkedThreads)
         let querier = Querier(
             settings: querying,

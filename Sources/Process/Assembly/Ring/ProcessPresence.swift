@@ -2,35 +2,35 @@ package import ClusterInterface
 package import ClusterMembership
 package import Logging
 internal import ServiceLifecycle
-package import StorageSchema
+internal import StorageSchema
 
-/// Holds a lease that tells `engram doctor` where this distributor or querier runs.
+/// Holds a lease that tells others, such as `engram doctor`, where this process runs.
 package struct ProcessPresence: Service {
     private let store: any LeaseStore
-    private let role: KnownProcess.Role
-    private let url: String
+    private let leasePrefix: String
+    private let holder: String
     private let interval: Duration
     /// At least four renewals, so that a late one does not hide the process.
     private let duration: Duration
     private let logger: Logger
 
-    /// - Parameter url: Where other machines reach its HTTP server.
+    /// - Parameter holder: What the lease tells.
     package init(
-        _ role: KnownProcess.Role,
-        url: String,
+        leasePrefix: String,
+        holder: String,
         settings: MembershipSettings,
         store: any LeaseStore,
         logger: Logger
     ) {
-        self.role = role
-        self.url = url
+        self.leasePrefix = leasePrefix
+        self.holder = holder
         interval = settings.pollInterval
         duration = max(settings.heartbeatTimeout, interval * 4)
         self.store = store
         self.logger = logger
     }
 
-    func run() async throws {
+    package func run() async throws {
         let held = await cancelWhenGracefulShutdown { [self] in
             var lease: Lease?
             var isStoreUp = false
@@ -61,9 +61,9 @@ package struct ProcessPresence: Service {
             }
         }
         return try await store.acquireLease(
-            role.leasePrefix + String(UInt64.random(in: .min ... .max), radix: 16),
+            leasePrefix + String(UInt64.random(in: .min ... .max), radix: 16),
             of: KnownProcess.leaseTenant,
-            holder: url,
+            holder: holder,
             lasting: duration
         )
     }

@@ -53,14 +53,21 @@ package struct RPCSecurity: Sendable {
         let rpc = configuration.settings.rpc
         if rpc.hasTLS {
             _ = try identity(configuration) { _ in }
-        } else if configuration.executable == .ingester, !rpc.plaintext, !rpc.listen.isLoopback {
-            throw .contradiction(
-                key: "rpc.listen",
-                value: rpc.listen.description,
-                source: configuration.sources["rpc.listen"] ?? .standard,
-                reason: "calls from other machines need TLS: \(RPCSettings.remedy)"
-            )
+            return
         }
+        let (key, listen): (String, NetworkAddress?) =
+            switch configuration.executable {
+            case .ingester: ("rpc.listen", rpc.listen)
+            case .querier: ("querier.rpcListen", rpc.querierListen)
+            default: ("", nil)
+            }
+        guard let listen, !listen.isLoopback, !rpc.plaintext else { return }
+        throw .contradiction(
+            key: key,
+            value: listen.description,
+            source: configuration.sources[key] ?? .standard,
+            reason: "calls from other machines need TLS: \(RPCSettings.remedy)"
+        )
     }
 
     private static func identity(

@@ -145,6 +145,7 @@ package enum Configuration {
             if sources["rules.externalURL"] == nil, settings.ui.isEnabled, address.port != 0 {
                 settings.ruling.externalURL = "\(settings.http.scheme)://\(address)"
             }
+            settings.rpc.querierListen = settings.rpc.querierAddress(beside: settings.http.listen)
             if settings.ring.advertise == nil {
                 let listen = settings.rpc.listen
                 settings.ring.advertise = NetworkAddress(

@@ -88,6 +88,28 @@ extension QuerierSettings {
             """
         ),
         ConfigurationKey(
+            "querier.largeQuerySamples",
+            \.roles.querying.largeQuerySize,
+            .integer(0...1_000_000_000_000),
+            for: [.querier],
+            """
+            A query that reads more samples is divided among the queriers; each series counts as a hundred more. \
+            With 0, this querier neither hands out parts nor takes any, and does not listen on `querier.rpcListen`.
+            """
+        ),
+        ConfigurationKey(
+            "querier.rpcListen",
+            \.rpc.querierListen,
+            .optionalAddress,
+            for: [.querier],
+            default:
+                "a free port of the host of `http.listen`; of loopback without TLS files or `rpc.plaintext`",
+            """
+            Address and port on which this querier takes parts of large queries from others. They find it in the \
+            store, with a secret that each call needs.
+            """
+        ),
+        ConfigurationKey(
             "querier.tenantFederation",
             \.roles.querier.allowsFederation,
             .boolean,

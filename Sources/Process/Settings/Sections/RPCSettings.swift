@@ -3,6 +3,8 @@ package import ConfigurationText
 /// RPC between the processes of a cluster.
 package struct RPCSettings: Sendable, Equatable {
     package var listen = NetworkAddress(host: "", port: 9021)
+    /// Where a querier takes parts of queries; nil for the default.
+    package var querierListen: NetworkAddress?
     /// This and the next two are set together, or not at all.
     package var tlsCertificateFile = ""
     package var tlsKeyFile = ""
@@ -14,6 +16,16 @@ package struct RPCSettings: Sendable, Equatable {
 
     /// Whether calls use TLS.
     package var hasTLS: Bool { !tlsCertificateFile.isEmpty }
+
+    /// Where a querier takes parts of queries.
+    package func querierAddress(beside http: NetworkAddress) -> NetworkAddress {
+        if let querierListen { return querierListen }
+        guard hasTLS || plaintext else { return NetworkAddress(host: "127.0.0.1", port: 0) }
+        // Calls are taken only at addresses, and not at names.
+        let isAddress =
+            http.isLoopback || http.host.contains(":") || !http.host.contains(where: \.isLetter)
+        return NetworkAddress(host: isAddress ? http.host : "", port: 0)
+    }
 
     /// What an operator has to do before calls can leave the machine.
     package static let remedy =
@@ -65,7 +77,7 @@ package struct RPCSettings: Sendable, Equatable {
             .name(orEmpty: true),
             for: [.distributor, .querier],
             """
-            The name that the certificate of every ingester must have; useful if their addresses change. \
+            The name that the certificates of ingesters and queriers must have; useful if their addresses change. \
             Without it, a certificate must have the host or the IP address of `ring.advertise`.
             """
         ),

@@ -33,8 +33,11 @@ package struct RingSettings: Sendable, Equatable {
             "ring.zone",
             \.ring.zone,
             .name(orEmpty: true),
-            for: [.ingester],
-            "Failure domain of this ingester; copies of a series go to different zones."
+            for: [.ingester, .querier],
+            """
+            Failure domain of this ingester; copies of a series go to different zones. A querier fetches samples from \
+            the ingesters of its zone, and only digests from the others.
+            """
         ),
         ConfigurationKey(
             "ring.advertise",

@@ -67,8 +67,8 @@ extension Distributor {
             for target in plan.targets.indices {
                 // Not structured: the write to a slow replica may take longer than the request, up to the limit of
                 // background writes. And if a client closes its connection, the writes to the other replicas must go
-                // on.
-                Task(executorPreference: executors(write.tenant)) {
+                // on. Each begins on this thread, because encoding a batch takes less time than waking another.
+                Task.immediate(executorPreference: executors(write.tenant)) {
                     await self.deliver(
                         target,
                         of: plan,

@@ -334,6 +334,7 @@ extension Ingester {
         let idleBefore = now() - idleTime
         tenant.state.withLock { state in
             state.head.startFinishing(cut, removingSeriesIdleSince: idleBefore)
+            state.flushedAt = settings.uptime()
             state.pendingCuts.removeAll { $0 == cut }
             state.sharedCuts[cut] = nil
             _ = note(LogRecordEncoder.cutFinished(tenant: tenant.tenant, id: cut))

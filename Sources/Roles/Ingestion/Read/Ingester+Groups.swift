@@ -31,18 +31,18 @@ extension Ingester {
         }
     }
 
-    /// Each group once, in the order in which they first appear.
+    /// Each group once, in the order of their first fingerprints, as an aggregation of the series has them.
     private static func merged(_ parts: some Sequence<SeriesGroup>) -> [SeriesGroup] {
         var groups: [SeriesGroup] = []
         var indexes: [SeriesGroup.Values: Int] = [:]
         for part in parts {
             if let index = indexes[part.values] {
-                groups[index].count += part.count
+                groups[index].add(part)
             } else {
                 indexes[part.values] = groups.count
                 groups.append(part)
             }
         }
-        return groups
+        return groups.sorted { $0.first < $1.first }
     }
 }

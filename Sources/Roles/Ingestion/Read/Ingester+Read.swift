@@ -144,7 +144,7 @@ public struct StoredPast: Sendable, Equatable {
 /// Searches run in slices, so that a write waits for one slice at most.
 extension TenantHead {
     /// Series that are checked while the lock is held.
-    fileprivate static let seriesPerSlice = 512
+    static let seriesPerSlice = 512
     /// Series for which another task is worth its cost: with the chunks of three hours, they take a millisecond to copy.
     private static func seriesPerTask(in range: TimeRange) -> Int {
         let hours = Double(range.end) / 3_600_000 - Double(range.start) / 3_600_000

@@ -8,7 +8,7 @@ internal import PromQL
 ///
 /// Each of these steps reads all blocks at once, or a few groups of them if they are large.
 struct BlockReader: Sendable {
-    let store: any BlockStore
+    var store: any BlockStore
     /// A local cache of the blocks' bytes; nil if there is none.
     let nearby: (any BlockBytesCache)?
     let directories: DirectoryCache
@@ -34,10 +34,13 @@ struct BlockReader: Sendable {
 
     /// The matching series of each block, oldest block first, ready to be decoded.
     ///
-    /// - Parameter memory: Accounts for the bytes of open pages.
+    /// - Parameters:
+    ///   - memory: Accounts for the bytes of open pages.
+    ///   - probe: Learns the size before samples are read.
     func select(
         _ request: SelectRequest,
         memory: MemoryAccount,
+        probe: SizeProbe? = nil,
         check: @Sendable () throws -> Void
     ) async throws -> [StoredSelection] {
         var found = try await find(request, memory: memory, check: check)
@@ -54,6 +57,7 @@ struct BlockReader: Sendable {
             found[index] = StoredSelection(block: block, series: series, tables: selection.tables)
         }
         found.removeAll { $0.series.isEmpty }
+        try probe?.add(found)
         return try await load(found, found.map(\.series), memory: memory, check: check)
     }
 
@@ -180,7 +184,8 @@ struct BlockReader: Sendable {
             let selection = BlockSelection(
                 directory: block.directory,
                 matchers: request.matchers,
-                seed: seed
+                seed: seed,
+                shards: request.shards
             )
             return (block: block, selection: selection)
         }

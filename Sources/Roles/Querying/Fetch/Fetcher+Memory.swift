@@ -46,6 +46,7 @@ extension Fetcher {
             let fetcher = Fetcher(
                 directory: ingesters,
                 blocks: Self.noBlocks,
+                senders: senders,
                 knownDeletions: known.deletions,
                 lists: lists,
                 clock: clock,

@@ -12,6 +12,13 @@ internal import Telemetry
 struct Fetcher: Sendable {
     let directory: any IngesterDirectory
     let blocks: BlockReader
+    var senders = SenderChoice(zone: "", clock: ContinuousClock())
+    /// nil if each query reads the store.
+    var catalogCache: CatalogCache?
+    /// Those whose samples a query needs here.
+    var shards = SeriesShards.all
+    /// Ends the fetch if the query turns out to be large; nil if it stays here in any case.
+    var probe: SizeProbe?
     /// The store of tenants' deletions; nil if there are none.
     var deletions: (any DeletionStore)?
     /// The deletions to use if `deletions` is nil.
@@ -30,6 +37,8 @@ struct Fetcher: Sendable {
     var now: @Sendable () -> Int64 = SystemClock.now
     /// Called with the ingesters that were not waited for any longer.
     var onGivenUp: @Sendable ([String]) -> Void = { _ in }
+    /// Called with a number of series that are fetched after digests were compared.
+    var onFetchedAgain: @Sendable (Int) -> Void = { _ in }
     /// Called for each answer that was given without the store.
     var onWithoutStore: @Sendable () -> Void = {}
 
@@ -80,14 +89,15 @@ struct Fetcher: Sendable {
         }
         try check()
         let stored = try await traced("read blocks") { span in
-            let stored = try await blocks.select(request, memory: memory, check: check)
+            let stored = try await blocks(after: recent)
+                .select(request, memory: memory, probe: probe, check: check)
             span?.set("engram.blocks", stored.count)
             return stored
         }
         let rules = try await rules(request, known, stored.map(\.block))
         return FetchedSeries(
             stored: stored,
-            recent: recent,
+            recent: recent.answer,
             range: request.range,
             oldest: oldest,
             rules: rules,
@@ -99,6 +109,14 @@ struct Fetcher: Sendable {
         )
     }
 
+    /// The blocks for a query that has asked the ingesters.
+    func blocks<Answer>(after asked: Asked<Answer>) -> BlockReader {
+        guard let catalogCache, let ingesters = asked.unflushed else { return blocks }
+        var blocks = blocks
+        blocks.store = catalogCache.catalog(of: blocks.store, after: ingesters)
+        return blocks
+    }
+
     /// Label sets of matching series with samples in the range, sorted.
     func series(_ request: SelectRequest) async throws -> [Labels] {
         try await orFromMemory(request) { try await $0.foundSeries(request) }
@@ -106,13 +124,12 @@ struct Fetcher: Sendable {
 
     private func foundSeries(_ request: SelectRequest) async throws -> [Labels] {
         let known = try await deletions(request)
-        var recent = try await askIngesters(of: request.tenant, within: request.range) {
-            try await $0.series(request)
-        }
+        let asked = try await recentSeries(request)
+        var recent = asked.answer
         try lists.charge(recent.map { $0.reduce(0) { $0 + $1.sizeInList } }.max() ?? 0)
         let rules = try Self.rules(known.filter { $0.phase != .done })
         if rules.concern(.memory) { recent = try await undeleted(recent, request, rules) }
-        let stored = try await blocks.series(request, memory: lists) {
+        let stored = try await blocks(after: asked).series(request, memory: lists) {
             try await self.rules(request, known, $0)
         }
         return SortedUnion.labels(recent + [stored])
@@ -125,7 +142,13 @@ struct Fetcher: Sendable {
     func deletions(_ request: SelectRequest) async throws -> [SeriesDeletion] {
         guard let deletions else { return knownDeletions }
         return try await QueryError.translating {
-            try await deletions.latestDeletions(of: request.tenant, overlapping: request.range)
+            if let catalogCache {
+                return try await catalogCache.deletions(request, from: deletions)
+            }
+            return try await deletions.latestDeletions(
+                of: request.tenant,
+                overlapping: request.range
+            )
         }
     }
 
@@ -169,10 +192,9 @@ struct Fetcher: Sendable {
             // Names that only deleted series have are left out.
             return try await foundSeries(request).flatMap { $0.pairs.map(\.name) }.distinctByBytes()
         }
-        let recent = try await askIngesters(of: request.tenant, within: request.range) {
-            try await $0.labelNames(request)
-        }
-        return SortedUnion.strings(recent + (try await blocks.labelNames(request, memory: lists)))
+        let recent = try await recentLabels(nil, request)
+        let stored = try await blocks(after: recent).labelNames(request, memory: lists)
+        return SortedUnion.strings(recent.answer + stored)
     }
 
     /// Values of one label of the matching series, sorted.
@@ -188,207 +210,13 @@ struct Fetcher: Sendable {
             return try await foundSeries(request).compactMap { $0.value(of: name) }
                 .distinctByBytes()
         }
-        let recent = try await askIngesters(of: request.tenant, within: request.range) {
-            try await $0.labelValues(name, request)
-        }
-        return SortedUnion.strings(
-            recent + (try await blocks.labelValues(name, request, memory: lists))
-        )
-    }
-
-    /// Asks all ingesters that may hold recent samples of a tenant at the same time.
-    ///
-    /// Answers are in the order of the members.
-    ///
-    /// Once the answers are complete, the other ingesters get a little more time. So one slow ingester does not make
-    /// every query slow.
-    ///
-    /// - Parameter range: The time range of the request, for the warning on a partial answer.
-    /// - Throws: ``QueryError/unavailable(_:)`` if more ingesters are missing than an answer tolerates.
-    func askIngesters<Answer: Sendable>(
-        of tenant: TenantID,
-        within range: TimeRange? = nil,
-        _ ask: @escaping @Sendable (any IngesterClient) async throws -> Answer
-    ) async throws -> [Answer] {
-        try await withReaders(of: tenant) { readers in
-            try await self.ask(readers, within: range) { try await ask($1) }
-        }
-    }
-
-    /// The answer of the ingesters, and whether all of them answered.
-    struct Asked<Answer> {
-        var answer: Answer
-        var isWhole: Bool
-    }
-
-    /// How often ingesters are asked again because others have joined.
-    private static let maximumRounds = 4
-
-    /// Asks the ingesters of a tenant, and asks again if some did not answer and others have joined.
-    ///
-    /// A missing ingester is tolerated because others have its samples, so all of these others have to be known.
-    /// While the store does not answer, no ingester can join.
-    func withReaders<Answer>(
-        of tenant: TenantID,
-        _ ask: (ReadSet) async throws -> Asked<Answer>
-    ) async throws -> Answer {
-        for _ in 0..<Self.maximumRounds {
-            let readers = directory.readers(of: tenant)
-            let asked = try await ask(readers)
-            if asked.isWhole { return asked.answer }
-            try await QueryError.translating { try await directory.refreshNow() }
-            let isKnown = directory.readers(of: tenant).instances.isSubset(of: readers.instances)
-            if isKnown {
-                notes?.noteMissingIngester()
-                return asked.answer
-            }
-        }
-        throw QueryError.unavailable(
-            "an ingester did not answer, and others joined each of \(Self.maximumRounds) times that they were asked"
-        )
-    }
-
-    func ask<Answer: Sendable>(
-        _ readers: ReadSet,
-        within range: TimeRange?,
-        _ ask: @escaping @Sendable (Int, any IngesterClient) async throws -> Answer
-    ) async throws -> Asked<[Answer]> {
-        var answers: [Int: Answer] = [:]
-        var failures: [String] = []
-        if readers.members.count == 1 {
-            // A single ingester is asked without starting a task.
-            do {
-                answers[0] = try await ask(0, readers.members[0].client)
-            } catch {
-                failures.append("\(readers.members[0].instance): \(error)")
-            }
-        } else {
-            (answers, failures) = await askAll(readers, ask)
-        }
-        try conclude(readers, answers, failures, range)
-        return Asked(
-            answer: readers.members.indices.compactMap { answers[$0] },
-            isWhole: readers.isWhole(answers)
-        )
-    }
-
-    /// - Throws: ``QueryError/unavailable(_:)`` if more ingesters are missing than an answer tolerates.
-    func conclude<Answer>(
-        _ readers: ReadSet,
-        _ answers: [Int: Answer],
-        _ failures: [String],
-        _ range: TimeRange?
-    ) throws {
-        if Task.isCancelled { throw QueryError.cancelled }
-        var progress = ReadProgress(readers)
-        for index in readers.members.indices where answers[index] != nil {
-            progress.record(index, hasAnswered: true)
-        }
-        if progress.verdict == .waiting || progress.verdict == .incomplete || !failures.isEmpty {
-            try judge(readers, progress, failures, range)
-        }
-    }
-
-    private enum Event<Answer: Sendable>: Sendable {
-        case answered(Int, Result<Answer, any Error>)
-        case waitedEnough
-    }
-
-    /// Answers by index of the member, and the errors of the others.
-    func askAll<Answer: Sendable>(
-        _ readers: ReadSet,
-        _ ask: @escaping @Sendable (Int, any IngesterClient) async throws -> Answer
-    ) async -> (answers: [Int: Answer], failures: [String]) {
-        let elapsed = Self.stopwatch(clock)
-        var progress = ReadProgress(readers)
-        var answers: [Int: Answer] = [:]
-        var failures: [String] = []
-        await withTaskGroup(of: Event<Answer>.self) { group in
-            for (index, member) in readers.members.enumerated() {
-                group.addTask {
-                    do {
-                        let answer = try await ask(index, member.client)
-                        return .answered(index, .success(answer))
-                    } catch {
-                        return .answered(index, .failure(error))
-                    }
-                }
-            }
-            var isLastWait = false
-            for await event in group {
-                switch event {
-                case .answered(let index, .success(let answer)):
-                    answers[index] = answer
-                    progress.record(index, hasAnswered: true)
-                case .answered(_, .failure(is MemoryLimitExceeded)),
-                    .answered(_, .failure(is QueryError)):
-                    // The query fails whatever the others answer.
-                    return group.cancelAll()
-                case .answered(let index, .failure(let error)):
-                    failures.append("\(readers.members[index].instance): \(error)")
-                    progress.record(index, hasAnswered: false)
-                case .waitedEnough:
-                    onGivenUp(progress.outstanding.map { readers.members[$0].instance })
-                    return group.cancelAll()
-                }
-                switch progress.verdict {
-                case .complete: return group.cancelAll()
-                case .enough where !isLastWait:
-                    isLastWait = true
-                    let wait = Self.lastWait(after: elapsed())
-                    group.addTask {
-                        try? await clock.sleep(for: wait)
-                        return .waitedEnough
-                    }
-                case .incomplete where partial == nil: return group.cancelAll()
-                case .enough, .waiting, .incomplete: break
-                }
-            }
-        }
-        return (answers, failures)
-    }
-
-    /// Returns a function that tells the time since this call.
-    static func stopwatch<C: Clock<Duration>>(_ clock: C) -> @Sendable () -> Duration {
-        let start = clock.now
-        return { start.duration(to: clock.now) }
-    }
-
-    /// How long to wait for ingesters whose answers are not needed: twice as long as the others took, within limits.
-    ///
-    /// Two equal replicas nearly always both answer in this time, and people hardly notice it.
-    static func lastWait(after duration: Duration) -> Duration {
-        min(max(duration * 2, .milliseconds(20)), .milliseconds(500))
-    }
-
-    /// - Parameter progress: Which ingesters have answered.
-    private func judge(
-        _ readers: ReadSet,
-        _ progress: ReadProgress,
-        _ failures: [String],
-        _ range: TimeRange?
-    ) throws {
-        // The ingesters that have not answered by now count as missing.
-        var progress = progress
-        for index in progress.outstanding { progress.record(index, hasAnswered: false) }
-        guard progress.verdict == .incomplete else { return }
-        let missing = readers.missing.map { "\($0.instance): not ready" } + failures
-        if let partial { return partial.note(missing, within: range) }
-        throw QueryError.unavailable(
-            "\(missing.count) ingesters did not answer, at most \(readers.tolerated) may be missing: "
-                + missing.sorted().joined(separator: "; ")
-        )
+        let recent = try await recentLabels(name, request)
+        let stored = try await blocks(after: recent).labelValues(name, request, memory: lists)
+        return SortedUnion.strings(recent.answer + stored)
     }
 }
 
 extension Labels {
     /// About how many bytes they take in a list of series, and once more in the response.
     var sizeInList: Int { 2 * key.count + 80 }
-}
-
-extension ReadSet {
-    /// Whether all ingesters that may hold samples have answered.
-    func isWhole<Answer>(_ answers: [Int: Answer]) -> Bool {
-        missing.isEmpty && answers.count == members.count
-    }
 }

@@ -56,9 +56,8 @@ extension Fetcher {
             guard changes.isWhole, changes.answer.allSatisfy({ !$0.isEmpty }) else { return nil }
             return SampleVersion(
                 blocks: try await blocks.store.blocks(of: tenant, overlapping: range),
-                deletions: try await deletions(
-                    SelectRequest(tenant: tenant, matchers: [], range: range)
-                ),
+                deletions: try await deletions?.latestDeletions(of: tenant, overlapping: range)
+                    ?? knownDeletions,
                 changes: changes.answer
             )
         } catch {

@@ -115,7 +115,8 @@ extension Querier {
         // A separate task, which the deadline can cancel without cancelling the caller.
         // It does not start immediately: a client that sends one small query after the other would never leave its thread
         // to other clients.
-        let limiter = subject.isForRule ? ruleLimiter : queryLimiter
+        let limiter =
+            subject.measured == .part ? partLimiter : subject.isForRule ? ruleLimiter : queryLimiter
         let task = Task(executorPreference: executor ?? settings.executors(tenant)) {
             try await limiter.run(for: tenant) {
                 running.start()

@@ -25,13 +25,15 @@ public struct QuerySubject: Sendable {
     let ruleKind: QueryRule.Kind?
 
     /// Whether the request has a query, and not only selectors.
-    var hasQuery: Bool { [.instant, .range].contains(measured) }
+    var hasQuery: Bool { [.instant, .range, .part].contains(measured) }
 
     /// Whether the request has to have a query, and has none.
     var lacksQuery: Bool { hasQuery && text.allSatisfy(\.isWhitespace) }
 
-    init(_ request: QueryRequest) {
-        measured = request.step == 0 ? .instant : .range
+    init(_ part: QueryPart) { self.init(part.request, as: .part) }
+
+    init(_ request: QueryRequest, as kind: QueryingMetrics.Kind? = nil) {
+        measured = kind ?? (request.step == 0 ? .instant : .range)
         ruleKind = request.step == 0 ? .instant : .range
         tenants = request.tenants
         text = request.text
@@ -104,6 +106,11 @@ final class RunningQuery: Sendable {
         self.deadline = deadline
         self.scheduled = scheduled
         self.memory = memory
+    }
+
+    /// An account that gives its bytes back when it is released; the query may go on with another part.
+    func memoryOfPart() -> MemoryAccount {
+        MemoryAccount(name: memory.name, limit: .max, parent: memory)
     }
 
     /// The time since the request arrived.

@@ -8,10 +8,16 @@ struct PlannedQuery: Sendable {
     let running: RunningQuery
     /// When the work on this part began.
     private(set) var start: ContinuousClock.Instant
+    var usesCatalogCache = true
 
     /// Whether parts may be evaluated on their own and joined.
     var isDivisible: Bool {
-        plan.isDivisible && !plan.selectors.isEmpty && !request.isTraced && !request.countsSteps
+        plan.isDivisible && isPlain
+    }
+
+    /// Whether it reads series, and its answer says nothing about how they were read.
+    var isPlain: Bool {
+        !plan.selectors.isEmpty && !request.isTraced && !request.countsSteps
             && !request.allowsPartial
     }
 

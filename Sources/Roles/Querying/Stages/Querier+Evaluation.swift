@@ -4,32 +4,30 @@ internal import Scheduling
 
 /// The last stage: the plan is evaluated on the fetched series, in the time slices of its tenant.
 extension Querier {
+    /// - Parameter aggregates: What queriers have computed for all shards; nil if the sources have all series.
     func evaluate(
         _ query: PlannedQuery,
         _ sources: [any SizedSource],
+        joining aggregates: PartialAggregates? = nil,
         _ memory: MemoryAccount
     ) async throws -> QueryResult {
-        let (request, plan, running, start) = (
-            query.request, query.plan, query.running, query.start
-        )
-        let clock = ContinuousClock()
-        var recording: EvaluationControl.Recording = []
-        if request.countsSteps { recording.insert(.steps) }
-        if request.isTraced { recording.insert(.nodes) }
-        let (scheduled, deadline) = (running.scheduled, running.deadline)
-        let control = EvaluationControl(
-            memory: memory,
-            recording: recording,
-            now: { clock.now - start },
-            isCancelled: {
-                scheduled.giveWay()
-                return deadline.isOver || deadline.wasCancelled
-            }
-        )
-        let prepared = clock.now
-        var result = try await evaluate(plan, sources, control, running)
-        let end = clock.now
-        let queued = running.queued ?? .zero
+        let (plan, start) = (query.plan, query.start)
+        let prepared = ContinuousClock.now
+        // A sample of a group takes about 16 bytes.
+        let size = sources.reduce((aggregates?.size ?? 0) / 16) { $0 + $1.size }
+        var result = try await run(query, size, memory) {
+            control,
+            workers throws(EvaluationError) in
+            try Evaluator.evaluate(
+                plan,
+                sources: sources,
+                joining: aggregates,
+                control: control,
+                workers: workers
+            )
+        }
+        let end = ContinuousClock.now
+        let queued = query.running.queued ?? .zero
         let sorting = result.statistics.timings.resultSort
         result.statistics.timings = QueryTimings(
             evalTotal: end - start,
@@ -42,51 +40,74 @@ extension Querier {
         return result
     }
 
-    private func evaluate(
-        _ plan: QueryPlan,
+    /// Computes the aggregations of a query over the shards that the sources have.
+    func aggregate(
+        _ query: PlannedQuery,
         _ sources: [any SizedSource],
-        _ control: EvaluationControl,
-        _ running: RunningQuery
-    ) async throws -> QueryResult {
-        // Evaluating a small answer takes less time than changing threads twice.
-        if Self.isSmall(plan, sources) {
-            return try Self.evaluate(plan, sources, control, running, SerialWorkers())
-        }
-        return try await running.scheduled.run(on: workers, size: running.samples) {
-            try Self.evaluate(plan, sources, control, running, running.scheduled)
-        }
-    }
-
-    private static func evaluate(
-        _ plan: QueryPlan,
-        _ sources: [any SizedSource],
-        _ control: EvaluationControl,
-        _ running: RunningQuery,
-        _ workers: any EvaluationWorkers
-    ) throws -> QueryResult {
-        do throws(EvaluationError) {
-            return try Evaluator.evaluate(
-                plan,
+        _ memory: MemoryAccount
+    ) async throws -> PartialAggregates {
+        let size = sources.reduce(0) { $0 + $1.size }
+        return try await run(query, size, memory) { control, workers throws(EvaluationError) in
+            try Evaluator.aggregate(
+                query.plan,
                 sources: sources,
                 control: control,
                 workers: workers
             )
-        } catch {
-            // The evaluator was told to stop; the query knows the reason.
-            try running.check()
-            throw QueryError.evaluation(error)
         }
+    }
+
+    /// - Parameter size: The samples that the work reads.
+    private func run<Value: Sendable>(
+        _ query: PlannedQuery,
+        _ size: Int,
+        _ memory: MemoryAccount,
+        _ work:
+            @escaping @Sendable (EvaluationControl, any EvaluationWorkers) throws(EvaluationError)
+            -> Value
+    ) async throws -> Value {
+        let (running, control) = (query.running, Self.control(of: query, memory))
+        @Sendable func perform(on workers: any EvaluationWorkers) throws -> Value {
+            do throws(EvaluationError) {
+                return try work(control, workers)
+            } catch {
+                // The evaluator was told to stop; the query knows the reason.
+                try running.check()
+                throw QueryError.evaluation(error)
+            }
+        }
+        // Evaluating a small answer takes less time than changing threads twice.
+        if Self.isSmall(query.plan, size) { return try perform(on: SerialWorkers()) }
+        return try await running.scheduled.run(on: workers, size: max(size, running.samples)) {
+            try perform(on: running.scheduled)
+        }
+    }
+
+    private static func control(
+        of query: PlannedQuery,
+        _ memory: MemoryAccount
+    ) -> EvaluationControl {
+        var recording: EvaluationControl.Recording = []
+        if query.request.countsSteps { recording.insert(.steps) }
+        if query.request.isTraced { recording.insert(.nodes) }
+        let (scheduled, deadline) = (query.running.scheduled, query.running.deadline)
+        return EvaluationControl(
+            memory: memory,
+            recording: recording,
+            now: { [start = query.start] in .now - start },
+            isCancelled: {
+                scheduled.giveWay()
+                return deadline.isOver || deadline.wasCancelled
+            }
+        )
     }
 
     /// Most samples that are evaluated on the thread that fetched them, which takes about half a millisecond.
     private static let smallSize = 16_384
 
     /// Whether the evaluation will surely be short: one step, few samples, and a text of ordinary length.
-    private static func isSmall(_ plan: QueryPlan, _ sources: [any SizedSource]) -> Bool {
-        guard plan.parameters.isInstant, plan.text.utf8.count <= 1024, !plan.expression.hasSubquery
-        else {
-            return false
-        }
-        return sources.reduce(0) { $0 + $1.size } <= smallSize
+    private static func isSmall(_ plan: QueryPlan, _ size: Int) -> Bool {
+        plan.parameters.isInstant && plan.text.utf8.count <= 1024 && !plan.expression.hasSubquery
+            && size <= smallSize
     }
 }

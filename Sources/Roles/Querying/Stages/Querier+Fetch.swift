@@ -7,35 +7,81 @@ internal import Telemetry
 /// The fourth stage: the series of all selectors are fetched from ingesters and blocks.
 extension Querier {
     func fetchAndEvaluate(_ query: PlannedQuery) async throws -> QueryResult {
-        let (request, selectors, running) = (query.request, query.plan.selectors, query.running)
-        // Gives back the bytes of the series at the end; the query may go on with another day.
-        let memory = MemoryAccount(name: running.memory.name, limit: .max, parent: running.memory)
+        let selectors = shardedSelectors(of: query)
+        guard !selectors.isEmpty else { return try await fetchAndEvaluate(query, .all) }
+        do {
+            let probe = SizeProbe(limit: settings.largeQuerySize)
+            return try await fetchAndEvaluate(query, .probing(selectors, probe))
+        } catch ReadAbort.tooLarge {
+            if let result = try await splitBySeries(query, selectors) { return result }
+            return try await fetchAndEvaluate(query, .all)
+        }
+    }
+
+    private func fetchAndEvaluate(
+        _ query: PlannedQuery,
+        _ scope: FetchScope
+    ) async throws -> QueryResult {
+        let (request, running) = (query.request, query.running)
+        let memory = running.memoryOfPart()
         let estimates =
-            request.isTraced ? try await estimate(selectors, request.tenants, running.check) : []
-        let partial = request.allowsPartial ? PartialAnswer() : nil
-        let notes = AnswerNotes()
-        let fetcher = fetcher.allowing(partial, notes: notes)
-        let fetch = { try await self.fetch(selectors, request, fetcher, memory, running.check) }
-        // Only few queries of rules run, so all of them may fetch.
-        let sources =
-            request.isForRule
-            ? try await fetch()
-            : try await fetchLimiter.run(for: running.scheduled.tenant, fetch)
-        if notes.lacksIngester { running.noteMissingIngester() }
-        running.willRead(sources.reduce(0) { $0 + $1.size })
-        try checkSize(
-            seriesCount: sources.reduce(0) { $0 + $1.seriesCount },
-            sampleCount: running.samples,
-            request.tenants
-        )
+            request.isTraced
+            ? try await estimate(query.plan.selectors, request.tenants, running.check) : []
+        let (sources, fetched) = try await fetch(query, scope, memory)
+        try count(fetched, of: query)
         var result = try await traced("evaluate") { _ in try await evaluate(query, sources, memory)
         }
-        result.warnings = notes.all + (partial?.warnings ?? []) + result.warnings
+        result.warnings = fetched.warnings + result.warnings
         result.trace?.tree.estimates = estimates
         if request.isTraced {
             result.trace?.fetches = sources.compactMap { ($0 as? TracedSeries)?.work }
         }
         return result
+    }
+
+    func fetch(
+        _ query: PlannedQuery,
+        _ scope: FetchScope,
+        _ memory: MemoryAccount
+    ) async throws -> (sources: [any SizedSource], FetchSummary) {
+        let (request, running) = (query.request, query.running)
+        let partial = request.allowsPartial ? PartialAnswer() : nil
+        let notes = AnswerNotes()
+        var fetcher = fetcher.allowing(partial, notes: notes)
+        if !query.usesCatalogCache { fetcher.catalogCache = nil }
+        let fetch = {
+            try await self.fetch(
+                query.plan.selectors,
+                scope,
+                request,
+                fetcher,
+                memory,
+                running.check
+            )
+        }
+        // Only few queries of rules run, so all of them may fetch.
+        let sources =
+            request.isForRule
+            ? try await fetch()
+            : try await fetchLimiter.run(for: running.scheduled.tenant, fetch)
+        let summary = FetchSummary(
+            seriesCount: sources.reduce(0) { $0 + $1.seriesCount },
+            sampleCount: sources.reduce(0) { $0 + $1.size },
+            warnings: notes.all + (partial?.warnings ?? []),
+            lacksIngester: notes.lacksIngester
+        )
+        return (sources, summary)
+    }
+
+    /// Adds what was fetched for some steps to the query, and checks its limits.
+    func count(_ fetched: FetchSummary, of query: PlannedQuery) throws {
+        if fetched.lacksIngester { query.running.noteMissingIngester() }
+        query.running.willRead(fetched.sampleCount)
+        try checkSize(
+            seriesCount: fetched.seriesCount,
+            sampleCount: query.running.samples,
+            query.request.tenants
+        )
     }
 
     /// - Throws: ``QueryError/limit(_:)`` if a tenant may not read so much at once.
@@ -63,28 +109,28 @@ extension Querier {
     }
 
     /// Fetches the series of all selectors at the same time.
-    func fetch(
+    private func fetch(
         _ selectors: [PlannedSelector],
+        _ scope: FetchScope,
         _ request: QueryRequest,
         _ fetcher: Fetcher,
         _ memory: MemoryAccount,
         _ check: @escaping @Sendable () throws -> Void
     ) async throws -> [any SizedSource] {
+        @Sendable func source(_ index: Int) async throws -> any SizedSource {
+            guard let shards = scope.shards(of: index) else { return FederatedSeries([]) }
+            var fetcher = fetcher
+            fetcher.shards = shards
+            fetcher.probe = scope.probe(of: index)
+            return try await fetch(selectors[index], request, fetcher, memory, check)
+        }
         do {
-            if selectors.count == 1 {
-                return [try await fetch(selectors[0], request, fetcher, memory, check)]
-            }
+            if selectors.count == 1 { return [try await source(0)] }
             return try await withThrowingTaskGroup(of: (Int, any SizedSource).self) { group in
-                for (index, selector) in selectors.enumerated() {
+                for index in selectors.indices {
                     group.addTask {
-                        let source = try await self.fetch(
-                            selector,
-                            request,
-                            fetcher,
-                            memory,
-                            check
-                        )
-                        return (index, source)
+                        let found = try await source(index)
+                        return (index, found)
                     }
                 }
                 var sources: [Int: any SizedSource] = [:]
@@ -179,9 +225,10 @@ extension Querier {
         let (names, matchers) = tenants.pruned(matchers)
         var fetched: [FetchedSeries] = []
         for tenant in names {
-            let request = withinRetention(
+            var request = withinRetention(
                 SelectRequest(tenant: tenant, matchers: matchers, range: range)
             )
+            request.shards = fetcher.shards
             var rename: (@Sendable (Labels) -> Labels)?
             if tenants.isFederated { rename = { TenantSet.labels($0, of: tenant) } }
             let series = try await fetcher.samples(
@@ -203,7 +250,9 @@ extension Querier {
         _ fetcher: Fetcher,
         _ memory: MemoryAccount
     ) async throws -> CountedGroups? {
-        guard let labels = selector.countedBy, !tenants.isFederated else { return nil }
+        guard let labels = selector.countedBy, !tenants.isFederated, fetcher.shards == .all else {
+            return nil
+        }
         let (names, matchers) = tenants.pruned(selector.matchers)
         guard let tenant = names.first else { return nil }
         let request = SelectRequest(tenant: tenant, matchers: matchers, range: selector.range)

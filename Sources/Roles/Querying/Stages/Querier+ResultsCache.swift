@@ -36,7 +36,10 @@ extension Querier {
                 let isStart = number == 0
                 let next = isStart ? known.firstIndex { $0 != nil } ?? pieces.count : missingEnd
                 let steps = pieces[number].steps.lowerBound...pieces[next - 1].steps.upperBound
-                let result = try await splitByDay(try query.part(steps))
+                var uncached = try query.part(steps)
+                // A result must not be older than the version under which it is kept.
+                uncached.usesCatalogCache = newKeys[number..<next].allSatisfy { $0 == nil }
+                let result = try await splitByDay(uncached)
                 // A warning may say that the answer was given without the store.
                 if result.warnings.isEmpty, !running.lacksIngester,
                     case .matrix(let series) = result.value

@@ -1,3 +1,4 @@
+internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
 internal import Scheduling
@@ -6,17 +7,73 @@ internal import Scheduling
 extension Querier {
     /// Samples before a day that each day may need; more would be read too often.
     private static let maximumReach: Int64 = 7_200_000
+    private static let day: Int64 = 86_400_000
     /// Days that are in memory at the same time: one is evaluated while others wait for the store.
     private var concurrentDays: Int { min(scheduler.cores, 4) }
 
     func splitByDay(_ query: PlannedQuery) async throws -> QueryResult {
         guard let days = try days(of: query) else { return try await fetchAndEvaluate(query) }
-        var result = try await join(dayCount: days.count) { day in
+        let work = await sharedWork(for: days)
+        let team = work?.team ?? [nil]
+        var result = try await join(days.count, atOnce: concurrentDays * team.count) { number in
             try query.running.check()
-            return try await self.fetchAndEvaluate(days[day].restarted())
+            let day = days[number].restarted()
+            guard let work else { return try await self.fetchAndEvaluate(day) }
+            // By its date, so that a day meets the same cache each time.
+            let date = Int(((day.request.end - 1) / Self.day).magnitude)
+            let part = try await work.compute(day, nil, on: team[date % team.count])
+            try self.count(part.fetched, of: day)
+            var result = part.steps ?? QueryResult(value: .matrix([]))
+            result.warnings.insert(contentsOf: part.fetched.warnings, at: 0)
+            return result
         }
         result.statistics.timings.shorten(to: .now - query.start)
         return result
+    }
+
+    /// nil if the days stay here: if they are small, or if there are so few that each is better divided by series.
+    private func sharedWork(for days: [PlannedQuery]) async -> SharedWork? {
+        guard days.count > 1,
+            let work = SharedWork(
+                of: self,
+                for: days[0].running.scheduled.tenant,
+                concurrentParts: concurrentDays
+            )
+        else {
+            return nil
+        }
+        let isEven = days.count >= 2 * work.team.count
+        guard isEven || shardedSelectors(of: days[0]).isEmpty else { return nil }
+        return await isLarge(days[days.count - 2], times: days.count) ? work : nil
+    }
+
+    /// Whether so many days like this one are large together, by the labels in its blocks.
+    private func isLarge(_ day: PlannedQuery, times: Int) async -> Bool {
+        let probe = SizeProbe(limit: settings.largeQuerySize / times)
+        do {
+            for selector in day.plan.selectors {
+                let (tenants, matchers) = day.request.tenants.pruned(selector.matchers)
+                for tenant in tenants {
+                    let request = SelectRequest(
+                        tenant: tenant,
+                        matchers: matchers,
+                        range: selector.range
+                    )
+                    let memory = day.running.memoryOfPart()
+                    try probe.add(
+                        try await fetcher.blocks.find(
+                            request,
+                            memory: memory,
+                            check: day.running.check
+                        )
+                    )
+                }
+            }
+            return false
+        } catch {
+            // The days themselves say what else is wrong.
+            return error is ReadAbort
+        }
     }
 
     /// nil if the query is evaluated as a whole.
@@ -35,7 +92,8 @@ extension Querier {
 
     /// - Throws: The error of the earliest day that fails.
     private func join(
-        dayCount: Int,
+        _ dayCount: Int,
+        atOnce: Int,
         _ run: @escaping @Sendable (_ day: Int) async throws -> QueryResult
     ) async throws -> QueryResult {
         try await withThrowingTaskGroup(of: (Int, Result<QueryResult, any Error>).self) { group in
@@ -50,7 +108,7 @@ extension Querier {
                     }
                 }
             }
-            for day in 0..<concurrentDays { begin(day) }
+            for day in 0..<atOnce { begin(day) }
             var joined = JoinedResult()
             var early: [Int: Result<QueryResult, any Error>] = [:]
             var next = 0
@@ -59,7 +117,7 @@ extension Querier {
                 while let outcome = early.removeValue(forKey: next) {
                     joined.add(try outcome.get())
                     try check(joined)
-                    begin(next + concurrentDays)
+                    begin(next + atOnce)
                     next += 1
                 }
             }

@@ -44,7 +44,7 @@ struct UnusedLimit: Sendable {
         """,
         "tenants share queriers fairly; `max_concurrent_queries` and `tenant_weight` change their shares":
             "max_query_parallelism max_queriers_per_tenant max_queriers_per_user query_priority",
-        "queries are not split over processes":
+        "large queries are divided without settings by tenant; see `querier.largeQuerySamples`":
             """
         query_vertical_shard_size query_sharding_total_shards query_sharding_max_sharded_queries
         query_sharding_max_regexp_size_bytes cardinality_sharding_max_sharded_queries

@@ -121,7 +121,7 @@ package final class ScheduledQuery: EvaluationWorkers {
     /// Lets the query compute only while no other one waits for a core.
     package func slowDown() { isSlowedDown.store(true, ordering: .relaxed) }
 
-    var isSlow: Bool { isSlowedDown.load(ordering: .relaxed) }
+    package var isSlow: Bool { isSlowedDown.load(ordering: .relaxed) }
 
     var isSmall: Bool { sizeOfWork.load(ordering: .relaxed) <= Self.smallSize }
 

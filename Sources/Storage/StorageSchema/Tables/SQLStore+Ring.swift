@@ -135,21 +135,67 @@ extension SQLStore {
                 "select \(RingMember.columns) from ring_members order by instance",
                 RingMember.init
             )
-            let known = memory.knownTokens.withLock { $0 }
-            var unknown: [Int] = []
-            for index in members.indices {
-                if let tokens = known.tokens(of: members[index]) {
-                    members[index].tokens = tokens
-                } else {
-                    unknown.append(index)
-                }
-            }
-            if !unknown.isEmpty { try Self.readTokens(of: unknown, in: &members, connection) }
-            memory.knownTokens.withLock { known in
-                for index in unknown { known.note(members[index]) }
-                known.keep(only: members)
-            }
+            try Self.addTokens(to: &members, memory, connection)
+            memory.knownTokens.withLock { [members] in $0.keep(only: members) }
             return members
+        }
+    }
+
+    /// One statement, so that the rows and the rest are of the same moment.
+    public func changes(_ request: RingChanges.Request) async throws -> RingChanges {
+        let named = SQLStatement.list((request.instances + [""]).map { "\($0)" })
+        return try await read(.cluster) { [memory] connection in
+            let rows = try connection.query(
+                """
+                with limits as materialized (
+                    select \(.ago(milliseconds: request.heartbeatAge)) as beaten,
+                        \(.ago(milliseconds: request.registeredAge)) as registered
+                ), marked as materialized (
+                    select ring_members.*, state = 'ACTIVE' and heartbeat_at >= beaten and gap_start is null
+                        and stored_through is not null and registered_at <= registered
+                        and instance not in (\(named)) as is_steady
+                    from ring_members, limits
+                ), rest as (
+                    select count(*) as members, cast(coalesce(sum(epoch), 0) as bigint) as epochs,
+                        min(heartbeat_at) as oldest_heartbeat, min(stored_through) as oldest_stored
+                    from marked where is_steady
+                )
+                select \(RingMember.columns), members, epochs, coalesce(\(.age(of: "oldest_heartbeat")), 0),
+                    coalesce(\(.age(of: "oldest_stored")), 0)
+                from rest left join marked on not is_steady order by instance
+                """
+            ) { row -> (member: RingMember?, rest: RingChanges.Rest) in
+                var rest = RingChanges.Rest()
+                rest.count = try row.count(14)
+                rest.epochSum = try row.integer(15)
+                rest.heartbeatAge = try row.age(16)
+                rest.unstoredAge = try row.age(17)
+                return (try row.optionalInteger(5) == nil ? nil : try RingMember(row), rest)
+            }
+            var members = rows.compactMap(\.member)
+            try Self.addTokens(to: &members, memory, connection)
+            return RingChanges(members: members, rest: rows[0].rest)
+        }
+    }
+
+    private static func addTokens(
+        to members: inout [RingMember],
+        _ memory: StoreMemory,
+        _ connection: Connection
+    ) throws {
+        let known = memory.knownTokens.withLock { $0 }
+        var unknown: [Int] = []
+        for index in members.indices {
+            if let tokens = known.tokens(of: members[index]) {
+                members[index].tokens = tokens
+            } else {
+                unknown.append(index)
+            }
+        }
+        guard !unknown.isEmpty else { return }
+        try readTokens(of: unknown, in: &members, connection)
+        memory.knownTokens.withLock { [members] known in
+            for index in unknown { known.note(members[index]) }
         }
     }
 

@@ -55,6 +55,22 @@ import Testing
                 (try? SelectMessage(decoding: $0)).map { $0.request.matchers.count * 56 }
             }
         )
+        for message in RecordedMessage.all where message.name.hasPrefix("answer-") {
+            cases.append(
+                Case(testDescription: message.name, bytes: message.bytes) { bytes in
+                    guard let answer = try? ReplicaAnswerMessage(decoding: bytes) else {
+                        return nil
+                    }
+                    return if case .piece(let piece) = answer { piece.size } else { 0 }
+                }
+            )
+        }
+        let read = ReplicaRead(request, .samples(.only([Fingerprint(high: 1, low: 2)])))
+        cases.append(
+            Case(testDescription: "read", bytes: ReplicaReadMessage(read).encoded()) {
+                (try? ReplicaReadMessage(decoding: $0))?.encodedSize
+            }
+        )
         let series = [SelectedSeries.numbered(1), .numbered(2)]
         cases.append(
             Case(testDescription: "series", bytes: ListMessage(series).encoded()) {

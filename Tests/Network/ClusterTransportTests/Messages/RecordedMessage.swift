@@ -42,7 +42,7 @@ struct RecordedMessage: Sendable, CustomTestStringConvertible {
 
     /// One of every kind, and of every form that a kind has.
     static let all: [RecordedMessage] =
-        batches + replies + failures + requests + [
+        batches + replies + failures + requests + replicaReads + [
             RecordedMessage(
                 "list-series",
                 [
@@ -84,6 +84,38 @@ struct RecordedMessage: Sendable, CustomTestStringConvertible {
                 SeriesPieceMessage(PackedSeries(), isLast: true, total: 3)
             ),
         ]
+
+    private static var replicaReads: [RecordedMessage] {
+        var request = SelectRequest(
+            tenant: tenant,
+            matchers: [LabelMatcher(name: "job", equals: "größe")],
+            range: TimeRange(start: -1, end: 600_000)
+        )
+        request.shards = SeriesShards(4..<8)
+        let fingerprints = [Fingerprint(high: 1, low: 2), Fingerprint(high: 3, low: 0)]
+        let contents: [(String, ReplicaRead.Content)] = [
+            ("samples", .samples(.all)), ("digests", .labelSets(.digestsOnly)),
+            ("some", .samples(.only(fingerprints))),
+            ("newest", .newestSamples(by: ["job", "pod"])),
+            ("names", .labelNames), ("values", .labelValues("job")),
+        ]
+        var newest = NewestSamples()
+        (newest.labels, newest.fingerprints) = ([labels], fingerprints)
+        (newest.times, newest.groups) = ([-1, 15_000], [0, NewestSamples.stale])
+        let digests = SeriesDigests(fingerprints: fingerprints, checksums: [7, .max])
+        let answers: [(String, ReplicaAnswerMessage)] = [
+            ("series", .piece(.series(digests, piece.series))), ("newest", .piece(.newest(newest))),
+            ("texts", .piece(.texts(["job", "größe"]))),
+            ("end", .end(.complete(hasFlushedLately: true), pieceCount: 3)),
+            ("progress", .piece(.progress(2048, of: 70_000))),
+            ("unsupported", .end(.unsupported, pieceCount: 0)),
+        ]
+        return contents.map {
+            RecordedMessage("read-\($0)", ReplicaReadMessage(ReplicaRead(request, $1)))
+        }
+            + answers.map { RecordedMessage("answer-\($0)", $1) }
+            + [RecordedMessage("query-part", QueryPartMessage([1, 2, 250]))]
+    }
 
     private static var piece: SeriesPieceMessage {
         var series = PackedSeries()

@@ -27,8 +27,11 @@ import Testing
         #expect(notes.count == 1)
         #expect(notes[0].hasPrefix("the store does not answer: connection refused; the answer is "))
         // The ingester is asked after its answer, because samples may leave memory in the meantime.
+        // Its first answer is that it knows no digests.
         let calls = setup.calls.all.filter { $0.hasPrefix("i0") }
-        #expect(calls == Array(repeating: ["i0", "i0 whole"], count: 4).flatMap(\.self))
+        #expect(
+            calls == Array(repeating: ["i0 whole", "i0", "i0 whole"], count: 4).flatMap(\.self)
+        )
     }
 
     @Test(arguments: [

@@ -84,6 +84,25 @@ struct SampleModel {
         var lost: [Range<Int64>] = []
     }
 
+    /// How many samples of a series a right answer may have seen.
+    func sampleCounts(series number: Int, for question: Question) -> ClosedRange<Int> {
+        let possible = series[number].count { timestamp, sample in
+            question.times.contains(timestamp)
+                && sample.deletedAt ?? .max > question.deletionsKnownAt
+        }
+        return required(series: number, by: question).count...possible
+    }
+
+    /// The timestamps that an answer must have, in any order.
+    private func required(series number: Int, by question: Question) -> [Int64] {
+        guard !question.mayLack else { return [] }
+        return series[number].filter { timestamp, sample in
+            question.times.contains(timestamp) && sample.acknowledgedAt ?? .max <= question.start
+                && !question.lost.contains { $0.contains(timestamp) }
+                && sample.deletionAskedAt ?? .max > question.end
+        }.map(\.key)
+    }
+
     /// What is wrong with an answer; nil if nothing is.
     func fault(
         of answer: [(timestamp: Int64, value: Double)],
@@ -110,15 +129,7 @@ struct SampleModel {
             }
             found.insert(sample.timestamp)
         }
-        guard !question.mayLack else { return nil }
-        let lacking = sent.keys.filter { timestamp in
-            guard question.times.contains(timestamp), !found.contains(timestamp),
-                let sample = sent[timestamp], let acknowledgedAt = sample.acknowledgedAt,
-                acknowledgedAt <= question.start,
-                !question.lost.contains(where: { $0.contains(timestamp) })
-            else { return false }
-            return (sample.deletionAskedAt ?? .max) > question.end
-        }.sorted()
+        let lacking = required(series: number, by: question).filter { !found.contains($0) }.sorted()
         guard let first = lacking.first, let last = lacking.last else { return nil }
         return Fault(
             text: "\(lacking.count) acknowledged samples of series \(number) are missing, "

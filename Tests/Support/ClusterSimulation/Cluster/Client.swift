@@ -11,10 +11,12 @@ internal import TestSupport
 final class Client: @unchecked Sendable {
     let tenant: TenantID
     private(set) var model: SampleModel
-    private let process: SimulatedProcess
-    private let cluster: SimulatedCluster
-    private var simulator: Simulator { cluster.simulator }
+    let process: SimulatedProcess
+    let cluster: SimulatedCluster
+    var simulator: Simulator { cluster.simulator }
     private var nextValue: Double
+    /// When the database last went back.
+    private var doubtedAt = Int64.min
 
     static let seriesCount = 4
     /// The series that gets old samples.
@@ -52,7 +54,13 @@ final class Client: @unchecked Sendable {
             // Recent samples can be queried while the database is away.
             let isRecent = cluster.faults.contains(.outages) && simulator.chance.happens(500)
             let length = isRecent ? simulator.chance.number(in: 5...400) : Self.wholeRun
-            _ = await query(seconds: length)
+            let querier = cluster.anyQuerier()
+            _ = await query(to: querier, seconds: length)
+            // Soon enough to meet the catalog that the querier has kept.
+            guard (try? await process.sleep(simulator.chance.milliseconds(500...7000))) != nil,
+                cluster.isStorm
+            else { return }
+            await checkCounts(on: querier, seconds: length)
         }
     }
 
@@ -150,17 +158,42 @@ final class Client: @unchecked Sendable {
     func query(to querier: Endpoint<Querier>? = nil, seconds length: Int64 = wholeRun) async -> Bool
     {
         let target = querier ?? cluster.anyQuerier()
-        let start = simulator.now
-        let deletionsReadAt = cluster.deletionsReadAt[target.name] ?? 0
         let time = process.wallClock + (length == Self.wholeRun ? 60_000 : 0)
-        let request = QueryRequest(
+        let request = request("simulated[\(length)s]", from: time, to: time)
+        guard
+            let (result, question) = await ask(
+                request,
+                target,
+                about: time - length * 1000 + 1..<time + 1
+            )
+        else { return false }
+        await check(result, by: target.name, question)
+        return true
+    }
+
+    func request(_ text: String, from start: Int64, to end: Int64, step: Int64 = 0) -> QueryRequest
+    {
+        QueryRequest(
             tenants: TenantSet(tenant),
-            text: "simulated[\(length)s]",
-            start: time,
-            end: time,
-            step: 0,
+            text: text,
+            start: start,
+            end: end,
+            step: step,
             features: .standard
         )
+    }
+
+    /// The answer to a query, and what it must reflect; nil if the query fails.
+    ///
+    /// - Parameter times: Those of the samples that the query reads.
+    func ask(
+        _ request: QueryRequest,
+        _ target: Endpoint<Querier>,
+        about times: Range<Int64>
+    ) async -> (QueryResult, SampleModel.Question)? {
+        let start = simulator.now
+        // Any querier may compute a part.
+        let deletionsReadAt = cluster.queriers.map { cluster.deletionsReadAt[$0.name] ?? 0 }
         do {
             let result = try await cluster.network.call(
                 from: process,
@@ -172,22 +205,21 @@ final class Client: @unchecked Sendable {
             let isLossSaid = result.warnings.contains { $0.hasPrefix("data loss") }
             if isFromMemory { cluster.figures.answersWithoutDatabase += 1 }
             process.note(
-                "query through \(target.name) is answered\(isFromMemory ? " from memory" : "")"
+                "\(request.text) through \(target.name) is answered\(isFromMemory ? " from memory" : "")"
             )
             let question = SampleModel.Question(
-                times: time - length * 1000 + 1..<time + 1,
+                times: times,
                 start: start,
                 end: simulator.now,
-                deletionsKnownAt: isFromMemory ? deletionsReadAt : start,
+                deletionsKnownAt: isFromMemory ? deletionsReadAt.min() ?? 0 : start,
                 mayLack: cluster.hasUnseenDamage,
                 lost: isLossSaid ? lostTimes : []
             )
-            await check(result, by: target.name, question)
-            return true
+            return (result, question)
         } catch {
             cluster.figures.queriesFailed += 1
             process.note("query through \(target.name) failed: \(error)")
-            return false
+            return nil
         }
     }
 
@@ -234,7 +266,10 @@ final class Client: @unchecked Sendable {
     // MARK: Deletions
 
     /// Call it when the database has lost what came after a time: deletions count again only when an ingester has repeated them.
-    func doubtDeletions(since time: Int64) { model.doubtDeletions(since: time) }
+    func doubtDeletions(since time: Int64) {
+        doubtedAt = simulator.now
+        model.doubtDeletions(since: time)
+    }
 
     /// Deletes old samples of one series.
     ///
@@ -257,7 +292,10 @@ final class Client: @unchecked Sendable {
                 of: tenant,
                 in: TimeRange(start: start, end: end)
             )
-            model.noteDeleted(number, start..<end, at: simulator.now)
+            let committedAt = simulator.now
+            // As the API does before it answers.
+            try await process.sleep(SimulatedCluster.catalogCacheTime)
+            if doubtedAt < committedAt { model.noteDeleted(number, start..<end, at: simulator.now) }
             cluster.figures.deletions += 1
             process.note("deleted series \(number) from \(start) to \(end)")
         } catch {

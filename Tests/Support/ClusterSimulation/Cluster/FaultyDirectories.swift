@@ -39,3 +39,27 @@ struct PresentShardDirectory: IngesterDirectory {
 
     func refreshNow() async throws { try await ring.refreshNow() }
 }
+
+/// A planted bug: the changes of the ring lack some members; see ``PlantedBug/newcomersUnreported``.
+struct ClosedRing: RingStore {
+    let base: any RingStore
+    /// The members that changes may have.
+    let instances: [String]
+
+    func register(_ member: RingMember) async throws -> RingMember {
+        try await base.register(member)
+    }
+
+    func heartbeat(_ member: RingMember) async throws { try await base.heartbeat(member) }
+
+    func unregister(_ member: RingMember) async throws { try await base.unregister(member) }
+
+    func members() async throws -> [RingMember] { try await base.members() }
+
+    func changes(_ request: RingChanges.Request) async throws -> RingChanges {
+        RingChanges(
+            of: try await members().filter { instances.contains($0.instance) },
+            for: request
+        )
+    }
+}

@@ -66,8 +66,10 @@ final class IngesterMachine: @unchecked Sendable {
             answersEarly: settings.plantedBug == .acknowledgedBeforeSync
         )
         let name = name
+        var ingestion = settings.ingestion
+        ingestion.uptime = { process.uptime }
         let ingester = Ingester(
-            settings: settings.ingestion,
+            settings: ingestion,
             limits: limits.table,
             log: log,
             store: settings.plantedBug == .flushMarkedBeforeStored

@@ -28,6 +28,16 @@ public enum PlantedBug: String, Sendable, CaseIterable {
     case flushedBlocksNotKept
     /// Ingesters report only the newest change of a tenant's samples, so the results cache misses late samples.
     case lateSamplesUnreported
+    /// The digest of a series is the same whatever samples a replica has.
+    case digestsIgnoreSamples
+    /// Ingesters do not say that they have flushed, so queriers use an older catalog.
+    case flushUnreported
+    /// A series counts once for each of its replicas.
+    case seriesCountedByReplica
+    /// If another querier does not deliver a part of a query, an earlier result takes its place.
+    case lostPartReplaced
+    /// The changes of the ring that queriers read lack ingesters that have joined.
+    case newcomersUnreported
     /// Ingesters leave without waiting until the ring can spare them.
     case leavingWithoutWait
     /// All tenants have one queue for the Alertmanager.

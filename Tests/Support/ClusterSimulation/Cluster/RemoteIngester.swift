@@ -11,10 +11,7 @@ struct RemoteIngester: ForwardingIngesterClient {
     let resolve: @Sendable () -> Endpoint<ServedIngester>
     let network: SimulatedNetwork
 
-    /// See ``PlantedBug/flushedSamplesForgotten``.
-    var claimsEverything = false
-    /// See ``PlantedBug/lateSamplesUnreported``.
-    var hidesLateSamples = false
+    let plantedBug: PlantedBug?
 
     static let writeTimeout = Duration.seconds(5)
     private static let readTimeout = Duration.seconds(20)
@@ -52,20 +49,53 @@ struct RemoteIngester: ForwardingIngesterClient {
         nil
     }
 
-    /// Streams the answer.
-    ///
-    /// Every piece is a separate message. If one is lost, all later pieces are lost too.
     func streamSeries(
         _ request: SelectRequest,
         _ take: @escaping @Sendable (PackedSeries) async throws -> Void
     ) async throws {
-        let pieces = try await call(read: request) { [network] ingester in
-            let pieces = Mutex<[PackedSeries]>([])
-            try await ingester.streamSeries(request) { piece in
+        try await stream(request, take) { try await $0.streamSeries(request, $1) }
+    }
+
+    func read(
+        _ read: ReplicaRead,
+        _ take: @escaping @Sendable (ReplicaPiece) async throws -> Void
+    ) async throws -> ReplicaReadEnd {
+        let pass: (ReplicaPiece) async throws -> Void = { try await take(planted(in: $0)) }
+        let end = try await stream(read.request, pass) { try await $0.read(read, $1) }
+        let hidesFlush = plantedBug == .flushUnreported && end != .unsupported
+        return hidesFlush ? .complete(hasFlushedLately: false) : end
+    }
+
+    private func planted(in piece: ReplicaPiece) -> ReplicaPiece {
+        switch (piece, plantedBug) {
+        case (.series(var digests, let series), .digestsIgnoreSamples):
+            digests.checksums = digests.fingerprints.map(\.low)
+            return .series(digests, series)
+        case (.newest(var newest), .seriesCountedByReplica):
+            let salt = UInt64(identity.instance.utf8.last ?? 0)
+            for index in newest.fingerprints.indices { newest.fingerprints[index].low ^= salt }
+            return .newest(newest)
+        default: return piece
+        }
+    }
+
+    /// Streams an answer.
+    ///
+    /// Every piece is a separate message. If one is lost, all later pieces are lost too.
+    private func stream<Piece: Sendable, End: Sendable>(
+        _ request: SelectRequest,
+        _ take: (Piece) async throws -> Void,
+        _ body:
+            @escaping @Sendable (Ingester, @escaping @Sendable (Piece) async throws -> Void)
+            async throws -> End
+    ) async throws -> End {
+        let (pieces, end) = try await call(read: request) { [network] ingester in
+            let pieces = Mutex<[Piece]>([])
+            let end = try await body(ingester) { piece in
                 pieces.withLock { $0.append(piece) }
                 try await network.pause()
             }
-            return pieces.withLock { $0 }
+            return (pieces.withLock { $0 }, end)
         }
         for piece in pieces {
             try await network.pause()
@@ -75,17 +105,19 @@ struct RemoteIngester: ForwardingIngesterClient {
             }
             try await take(piece)
         }
+        return end
     }
 
     func wholeSince(_ tenant: TenantID, departure: Int64) async throws -> Int64 {
         let since = try await call { try await $0.wholeSince(tenant, departure: departure) }
-        return claimsEverything ? .min : since
+        return plantedBug == .flushedSamplesForgotten ? .min : since
     }
 
     func changes(of tenant: TenantID, in range: TimeRange) async throws -> [SampleChange] {
         let request = SelectRequest(tenant: tenant, matchers: [], range: range)
         let changes = try await call(read: request) { try await $0.changes(of: tenant, in: range) }
         // The first one is the start of the ingester.
-        return hidesLateSamples ? changes.prefix(1) + changes.dropFirst().suffix(1) : changes
+        return plantedBug == .lateSamplesUnreported
+            ? changes.prefix(1) + changes.dropFirst().suffix(1) : changes
     }
 }

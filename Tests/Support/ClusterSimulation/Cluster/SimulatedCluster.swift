@@ -26,7 +26,7 @@ public final class SimulatedCluster: @unchecked Sendable {
     let faults: FaultKinds
     let hasZones: Bool
     /// When each querier last read the deletions that it uses while the database is away.
-    private(set) var deletionsReadAt: [String: Int64] = [:]
+    var deletionsReadAt: [String: Int64] = [:]
     var figures = SimulationFigures()
     private(set) var failures: [String] = []
     /// Whether clients are active and faults occur.
@@ -219,8 +219,7 @@ public final class SimulatedCluster: @unchecked Sendable {
                         ?? Endpoint(member.address)
                 },
                 network: network,
-                claimsEverything: settings.plantedBug == .flushedSamplesForgotten,
-                hidesLateSamples: settings.plantedBug == .lateSamplesUnreported
+                plantedBug: settings.plantedBug
             )
         }
     }
@@ -239,8 +238,10 @@ public final class SimulatedCluster: @unchecked Sendable {
             defaults: settings.hasRules ? RuleWorkload.limits : TenantLimits(),
             areFixed: !faults.contains(.shards)
         )
+        let isClosed =
+            settings.plantedBug == .newcomersUnreported && process.name.hasPrefix("querier")
         let ring = RingWatch(
-            store: store,
+            store: isClosed ? ClosedRing(base: store, instances: machines.map(\.name)) : store,
             settings: settings.membership,
             shards: limits.shards,
             clock: process,
@@ -258,7 +259,7 @@ public final class SimulatedCluster: @unchecked Sendable {
         return (ring, limits)
     }
 
-    private func newProcess(_ name: String) -> (SimulatedProcess, DatabaseClient) {
+    func newProcess(_ name: String) -> (SimulatedProcess, DatabaseClient) {
         let process = SimulatedProcess(name, clockError: clockError(), in: simulator)
         return (process, DatabaseClient(process: process, database: database, network: network))
     }
@@ -269,7 +270,7 @@ public final class SimulatedCluster: @unchecked Sendable {
         distributors[number].serve(distributor(of: process, ring, limits), in: process)
     }
 
-    private func distributor(
+    func distributor(
         of process: SimulatedProcess,
         _ ring: RingWatch,
         _ limits: SimulatedLimits
@@ -288,62 +289,6 @@ public final class SimulatedCluster: @unchecked Sendable {
             targets.replace(WriteTargets(ring: observed.ring, client: client))
         }
         return Distributor(settings: settings, ring: targets, executor: simulator)
-    }
-
-    func startQuerier(_ number: Int) {
-        let (process, store) = newProcess(queriers[number].name)
-        let (ring, limits) = ring(of: process, store)
-        let directory: any IngesterDirectory =
-            switch self.settings.plantedBug {
-            case .tooManyMissingTolerated: TolerantDirectory(base: ring)
-            case .formerShardsForgotten: PresentShardDirectory(ring: ring, limits: limits)
-            default: ring
-            }
-        var settings = QueryingSettings()
-        // The querier measures its time limit in real time, so it must never be reached.
-        settings.timeout = 3_600_000
-        if self.settings.hasRules { settings.lookbackDelta = RuleWorkload.lookback }
-        let follower = follower(of: store)
-        if self.settings.plantedBug != .lossNotSaid {
-            let age = self.settings.membership.pollInterval.microseconds * 3 / 2000
-            settings.losses = LossCopy(
-                store: store,
-                maximumAge: age,
-                revision: { follower?.revision ?? 0 },
-                uptime: { process.uptime }
-            )
-        }
-        let querier = Querier(
-            settings: settings,
-            directory: directory,
-            store: follower?.guarding(store) { try await process.sleep($0) } ?? store,
-            deletions: self.settings.plantedBug == .tombstoneIgnored ? nil : store,
-            deletionCopy: deletionCopy(of: process, store),
-            workers: InlineWorkers(),
-            executor: simulator,
-            clock: VirtualClock(simulator: simulator)
-        )
-        queriers[number].serve(querier, in: process)
-        if let startRuler {
-            startRuler(process, store, querier, distributor(of: process, ring, limits))
-        }
-    }
-
-    /// The deletions that queries use while the database is away; nil in runs without outages.
-    private func deletionCopy(
-        of process: SimulatedProcess,
-        _ store: DatabaseClient
-    ) -> DeletionCopy? {
-        guard faults.contains(.outages) || settings.hasRules else { return nil }
-        let copy = DeletionCopy()
-        process.spawn { [self] in
-            repeat {
-                let begin = simulator.now
-                guard (try? await copy.refresh(from: store)) != nil else { continue }
-                deletionsReadAt[process.name] = begin
-            } while (try? await process.sleep(simulator.chance.milliseconds(8000...10_000))) != nil
-        }
-        return copy
     }
 
     func startCompactor(_ number: Int) {

@@ -129,7 +129,7 @@ extension IntegrationTests.TracingTests {
         }
         try cluster.flush()
         #expect(try cluster.queriers[0].send(Self.query("up").tenant("team-a")).status == 200)
-        let read = "engram.Ingester/StreamSeries"
+        let read = "engram.Ingester/Read"
         let call = try receiver.awaitSpan(Self.get, "query", "fetch", "read ingesters", read, read)
         #expect(call.localEndpoint["serviceName"] == "engram-ingester")
         #expect(call.tags["engram.tenant"] == "team-a")

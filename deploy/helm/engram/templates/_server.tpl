@@ -65,6 +65,9 @@ spec:
         {{- else if not $isSingle }}
         - --rpc-tls-server-name={{ include "engram.tlsName" . }}
         {{- end }}
+        {{- if and (eq .role "querier") (eq .root.Values.istio.mode "sidecar") }}
+        - --querier-rpc-listen=:9021
+        {{- end }}
       env:
         {{- if $isIngester }}
         - name: POD_IP

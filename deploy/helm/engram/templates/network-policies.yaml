@@ -44,6 +44,12 @@ spec:
             matchExpressions: [{key: app.kubernetes.io/component, operator: In, values: [distributor, querier]}]
       ports:
         - port: 9021
+    {{- else if eq . "querier" }}
+    {{- /* Queriers share large queries, on a port that each chooses. */}}
+    - from:
+        - podSelector:
+            matchLabels:
+              {{- include "engram.selector" $role | nindent 14 }}
     {{- end }}
     {{- if eq $istio "ambient" }}
     {{- /* Istio gives the probes of the kubelet these addresses. */}}

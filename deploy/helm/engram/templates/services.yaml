@@ -33,4 +33,19 @@ spec:
     - {name: http, port: {{ include "engram.port" "ingester" }}, targetPort: http, appProtocol: http}
     {{- /* Each call is for one chosen pod, and has its own TLS: no proxy may balance or read it. */}}
     - {name: tcp-rpc, port: 9021, targetPort: tcp-rpc, appProtocol: tcp}
+{{- if eq .Values.istio.mode "sidecar" }}
+{{- $role := dict "root" . "role" "querier" "suffix" "querier-rpc" }}
+---
+{{- /* A sidecar passes calls between queriers only to a port that a service has. */}}
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "engram.metadata" $role | nindent 2 }}
+spec:
+  clusterIP: None
+  selector:
+    {{- include "engram.selector" $role | nindent 4 }}
+  ports:
+    - {name: tcp-rpc, port: 9021, appProtocol: tcp}
+{{- end }}
 {{- end }}

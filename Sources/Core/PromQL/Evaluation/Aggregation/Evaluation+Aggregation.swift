@@ -74,47 +74,29 @@ extension Evaluation {
         let keys = stream.keys(
             LabelProjection(grouping: node.grouping, isWithout: node.isWithout)
         )
-        let stepCount = grid.count
-        let budget = budget
-        let empty = GroupedFold<Fold>(stepCount: stepCount, histogramUse)
         let place = node.sourceRange.pointing(to: node.expression)
-        let ignored = Annotation(
-            .ignoredHistograms(aggregation: ByteString(node.operation.rawValue))
-        )
+        let fold = SpanFold<Fold>(node, grid, histogramUse, budget)
         let mark = budget.current
-        // The next spans use the memory of merged ones.
-        let merged = FoldPool<Fold>()
-        let groups = try ParallelSpans(stream).run(self, grid, into: empty) {
-            span,
-            memory throws(EvaluationError) in
-            var part = merged.take() ?? empty
-            var key: [UInt8] = []
-            for index in span {
-                try memory.stopCheck.count(StopCheck.seriesWeight)
-                try stream.compute(index, memory)
-                guard !memory.column.span.isEmpty else { continue }
-                key.removeAll(keepingCapacity: true)
-                keys.append(index, to: &key)
-                let groupCount = part.groupCount
-                part.add(memory.column, key: key, dropsName: stream.dropsName(at: index))
-                if histogramUse == .ignore, !memory.column.histograms.isEmpty {
-                    memory.annotations.add(ignored, at: place)
-                }
-                if part.groupCount > groupCount { try budget.charge(stepCount) }
-            }
-            return part
-        } merge: { groups, part throws(EvaluationError) in
-            guard groups.groupCount > 0 else { return swap(&groups, &part) }
-            let groupCount = groups.groupCount
-            groups.merge(part)
-            let shared = part.groupCount - (groups.groupCount - groupCount)
-            budget.release(shared * stepCount)
-            merged.give(&part)
+        defer { budget.release(to: mark) }
+        let compute: SpanFold<Fold>.Compute = { span, memory throws(EvaluationError) in
+            try fold.add(span, of: stream, keys, memory)
+        }
+        let groups: GroupedFold<Fold>
+        let role = try role(of: node)
+        switch role {
+        case .whole:
+            groups = try ParallelSpans(stream)
+                .run(self, grid, into: fold.empty, compute: compute, merge: fold.merge)
+        case .part:
+            try writeSpans(of: node, stream, grid, compute, fold)
+            return []
+        case .joined(let spans): groups = try join(spans, grid, fold)
         }
         var disputes: [Int: GroupDispute] = [:]
         let columns = groups.columns(&annotations, &disputes, at: place, finish)
-        if !disputes.isEmpty { try settle(disputes, of: groups, stream, keys, grid, at: place) }
-        budget.release(to: mark)
+        guard !disputes.isEmpty else { return columns }
+        guard case .whole = role else { throw .notShardable("histograms do not fit together") }
+        try settle(disputes, of: groups, stream, keys, grid, at: place)
         return columns
     }
 }

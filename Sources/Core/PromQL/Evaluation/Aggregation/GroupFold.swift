@@ -23,6 +23,11 @@ protocol GroupFold: Sendable {
 
     /// The result of a slot; absent if it has no float.
     func result(_ slot: Int) -> Double
+
+    func write(to writer: inout PartWriter)
+
+    /// Replaces all slots by those that another querier has written.
+    mutating func read(slots count: Int, from reader: inout PartReader) throws(PartError)
 }
 
 extension GroupFold {
@@ -131,6 +136,18 @@ struct SumFold: GroupFold {
     }
 
     func result(_ slot: Int) -> Double { counts[slot] > 0 ? state(slot).total : .absent }
+
+    func write(to writer: inout PartWriter) {
+        writer.numbers(sums)
+        writer.numbers(compensations)
+        writer.numbers(counts)
+    }
+
+    mutating func read(slots count: Int, from reader: inout PartReader) throws(PartError) {
+        sums = try reader.numbers(count: count)
+        compensations = try reader.numbers(count: count)
+        counts = try reader.numbers(count: count)
+    }
 }
 
 /// `min` and `max`.
@@ -162,6 +179,14 @@ struct ExtremeFold<Order: ExtremeOrder>: GroupFold {
     }
 
     func result(_ slot: Int) -> Double { best[slot] }
+
+    func write(to writer: inout PartWriter) {
+        writer.numbers(best)
+    }
+
+    mutating func read(slots count: Int, from reader: inout PartReader) throws(PartError) {
+        best = try reader.numbers(count: count)
+    }
 }
 
 /// Decides which of two floats is the minimum or maximum.
@@ -196,6 +221,14 @@ struct CountFold: GroupFold {
     }
 
     func result(_ slot: Int) -> Double { counts[slot] > 0 ? Double(counts[slot]) : .absent }
+
+    func write(to writer: inout PartWriter) {
+        writer.numbers(counts)
+    }
+
+    mutating func read(slots count: Int, from reader: inout PartReader) throws(PartError) {
+        counts = try reader.numbers(count: count)
+    }
 }
 
 /// `avg`.
@@ -221,6 +254,13 @@ struct AverageFold: GroupFold {
     }
 
     func result(_ slot: Int) -> Double { means[slot].isEmpty ? .absent : means[slot].mean }
+
+    func write(to writer: inout PartWriter) { writer.value(means) }
+
+    mutating func read(slots count: Int, from reader: inout PartReader) throws(PartError) {
+        means = try reader.value()
+        guard means.count == count else { throw .invalid("count") }
+    }
 }
 
 /// `stdvar` and, with a square root, `stddev`: Welford's method.
@@ -273,5 +313,17 @@ struct VarianceFold: GroupFold {
 
     func result(_ slot: Int) -> Double {
         counts[slot] > 0 ? squares[slot] / counts[slot] : .absent
+    }
+
+    func write(to writer: inout PartWriter) {
+        writer.numbers(counts)
+        writer.numbers(means)
+        writer.numbers(squares)
+    }
+
+    mutating func read(slots count: Int, from reader: inout PartReader) throws(PartError) {
+        counts = try reader.numbers(count: count)
+        means = try reader.numbers(count: count)
+        squares = try reader.numbers(count: count)
     }
 }

@@ -59,6 +59,24 @@ struct GroupedFold<Fold: GroupFold>: Sendable {
         }
     }
 
+    func write(to writer: inout PartWriter) {
+        writer.value((0..<groupCount).map(index.labels))
+        writer.value(dropsName)
+        fold.write(to: &writer)
+        writer.value(histograms)
+    }
+
+    /// Takes the groups that another querier has written.
+    ///
+    /// - Precondition: There are no groups.
+    mutating func read(from reader: inout PartReader) throws(PartError) {
+        for labels in try reader.value() as [Labels] { _ = index.group(labels.key) }
+        dropsName = try reader.value()
+        guard dropsName.count == groupCount else { throw .invalid("count") }
+        try fold.read(slots: groupCount * stepCount, from: &reader)
+        histograms = try reader.value()
+    }
+
     /// The number of the group with a key; its slots begin at this number times the number of steps.
     mutating func number(of key: [UInt8]) -> Int { index.group(key) }
 

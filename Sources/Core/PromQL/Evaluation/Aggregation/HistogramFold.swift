@@ -95,3 +95,27 @@ struct HistogramFold: Sendable {
         return (state.sum?.total ?? state.mean?.mean).map { .histogram($0) }
     }
 }
+
+extension HistogramFold: PartCodable {
+    func write(to writer: inout PartWriter) {
+        let slots = slots.sorted { $0.key < $1.key }
+        writer.numbers(slots.map(\.key))
+        for (_, slot) in slots {
+            writer.number(slot.count)
+            writer.value(slot.sum)
+            writer.value(slot.mean)
+            writer.value(slot.isMixed)
+        }
+    }
+
+    init(from reader: inout PartReader) throws(PartError) {
+        for number in try reader.numbers() as [Int] {
+            slots[number] = Slot(
+                count: try reader.number(),
+                sum: try reader.value(),
+                mean: try reader.value(),
+                isMixed: try reader.value()
+            )
+        }
+    }
+}

@@ -110,3 +110,17 @@ struct MeanAccumulator: Sendable {
         isIncremental ? state.total : state.sum / count + state.compensation / count
     }
 }
+
+extension MeanAccumulator: PartCodable {
+    func write(to writer: inout PartWriter) {
+        writer.number(state)
+        writer.number(count)
+        writer.value(isIncremental)
+    }
+
+    init(from reader: inout PartReader) throws(PartError) {
+        state = try reader.number()
+        count = try reader.number()
+        isIncremental = try reader.value()
+    }
+}

@@ -1,3 +1,4 @@
+internal import MetricsModel
 internal import Synchronization
 
 /// Divides the elements of a vector into spans, computes them on several threads, and merges the results in
@@ -10,7 +11,10 @@ struct ParallelSpans {
 
     /// The first bits of a place are the number of the span: 16 are enough for all threads to finish at about the same
     /// time.
-    private static let bitCount = 4
+    private static let bitCount = SeriesShards.bitCount
+
+    /// Spans of one element each.
+    init(count: Int) { spans = (0..<count).map { $0..<$0 + 1 } }
 
     init(_ stream: any ElementStream) {
         var spans: [Range<Int>] = []
@@ -182,13 +186,13 @@ private final class SpanRun<Part: Sendable, Result: Sendable>: Sendable {
 }
 
 extension EvaluationMemory {
-    fileprivate func takeAnnotations() -> Annotations {
+    func takeAnnotations() -> Annotations {
         guard !annotations.isEmpty else { return Annotations() }
         defer { annotations = Annotations() }
         return annotations
     }
 
-    fileprivate func takeCounts() -> (processed: Int, read: Int) {
+    func takeCounts() -> (processed: Int, read: Int) {
         defer {
             samplesProcessed = 0
             samplesRead = 0

@@ -64,7 +64,7 @@ final class SeriesStreams: Sendable {
     func read(_ number: Int, _ client: any IngesterClient, _ request: SelectRequest) async throws {
         defer { change { $0.end(number) } }
         try await client.streamSeries(request) { piece in
-            try self.add(piece, from: number)
+            try self.add(piece.keeping(request.shards), from: number)
             try self.passOn(all: false)
             guard self.mustWait(number) else { return }
             await withTaskGroup(of: Void.self) { group in

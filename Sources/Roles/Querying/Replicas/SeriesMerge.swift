@@ -152,7 +152,7 @@ struct SeriesMerge {
             count(page.count - 1, of: page)
             return
         }
-        page.append(labels: (piece, index), chunks: distinctChunks([leader] + differing))
+        page.append(merging: ([leader] + differing).map(item))
         count(page.count - 1, of: page)
     }
 
@@ -175,35 +175,6 @@ struct SeriesMerge {
             damage[stream] = damage[stream] ?? error
             return false
         }
-    }
-
-    /// The chunks of several items of one series, without duplicates.
-    private func distinctChunks(
-        _ holders: [Int]
-    ) -> [(series: PackedSeries, chunk: PackedSeries.Chunk)] {
-        var kept: [(series: PackedSeries, chunk: PackedSeries.Chunk)] = []
-        for holder in holders {
-            let (piece, index) = item(of: holder)
-            let before = kept.count
-            // The piece was checked, so this does not throw.
-            guard var cursor = try? piece.chunks(at: index) else { continue }
-            while let chunk = (try? piece.next(&cursor)) ?? nil {
-                let bytes = piece.bytes[chunk.range]
-                var isNew = true
-                for number in 0..<before where isNew && kept[number].chunk.minTime == chunk.minTime
-                {
-                    let known = kept[number].series.bytes[kept[number].chunk.range]
-                    if known == bytes || SampleStream.isPrefix(bytes, of: known) {
-                        isNew = false
-                    } else if SampleStream.isPrefix(known, of: bytes) {
-                        kept[number] = (piece, chunk)
-                        isNew = false
-                    }
-                }
-                if isNew { kept.append((piece, chunk)) }
-            }
-        }
-        return kept
     }
 
     /// Starts a new page if the current one is full, or if a slow ingester sends a series that the others sent

@@ -5,9 +5,12 @@ internal import PromQL
 /// The samples that ingesters have.
 extension Fetcher {
     /// The series of an ingester in this process, or the merged series of others.
-    func recent(_ request: SelectRequest, _ memory: MemoryAccount) async throws -> SeriesPages {
+    func recent(
+        _ request: SelectRequest,
+        _ memory: MemoryAccount
+    ) async throws -> Asked<SeriesPages> {
         try await withReaders(of: request.tenant) { readers -> Asked<SeriesPages> in
-            if readers.members.count == 1 {
+            if readers.members.count == 1, request.shards == .all {
                 let asked = try await ask(readers, within: request.range) {
                     try await $1.pages(request)
                 }
@@ -16,7 +19,47 @@ extension Fetcher {
                     return Asked(answer: pages, isWhole: asked.isWhole)
                 }
             }
+            if let asked = try await compare(ReplicaRead.Content.samples, request, readers, memory)
+            {
+                return asked
+            }
             return try await merge(request, memory, readers, into: nil)
+        }
+    }
+
+    /// Lists of label sets, which may have some in common.
+    func recentSeries(_ request: SelectRequest) async throws -> Asked<[[Labels]]> {
+        try await withReaders(of: request.tenant) { readers in
+            if readers.members.count > 1,
+                let asked = try await compare(
+                    ReplicaRead.Content.labelSets,
+                    request,
+                    readers,
+                    lists
+                )
+            {
+                defer { lists.release(asked.answer.size) }
+                return asked.map {
+                    [$0.pages.flatMap { page in (0..<page.count).map(page.labels) }]
+                }
+            }
+            return try await ask(readers, within: request.range) { try await $1.series(request) }
+        }
+    }
+
+    /// The values of a label in each ingester.
+    ///
+    /// - Parameter name: nil for the names of all labels.
+    func recentLabels(_ name: String?, _ request: SelectRequest) async throws -> Asked<[[String]]> {
+        try await withReaders(of: request.tenant) { readers in
+            let read = ReplicaRead(request, name.map { .labelValues($0) } ?? .labelNames)
+            if readers.members.count > 1, let asked = try await readAll(read, readers, lists) {
+                return asked.map { $0.map { $0.flatMap(\.texts) } }
+            }
+            return try await ask(readers, within: request.range) { _, client in
+                guard let name else { return try await client.labelNames(request) }
+                return try await client.labelValues(name, request)
+            }
         }
     }
 
@@ -32,10 +75,10 @@ extension Fetcher {
             let sorter = newSorter()
             let asked = try await merge(request, memory, readers, into: sorter)
             return Asked(answer: try sorter.finish(), isWhole: asked.isWhole)
-        }
+        }.answer
     }
 
-    /// Merges the series of ingesters while they arrive.
+    /// Merges the series of all ingesters while they arrive.
     ///
     /// - Parameter sorter: Takes the series; the answer then has none.
     private func merge(

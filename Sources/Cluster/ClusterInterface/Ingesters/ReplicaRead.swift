@@ -1,0 +1,93 @@
+public import MetricsModel
+
+/// What a querier asks of one of several replicas; see `docs/decisions/merging.md`.
+public struct ReplicaRead: Sendable, Equatable {
+    public enum Content: Sendable, Equatable {
+        /// Series with their chunks, as ``ReplicaPiece/series(_:_:)``.
+        case samples(Detail)
+        /// The same without chunks.
+        case labelSets(Detail)
+        /// As ``ReplicaPiece/newest(_:)``, with the names of the labels that series are grouped by.
+        case newestSamples(by: [String])
+        /// Sorted, as ``ReplicaPiece/texts(_:)``.
+        case labelNames
+        case labelValues(String)
+    }
+
+    /// Which series are sent, beside their digests.
+    public enum Detail: Sendable, Equatable {
+        case all
+        case digestsOnly
+        /// These, whatever the matchers say; there are no digests of others.
+        case only([Fingerprint])
+    }
+
+    /// An answer says whether samples have left memory within this time, in milliseconds.
+    public static let flushNoticeTime: Int64 = 10_000
+
+    public var request: SelectRequest
+    public var content: Content
+
+    public init(_ request: SelectRequest, _ content: Content) {
+        self.request = request
+        self.content = content
+    }
+}
+
+/// How a ``ReplicaRead`` has ended.
+public enum ReplicaReadEnd: Sendable, Equatable {
+    /// The ingester does not know the call, or cannot answer it for these series; other calls can.
+    case unsupported
+    /// - Parameter hasFlushedLately: Whether samples of the tenant may have left memory within
+    ///   ``ReplicaRead/flushNoticeTime`` before the last piece was made.
+    case complete(hasFlushedLately: Bool)
+}
+
+/// A part of the answer to a ``ReplicaRead``.
+public enum ReplicaPiece: Sendable, Equatable {
+    /// The series of a digest may be in this piece or in later ones. A series may come more than once.
+    case series(SeriesDigests, PackedSeries)
+    case newest(NewestSamples)
+    case texts([String])
+    /// So many of the series that may match have been looked at, of how many.
+    case progress(Int, of: Int)
+
+    /// Approximate size in memory, bytes.
+    public var size: Int {
+        switch self {
+        case .series(let digests, let series): 24 * digests.checksums.count + series.size
+        case .newest(let newest):
+            newest.labels.reduce(28 * newest.groups.count) { $0 + $1.key.count + 40 }
+        case .texts(let texts): texts.reduce(0) { $0 + $1.utf8.count + 16 }
+        case .progress: 0
+        }
+    }
+}
+
+/// What a replica has of some series, in 24 bytes for each.
+public struct SeriesDigests: Sendable, Equatable {
+    public var fingerprints: [Fingerprint]
+    /// For each series, a hash of its fingerprint and of the bytes of its chunks.
+    public var checksums: [UInt64]
+
+    public init(fingerprints: [Fingerprint] = [], checksums: [UInt64] = []) {
+        self.fingerprints = fingerprints
+        self.checksums = checksums
+    }
+}
+
+/// The newest float of some series in a time range, for counting.
+public struct NewestSamples: Sendable, Equatable {
+    /// The group of a series whose newest float is a staleness marker.
+    public static let stale = UInt32.max
+
+    /// Of each group.
+    public var labels: [Labels] = []
+    public var fingerprints: [Fingerprint] = []
+    /// For each series, in milliseconds.
+    public var times: [Int64] = []
+    /// For each series, its index in ``labels``, or ``stale``.
+    public var groups: [UInt32] = []
+
+    public init() {}
+}

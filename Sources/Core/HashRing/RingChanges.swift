@@ -1,0 +1,89 @@
+/// What a process that has read the ring before needs to know it again, in a size that does not grow with the ring.
+///
+/// Heartbeats change every row all the time, so rows are told apart by what they say. A member is *steady* if it is
+/// active, has a recent heartbeat and no gap, has told what it has stored, and is not new. Only the others are read.
+public struct RingChanges: Sendable, Equatable {
+    /// Which members are read; times are milliseconds.
+    public struct Request: Sendable, Equatable {
+        /// A member whose heartbeat is older is not steady.
+        public var heartbeatAge: Int64
+        /// A member whose row is younger is not steady; longer than the time since the last read.
+        public var registeredAge: Int64
+        /// The members that were not steady at the last read; they are read in any case.
+        public var instances: [String] = []
+
+        public init(heartbeatAge: Int64, registeredAge: Int64) {
+            self.heartbeatAge = heartbeatAge
+            self.registeredAge = registeredAge
+        }
+
+        public func isSteady(_ member: RingMember) -> Bool {
+            member.state == .active && member.heartbeatAge <= heartbeatAge && member.gap == nil
+                && member.unstoredAge != nil && member.registeredAge ?? 0 >= registeredAge
+        }
+    }
+
+    /// All members that are not read, together.
+    public struct Rest: Sendable, Equatable {
+        public var count = 0
+        /// Changes if one of them starts again.
+        public var epochSum: Int64 = 0
+        /// The greatest ages among them, in milliseconds.
+        public var heartbeatAge: Int64 = 0
+        public var unstoredAge: Int64 = 0
+
+        public init() {}
+    }
+
+    public var members: [RingMember]
+    public var rest: Rest
+
+    public init(members: [RingMember], rest: Rest) {
+        self.members = members
+        self.rest = rest
+    }
+
+    /// What a store with these members answers.
+    public init(of all: [RingMember], for request: Request) {
+        let named = Set(request.instances)
+        self.init(members: [], rest: Rest())
+        for member in all {
+            guard request.isSteady(member), !named.contains(member.instance) else {
+                members.append(member)
+                continue
+            }
+            rest.count += 1
+            rest.epochSum += member.epoch
+            rest.heartbeatAge = max(rest.heartbeatAge, member.heartbeatAge)
+            rest.unstoredAge = max(rest.unstoredAge, member.unstoredAge ?? 0)
+        }
+    }
+
+    /// All members by instance; nil if the ring has to be read as a whole.
+    ///
+    /// The ages of members that were not read are upper bounds. The greatest ones are exact, and these decide when a
+    /// dead member is removed or a gap is closed.
+    ///
+    /// - Parameter elapsed: At least the time since `known` was read, in milliseconds.
+    public func apply(to known: [RingMember], _ request: Request, elapsed: Int64) -> [RingMember]? {
+        let replaced = Set(members.map(\.instance) + request.instances)
+        var steady = known.filter { !replaced.contains($0.instance) }
+        guard elapsed < request.registeredAge, steady.count == rest.count,
+            steady.reduce(0, { $0 + $1.epoch }) == rest.epochSum
+        else { return nil }
+        for index in steady.indices {
+            steady[index].heartbeatAge = min(
+                steady[index].heartbeatAge + elapsed,
+                rest.heartbeatAge
+            )
+            steady[index].unstoredAge = steady[index].unstoredAge.map {
+                min($0 + elapsed, rest.unstoredAge)
+            }
+            steady[index].registeredAge = steady[index].registeredAge.map { $0 + elapsed }
+        }
+        guard !members.isEmpty else { return steady }
+        return (steady + members).sorted {
+            $0.instance.utf8.lexicographicallyPrecedes($1.instance.utf8)
+        }
+    }
+}

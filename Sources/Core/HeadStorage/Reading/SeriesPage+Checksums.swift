@@ -1,0 +1,22 @@
+internal import CHashing
+public import ChunkCoding
+internal import MetricsModel
+
+extension SeriesPage {
+    /// For each item, a hash of its fingerprint and its chunks; the same with and without labels.
+    public var checksums: [UInt64] {
+        bytes.withUnsafeBytes { bytes in
+            var start = 0
+            return zip(fingerprints, ends).map { fingerprint, end in
+                let keySize = bytes.loadUnaligned(fromByteOffset: start, as: UInt32.self)
+                let chunks = UnsafeRawBufferPointer(
+                    rebasing: bytes[(start + 4 + Int(keySize.littleEndian))..<Int(end)]
+                )
+                start = Int(end)
+                // The fingerprint is no seed of the long hash, which would derive a secret from each.
+                let pair = SIMD2(engram_xxh3_64(chunks.baseAddress, chunks.count), fingerprint.low)
+                return withUnsafeBytes(of: pair) { engram_xxh3_64($0.baseAddress, $0.count) }
+            }
+        }
+    }
+}

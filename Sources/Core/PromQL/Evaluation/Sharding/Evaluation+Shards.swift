@@ -1,0 +1,100 @@
+/// How an evaluation takes part in a query that is divided by series.
+enum Sharding {
+    case none
+    /// Its sources have some shards, for which it writes the groups.
+    case part(ShardedAggregations, PartialAggregates)
+    /// It has the groups of all shards, and no series of them.
+    case joined(ShardedAggregations, PartialAggregates)
+}
+
+extension Evaluation {
+    /// What an evaluation does with one aggregation.
+    enum AggregationRole {
+        case whole
+        case part
+        case joined([PartialAggregates.Span])
+    }
+
+    func role(of node: Aggregation) throws(EvaluationError) -> AggregationRole {
+        switch sharding {
+        case .none: return .whole
+        case .part(let sharded, _):
+            guard let operand = sharded.operands[node.sourceRange] else { return .whole }
+            guard !operand.isRenamed || !sources[operand.index].hasLabels(in: .metadata) else {
+                throw .notShardable("series have labels for their type or unit")
+            }
+            return .part
+        case .joined(let sharded, let partial):
+            guard sharded.operands[node.sourceRange] != nil else { return .whole }
+            guard let spans = partial.spans[node.sourceRange] else {
+                throw .notShardable("an aggregation was not computed")
+            }
+            return .joined(spans)
+        }
+    }
+
+    /// Computes the spans of an aggregation, and keeps them for the querier that joins them.
+    func writeSpans<Fold>(
+        of node: Aggregation,
+        _ stream: any ElementStream,
+        _ grid: StepGrid,
+        _ compute: @escaping SpanFold<Fold>.Compute,
+        _ fold: SpanFold<Fold>
+    ) throws(EvaluationError) {
+        let account = control.memory
+        let spans = try ParallelSpans(stream).run(self, grid, into: [PartialAggregates.Span]()) {
+            span,
+            memory throws(EvaluationError) in
+            var part = try compute(span, memory)
+            let (annotations, counts) = (memory.takeAnnotations(), memory.takeCounts())
+            let bytes = PartWriter.bytes { writer in
+                writer.value(annotations)
+                writer.number(counts.processed)
+                writer.number(counts.read)
+                part.write(to: &writer)
+            }
+            fold.drop(&part)
+            do throws(MemoryLimitExceeded) { try account.charge(bytes.count) } catch {
+                throw .outOfMemory(error)
+            }
+            return PartialAggregates.Span(bytes: bytes)
+        } merge: { spans, span in
+            spans.append(span)
+        }
+        guard case .part(let sharded, var partial) = sharding else { return }
+        partial.spans[node.sourceRange] = spans
+        sharding = .part(sharded, partial)
+    }
+
+    /// Merges the spans of all shards.
+    func join<Fold>(
+        _ spans: [PartialAggregates.Span],
+        _ grid: StepGrid,
+        _ fold: SpanFold<Fold>
+    ) throws(EvaluationError) -> GroupedFold<Fold> {
+        let read: SpanFold<Fold>.Compute = { span, memory throws(EvaluationError) in
+            var part = fold.empty
+            do throws(PartError) {
+                try PartReader.read(spans[span.lowerBound].bytes) { reader throws(PartError) in
+                    memory.annotations = try reader.value()
+                    memory.samplesProcessed = try reader.number()
+                    memory.samplesRead = try reader.number()
+                    try part.read(from: &reader)
+                }
+            } catch {
+                throw .notShardable("the groups of a shard cannot be read: \(error)")
+            }
+            try fold.charge(part)
+            return part
+        }
+        return try ParallelSpans(count: spans.count)
+            .run(self, grid, into: fold.empty, compute: read, merge: fold.merge)
+    }
+}
+
+extension EvaluationError {
+    /// The query has to be evaluated as a whole.
+    static func notShardable(_ reason: String) -> EvaluationError {
+        .execution(message: "the query cannot be divided by series: \(reason)")
+    }
+}

@@ -1,0 +1,42 @@
+/// The groups that ``ShardedAggregations`` have in some shards of series, each shard on its own.
+///
+/// They are merged in the order of the shards, as the spans of one evaluation are; so the result has the same bits.
+package struct PartialAggregates: Sendable {
+    /// The groups of one aggregation in one shard.
+    struct Span: Sendable {
+        let bytes: [UInt8]
+    }
+
+    /// By the position of the aggregation; shards without series are left out.
+    var spans: [SourceRange: [Span]] = [:]
+
+    package init() {}
+
+    /// Bytes in memory.
+    package var size: Int { spans.values.joined().reduce(0) { $0 + $1.bytes.count } }
+
+    /// Adds those of the next shards.
+    package mutating func append(_ other: PartialAggregates) {
+        spans.merge(other.spans, uniquingKeysWith: +)
+    }
+}
+
+extension PartialAggregates: PartCodable {
+    package func write(to writer: inout PartWriter) {
+        let spans = spans.sorted { ($0.key.start, $0.key.end) < ($1.key.start, $1.key.end) }
+        writer.value(spans.map(\.key))
+        for (_, spans) in spans { writer.value(spans) }
+    }
+
+    package init(from reader: inout PartReader) throws(PartError) {
+        for position in try reader.value() as [SourceRange] {
+            spans[position] = try reader.value() as [Span]
+        }
+    }
+}
+
+extension PartialAggregates.Span: PartCodable {
+    func write(to writer: inout PartWriter) { writer.numbers(bytes) }
+
+    init(from reader: inout PartReader) throws(PartError) { bytes = try reader.numbers() }
+}

@@ -1,0 +1,66 @@
+internal import MetricsModel
+
+/// Finds the aggregations that can be computed for each shard of series on its own, and then merged.
+///
+/// Their operand computes each element from one series of one selector, which the query needs for nothing else.
+package struct ShardedAggregations: Sendable {
+    /// The one selector of an aggregation.
+    struct Operand {
+        let index: Int
+        /// Whether the elements lose their names, so that those of different metrics could become equal.
+        var isRenamed = false
+    }
+
+    private(set) var operands: [SourceRange: Operand] = [:]
+
+    package init(_ plan: QueryPlan) {
+        var uses = [Int](repeating: 0, count: plan.selectors.count)
+        for index in Array(plan.selectorIndex.values) + plan.infoIndex.values { uses[index] += 1 }
+        _ = plan.expression.contains { expression in
+            guard case .aggregation(let node) = expression, node.operation.isFolded,
+                let operand = Self.operand(node.expression, plan)
+            else { return false }
+            let isNamed = plan.selectors[operand.index].matchers.contains {
+                $0.name == Labels.metricName && $0.operation == .equal
+            }
+            guard isNamed || !operand.isRenamed else { return false }
+            operands[node.sourceRange] = operand
+            uses[operand.index] -= 1
+            return false
+        }
+        operands = operands.filter { uses[$0.value.index] == 0 }
+    }
+
+    /// The indexes of their selectors in the plan.
+    package var selectors: Set<Int> { Set(operands.values.map(\.index)) }
+
+    private static func operand(_ expression: Expression, _ plan: QueryPlan) -> Operand? {
+        // What is computed once for all steps has no place by fingerprint.
+        guard !expression.isStepInvariant else { return nil }
+        let inputs: [Expression]
+        switch expression {
+        case .vectorSelector, .matrixSelector:
+            return plan.selectorIndex[expression.sourceRange].map { Operand(index: $0) }
+        case .parenthesized(let node): return operand(node.expression, plan)
+        case .unary(let node): inputs = [node.operand]
+        case .binary(let node): inputs = [node.left, node.right]
+        case .call(let call):
+            switch call.function.definition.implementation {
+            case .floats, .histograms, .dates, .range, .elements: inputs = call.arguments
+            case .parameter, .scalar, .vector: return nil
+            }
+        case .number, .string, .subquery, .aggregation: return nil
+        }
+        let series = inputs.filter { $0.valueType != .scalar || !$0.selectors.isEmpty }
+        guard series.count == 1, let found = operand(series[0], plan) else { return nil }
+        return Operand(index: found.index, isRenamed: true)
+    }
+}
+
+extension AggregationOperator {
+    /// Whether it adds each element to its group as soon as the element is computed.
+    fileprivate var isFolded: Bool {
+        [.sum, .average, .minimum, .maximum, .count, .group, .standardVariance, .standardDeviation]
+            .contains(self)
+    }
+}

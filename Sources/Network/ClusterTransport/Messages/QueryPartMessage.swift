@@ -1,0 +1,19 @@
+/// A piece of the bytes of a part of a query, or of its result.
+struct QueryPartMessage: WireMessage, Equatable {
+    static let kind: UInt8 = 17
+
+    var bytes: ArraySlice<UInt8>
+
+    init(_ bytes: ArraySlice<UInt8>) { self.bytes = bytes }
+
+    var bodySize: Int { 4 + bytes.count }
+
+    func write(into writer: inout WireWriter) {
+        writer.integer(UInt32(bytes.count))
+        writer.bytes(bytes)
+    }
+
+    init(from reader: inout WireReader) throws(WireError) {
+        bytes = try reader.bytes(try reader.count(itemsOfAtLeast: 1))[...]
+    }
+}

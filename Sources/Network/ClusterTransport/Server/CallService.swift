@@ -1,0 +1,40 @@
+internal import ClusterInterface
+internal import NIOHPACK
+
+/// Answers the calls of one gRPC service.
+protocol CallService: Sendable {
+    /// Sends all of an answer but its status.
+    func answer(_ call: Call, _ headers: HPACKHeaders) async throws
+
+    /// The status for an error of the work.
+    static func status(of error: any Error) -> CallError
+}
+
+extension CallService {
+    /// Answers one call; errors go to the client.
+    func answer(_ call: Call) async {
+        do {
+            let headers = try await call.headers()
+            guard CallHeaders.areOfGRPC(headers) else { return call.refuse([":status": "415"]) }
+            try await answer(call, headers)
+            call.endAnswer(nil)
+        } catch is CancellationError {
+            call.endAnswer(CallError(.cancelled, "cancelled"))
+        } catch {
+            call.endAnswer(error as? CallError ?? Self.status(of: error))
+        }
+    }
+}
+
+extension Call {
+    /// Waits for a request that is one message.
+    func onlyMessage() async throws -> Payload {
+        guard let payload = try await message() else {
+            throw IngesterError.invalidRequest("no message")
+        }
+        guard try await message() == nil else {
+            throw IngesterError.invalidRequest("more than one message")
+        }
+        return payload
+    }
+}

@@ -1,0 +1,94 @@
+internal import Assembly
+internal import ClusterInterface
+internal import ClusterMembership
+internal import ClusterTransport
+internal import ConfigurationText
+internal import Logging
+internal import Machine
+internal import Querying
+internal import ServiceLifecycle
+internal import StorageSchema
+
+/// Tells other queriers where this one takes parts of queries, and keeps a connection to each of them.
+///
+/// Each holds a lease whose holder is its address, its key and its build.
+struct PeerService: Service {
+    let server: RPCServer
+    /// Where other machines reach the server.
+    let host: String
+    /// The secret that callers need; whoever can read it in the store can read all samples there, too.
+    let key: String
+    let peers: QuerierPeers
+    let store: any SQLStore
+    let membership: MembershipSettings
+    let transport: TransportSettings
+    let logger: Logger
+
+    private static let leasePrefix = "query-peers/"
+
+    func run() async throws {
+        let port = NetworkAddress((try? await server.listeningAddress) ?? "")?.port ?? 0
+        let address = NetworkAddress(host: host, port: port).description
+        let presence = ProcessPresence(
+            leasePrefix: Self.leasePrefix,
+            holder: "\(address) \(key) \(BuildInformation.summary)",
+            settings: membership,
+            store: store,
+            logger: logger
+        )
+        async let _ = cancelWhenGracefulShutdown { await follow(beside: address) }
+        try await presence.run()
+    }
+
+    private func follow(beside address: String) async {
+        await withDiscardingTaskGroup { group in
+            var known: [String: QuerierPeers.Peer] = [:]
+            var clients: [String: RemoteQuerierClient] = [:]
+            var unreachable: Set<String> = []
+            repeat {
+                // While the store is away, the last list is used.
+                guard let holders = try? await store.leaseHolders(Self.leasePrefix) else {
+                    continue
+                }
+                for holder in Set(clients.keys).subtracting(holders) {
+                    clients.removeValue(forKey: holder)?.shutdown()
+                    known[holder] = nil
+                }
+                for holder in holders where clients[holder] == nil {
+                    guard let (name, client) = client(of: holder), name != address else { continue }
+                    clients[holder] = client
+                    known[holder] = QuerierPeers.Peer(name: name, client: client)
+                    group.addTask { await client.run() }
+                }
+                peers.replace(Array(known.values), beside: address)
+                unreachable = report(Array(known.values), except: unreachable)
+            } while (try? await Task.sleep(for: membership.pollInterval)) != nil
+        }
+    }
+
+    /// nil for a querier of another build, whose results could differ, or one that must not be called without TLS.
+    private func client(of holder: String) -> (name: String, RemoteQuerierClient)? {
+        let fields = holder.split(separator: " ", maxSplits: 2).map(String.init)
+        guard fields.count == 3, fields[2] == BuildInformation.summary else { return nil }
+        return try? (
+            fields[0], RemoteQuerierClient(address: fields[0], key: fields[1], settings: transport)
+        )
+    }
+
+    /// Logs each querier that cannot be reached once.
+    ///
+    /// - Returns: The names of all of them.
+    private func report(_ peers: [QuerierPeers.Peer], except told: Set<String>) -> Set<String> {
+        var names: Set<String> = []
+        for peer in peers {
+            guard let cause = peer.client.unreachableCause else { continue }
+            names.insert(peer.name)
+            guard !told.contains(peer.name) else { continue }
+            logger.warning(
+                "another querier cannot be reached, and gets no parts of large queries (querier.rpcListen)",
+                metadata: ["peer": "\(peer.name)", "error": "\(cause)"]
+            )
+        }
+        return names
+    }
+}

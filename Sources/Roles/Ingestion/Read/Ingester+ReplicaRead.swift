@@ -1,0 +1,106 @@
+internal import ChunkCoding
+public import ClusterInterface
+internal import HeadStorage
+internal import MetricsModel
+internal import Telemetry
+
+/// The reads of queriers that compare replicas.
+extension Ingester {
+    private typealias Take = @Sendable (ReplicaPiece) async throws -> Void
+
+    public func read(
+        _ read: ReplicaRead,
+        _ take: @escaping @Sendable (ReplicaPiece) async throws -> Void
+    ) async throws -> ReplicaReadEnd {
+        let request = read.request
+        switch read.content {
+        case .samples(let detail): try await send(.whole, detail, request, take)
+        case .labelSets(let detail): try await send(.labels, detail, request, take)
+        case .labelNames: try await take(.texts(try await labelNames(request)))
+        case .labelValues(let name): try await take(.texts(try await labelValues(name, request)))
+        case .newestSamples(let labels):
+            guard let slices = try await newestSamples(request, by: labels) else {
+                return .unsupported
+            }
+            for slice in slices where !slice.groups.isEmpty { try await take(.newest(slice)) }
+        }
+        let limit = settings.uptime() - ReplicaRead.flushNoticeTime
+        return .complete(hasFlushedLately: heads.flushedAt(of: request.tenant) >= limit)
+    }
+
+    private func send(
+        _ content: ItemContent,
+        _ detail: ReplicaRead.Detail,
+        _ request: SelectRequest,
+        _ take: Take
+    ) async throws {
+        guard let head = try readable(request.tenant) else { return }
+        let content = detail == .digestsOnly ? content.subtracting(.labels) : content
+        var slices = PageSlices(request, detail, content, pieceSize: settings.pieceSize)
+        try await traced("search head") { _ in
+            var count = 0
+            while let pages = head.state.withReadLock({ slices.next(of: $0.head) }) {
+                for page in pages { try await send(page, withSeries: detail != .digestsOnly, take) }
+                guard !slices.isFinished else { return }
+                count += 1
+                // Other requests on this thread wait for about a millisecond; a yield takes as long as a small slice.
+                if count.isMultiple(of: 4) {
+                    if detail == .all, let progress = slices.progress { try await take(progress) }
+                    await Task.yield()
+                }
+                try Task.checkCancellation()
+                if slices.isLarge, let refusal = settings.refusalOfLargeReads() { throw refusal }
+            }
+        }
+    }
+
+    private func send(_ page: SeriesPage, withSeries: Bool, _ take: Take) async throws {
+        var digests = SeriesDigests(fingerprints: page.fingerprints, checksums: page.checksums)
+        guard withSeries else { return try await take(.series(digests, PackedSeries())) }
+        for piece in try PackedSeries(page).pieces(ofSize: settings.pieceSize) {
+            try await take(.series(digests, piece))
+            digests = SeriesDigests()
+        }
+    }
+
+    /// Each series once; nil if they cannot be counted in this way.
+    private func newestSamples(
+        _ request: SelectRequest,
+        by labels: [String]
+    ) async throws -> [NewestSamples]? {
+        guard labels.count <= SeriesGroup.maximumLabelCount else { return nil }
+        guard let head = try readable(request.tenant) else { return [] }
+        let slices = try await head.collect(request, settings) {
+            head,
+            search,
+            limit in [head.newestSamples(&search, limit: limit, by: labels)]
+        }
+        return slices.contains { $0 == nil } ? nil : slices.compactMap(\.self)
+    }
+}
+
+extension Head {
+    fileprivate func newestSamples(
+        _ search: inout SeriesSearch,
+        limit: Int,
+        by labels: [String]
+    ) -> NewestSamples? {
+        let names = nameNumbers(labels)
+        var newest = NewestSamples()
+        var groups: [SeriesGroup.Values] = []
+        var numbers: [SeriesGroup.Values: UInt32] = [:]
+        // Neighbours usually belong to the same group.
+        var last: (values: SeriesGroup.Values?, number: UInt32) = (nil, NewestSamples.stale)
+        let isPlain = visitNewest(&search, limit: limit, by: names) { fingerprint, time, values in
+            if let values, values != last.values {
+                last = (values, numbers[values] ?? UInt32(groups.count))
+                if numbers.updateValue(last.number, forKey: values) == nil { groups.append(values) }
+            }
+            newest.fingerprints.append(fingerprint)
+            newest.times.append(time)
+            newest.groups.append(values == nil ? NewestSamples.stale : last.number)
+        }
+        newest.labels = groups.map { self.labels(of: $0, names) }
+        return isPlain ? newest : nil
+    }
+}

@@ -1,0 +1,113 @@
+internal import ClusterInterface
+internal import MetricsModel
+internal import Synchronization
+
+/// Keeps for a moment what the store has said of a tenant's blocks and deletions; see `docs/decisions/catalog.md`.
+final class CatalogCache: Sendable {
+    private struct Key: Hashable {
+        let tenant: TenantID
+        let range: TimeRange
+        /// The ingesters that were asked before blocks were read; nil for deletions.
+        let ingesters: [String]?
+
+        func hash(into hasher: inout Hasher) {
+            hasher.combine(tenant)
+            hasher.combine(range)
+        }
+    }
+
+    private struct Entry {
+        /// When the read began, as time since the start.
+        let readAt: Duration
+        var blocks: [BlockRecord] = []
+        var deletions: [SeriesDeletion] = []
+    }
+
+    private struct State {
+        var entries: [Key: Entry] = [:]
+        var sweptAt = Duration.zero
+    }
+
+    /// Ranges are widened to multiples of this, so that queries whose time moves share an entry; in milliseconds.
+    private static let grain: Int64 = 3_600_000
+
+    private let lifetime: Duration
+    private let elapsed: @Sendable () -> Duration
+    private let state = Mutex(State())
+
+    /// - Parameter lifetime: Shorter than ``ReplicaRead/flushNoticeTime``.
+    init(lifetime: Duration, clock: any Clock<Duration>) {
+        precondition(
+            lifetime < .milliseconds(ReplicaRead.flushNoticeTime),
+            "cached for \(lifetime)"
+        )
+        self.lifetime = lifetime
+        elapsed = Fetcher.stopwatch(clock)
+    }
+
+    /// See ``DeletionStore/latestDeletions(of:overlapping:)``.
+    func deletions(
+        _ request: SelectRequest,
+        from store: any DeletionStore
+    ) async throws -> [SeriesDeletion] {
+        let key = Key(tenant: request.tenant, range: Self.widened(request.range), ingesters: nil)
+        return try await entry(key) {
+            $0.deletions = try await store.latestDeletions(of: key.tenant, overlapping: key.range)
+        }.deletions.filter { $0.phase == .done || $0.range.overlaps(request.range) }
+    }
+
+    /// The blocks for a query whose ingesters have just answered that they have not flushed lately.
+    func catalog(of store: any BlockStore, after ingesters: [String]) -> any BlockStore {
+        CachedCatalog(store: store) { tenant, range in
+            let key = Key(tenant: tenant, range: Self.widened(range), ingesters: ingesters)
+            return try await self.entry(key) {
+                $0.blocks = try await store.blocks(of: tenant, overlapping: key.range)
+            }.blocks.filter { $0.range.overlaps(range) }
+        }
+    }
+
+    private func entry(_ key: Key, _ read: (inout Entry) async throws -> Void) async throws -> Entry
+    {
+        let now = elapsed()
+        if let entry = state.withLock({ $0.entries[key] }), now - entry.readAt < lifetime {
+            return entry
+        }
+        var entry = Entry(readAt: now)
+        try await read(&entry)
+        state.withLock { [entry] state in
+            if now - state.sweptAt > lifetime {
+                state.entries = state.entries.filter { now - $0.value.readAt < lifetime }
+                state.sweptAt = now
+            }
+            state.entries[key] = entry
+        }
+        return entry
+    }
+
+    private static func widened(_ range: TimeRange) -> TimeRange {
+        let sane = Int64.min / 2...Int64.max / 2
+        func floor(_ time: Int64) -> Int64 { time - (time % grain + grain) % grain }
+        return TimeRange(
+            start: sane ~= range.start ? floor(range.start) : range.start,
+            end: sane ~= range.end ? floor(range.end + grain - 1) : range.end
+        )
+    }
+}
+
+/// A store with another source for its catalog.
+private struct CachedCatalog: BlockStore {
+    let store: any BlockStore
+    let catalog: @Sendable (TenantID, TimeRange) async throws -> [BlockRecord]
+
+    func blocks(of tenant: TenantID, overlapping range: TimeRange) async throws -> [BlockRecord] {
+        range.isEmpty ? [] : try await catalog(tenant, range)
+    }
+
+    func publish(_ block: NewBlock) async throws -> Bool { try await store.publish(block) }
+
+    func read(_ block: BlockRecord, ranges: [Range<Int>]) async throws -> [[UInt8]] {
+        try await store.read(block, ranges: ranges)
+    }
+
+    func read(_ wanted: [BlockRead]) async throws -> [[[UInt8]]] { try await store.read(wanted) }
+}

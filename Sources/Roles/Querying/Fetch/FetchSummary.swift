@@ -1,0 +1,41 @@
+internal import MetricsModel
+
+/// What has been fetched for a query or a part of it.
+struct FetchSummary: Sendable {
+    var seriesCount = 0
+    /// See ``SizedSource/size``.
+    var sampleCount = 0
+    var warnings: [String] = []
+    /// Whether an ingester did not answer, which was not necessary.
+    var lacksIngester = false
+
+    mutating func add(_ other: FetchSummary) {
+        seriesCount &+= other.seriesCount
+        sampleCount &+= other.sampleCount
+        warnings += other.warnings.filter { !warnings.contains($0) }
+        lacksIngester = lacksIngester || other.lacksIngester
+    }
+}
+
+/// Which series of a plan are fetched; selectors are named by their index, and the others get no series.
+enum FetchScope: Sendable {
+    case all
+    /// All, unless these selectors turn out to be large.
+    case probing(Set<Int>, SizeProbe)
+    case shards(SeriesShards, of: Set<Int>)
+    case allBut(Set<Int>)
+
+    /// nil if the selector gets no series.
+    func shards(of selector: Int) -> SeriesShards? {
+        switch self {
+        case .all, .probing: .all
+        case .shards(let shards, let selectors): selectors.contains(selector) ? shards : nil
+        case .allBut(let selectors): selectors.contains(selector) ? nil : .all
+        }
+    }
+
+    func probe(of selector: Int) -> SizeProbe? {
+        guard case .probing(let selectors, let probe) = self else { return nil }
+        return selectors.contains(selector) ? probe : nil
+    }
+}

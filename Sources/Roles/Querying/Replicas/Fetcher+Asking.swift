@@ -1,0 +1,214 @@
+internal import ClusterInterface
+internal import MetricsModel
+internal import PromQL
+
+/// Asks ingesters, and decides whether enough of them have answered.
+extension Fetcher {
+    /// Asks all ingesters that may hold recent samples of a tenant at the same time.
+    ///
+    /// Answers are in the order of the members.
+    ///
+    /// Once the answers are complete, the other ingesters get a little more time. So one slow ingester does not make
+    /// every query slow.
+    ///
+    /// - Parameter range: The time range of the request, for the warning on a partial answer.
+    /// - Throws: ``QueryError/unavailable(_:)`` if more ingesters are missing than an answer tolerates.
+    func askIngesters<Answer: Sendable>(
+        of tenant: TenantID,
+        within range: TimeRange? = nil,
+        _ ask: @escaping @Sendable (any IngesterClient) async throws -> Answer
+    ) async throws -> [Answer] {
+        try await withReaders(of: tenant) { readers in
+            try await self.ask(readers, within: range) { try await ask($1) }
+        }.answer
+    }
+
+    /// The answer of the ingesters, and whether all of them answered.
+    struct Asked<Answer> {
+        var answer: Answer
+        var isWhole: Bool
+        /// The names of the ingesters, if all have answered and none has flushed lately; see ``CatalogCache``.
+        var unflushed: [String]?
+
+        func map<Other>(_ change: (Answer) throws -> Other) rethrows -> Asked<Other> {
+            Asked<Other>(answer: try change(answer), isWhole: isWhole, unflushed: unflushed)
+        }
+    }
+
+    /// How often ingesters are asked again because others have joined.
+    private static let maximumRounds = 4
+
+    /// Asks the ingesters of a tenant, and asks again if some did not answer and others have joined.
+    ///
+    /// A missing ingester is tolerated because others have its samples, so all of these others have to be known.
+    /// While the store does not answer, no ingester can join.
+    func withReaders<Answer>(
+        of tenant: TenantID,
+        _ ask: (ReadSet) async throws -> Asked<Answer>
+    ) async throws -> Asked<Answer> {
+        for _ in 0..<Self.maximumRounds {
+            let readers = directory.readers(of: tenant)
+            let asked = try await ask(readers)
+            if asked.isWhole { return asked }
+            try await QueryError.translating { try await directory.refreshNow() }
+            let isKnown = directory.readers(of: tenant).instances.isSubset(of: readers.instances)
+            if isKnown {
+                notes?.noteMissingIngester()
+                return asked
+            }
+        }
+        throw QueryError.unavailable(
+            "an ingester did not answer, and others joined each of \(Self.maximumRounds) times that they were asked"
+        )
+    }
+
+    func ask<Answer: Sendable>(
+        _ readers: ReadSet,
+        within range: TimeRange?,
+        _ ask: @escaping @Sendable (Int, any IngesterClient) async throws -> Answer
+    ) async throws -> Asked<[Answer]> {
+        var answers: [Int: Answer] = [:]
+        var failures: [String] = []
+        if readers.members.count == 1 {
+            // A single ingester is asked without starting a task.
+            do {
+                answers[0] = try await ask(0, readers.members[0].client)
+            } catch {
+                failures.append("\(readers.members[0].instance): \(error)")
+            }
+        } else {
+            (answers, failures) = await askAll(readers, ask)
+        }
+        try conclude(readers, answers, failures, range)
+        return Asked(
+            answer: readers.members.indices.compactMap { answers[$0] },
+            isWhole: readers.isWhole(answers)
+        )
+    }
+
+    /// - Throws: ``QueryError/unavailable(_:)`` if more ingesters are missing than an answer tolerates.
+    func conclude<Answer>(
+        _ readers: ReadSet,
+        _ answers: [Int: Answer],
+        _ failures: [String],
+        _ range: TimeRange?
+    ) throws {
+        if Task.isCancelled { throw QueryError.cancelled }
+        var progress = ReadProgress(readers)
+        for index in readers.members.indices where answers[index] != nil {
+            progress.record(index, hasAnswered: true)
+        }
+        if progress.verdict == .waiting || progress.verdict == .incomplete || !failures.isEmpty {
+            try judge(readers, progress, failures, range)
+        }
+    }
+
+    private enum Event<Answer: Sendable>: Sendable {
+        case answered(Int, Result<Answer, any Error>)
+        case waitedEnough
+    }
+
+    /// Answers by index of the member, and the errors of the others.
+    ///
+    /// - Parameter longerWait: Gets the members that are not needed and have not answered in time; returns how much
+    ///   longer they are waited for.
+    func askAll<Answer: Sendable>(
+        _ readers: ReadSet,
+        longerWait: (Set<Int>) -> Duration = { _ in .zero },
+        _ ask: @escaping @Sendable (Int, any IngesterClient) async throws -> Answer
+    ) async -> (answers: [Int: Answer], failures: [String]) {
+        let elapsed = Self.stopwatch(clock)
+        var progress = ReadProgress(readers)
+        var answers: [Int: Answer] = [:]
+        var failures: [String] = []
+        await withTaskGroup(of: Event<Answer>.self) { group in
+            for (index, member) in readers.members.enumerated() {
+                group.addTask {
+                    do {
+                        let answer = try await ask(index, member.client)
+                        return .answered(index, .success(answer))
+                    } catch {
+                        return .answered(index, .failure(error))
+                    }
+                }
+            }
+            var isLastWait = false
+            for await event in group {
+                switch event {
+                case .answered(let index, .success(let answer)):
+                    answers[index] = answer
+                    progress.record(index, hasAnswered: true)
+                case .answered(_, .failure(is MemoryLimitExceeded)),
+                    .answered(_, .failure(is QueryError)), .answered(_, .failure(is ReadAbort)):
+                    // The read fails whatever the others answer.
+                    return group.cancelAll()
+                case .answered(let index, .failure(let error)):
+                    failures.append("\(readers.members[index].instance): \(error)")
+                    progress.record(index, hasAnswered: false)
+                case .waitedEnough:
+                    let wait = Task.isCancelled ? .zero : longerWait(progress.outstanding)
+                    guard wait <= .zero else {
+                        group.addTask { await waited(wait) }
+                        continue
+                    }
+                    onGivenUp(progress.outstanding.map { readers.members[$0].instance })
+                    return group.cancelAll()
+                }
+                switch progress.verdict {
+                case .complete: return group.cancelAll()
+                case .enough where !isLastWait:
+                    isLastWait = true
+                    let wait = Self.lastWait(after: elapsed())
+                    group.addTask { await waited(wait) }
+                case .incomplete where partial == nil: return group.cancelAll()
+                case .enough, .waiting, .incomplete: break
+                }
+            }
+        }
+        return (answers, failures)
+    }
+
+    private func waited<Answer>(_ time: Duration) async -> Event<Answer> {
+        try? await clock.sleep(for: time)
+        return .waitedEnough
+    }
+
+    /// Returns a function that tells the time since this call.
+    static func stopwatch<C: Clock<Duration>>(_ clock: C) -> @Sendable () -> Duration {
+        let start = clock.now
+        return { start.duration(to: clock.now) }
+    }
+
+    /// How long to wait for ingesters whose answers are not needed: twice as long as the others took, within limits.
+    ///
+    /// Two equal replicas nearly always both answer in this time, and people hardly notice it.
+    static func lastWait(after duration: Duration) -> Duration {
+        min(max(duration * 2, .milliseconds(20)), .milliseconds(500))
+    }
+
+    /// - Parameter progress: Which ingesters have answered.
+    private func judge(
+        _ readers: ReadSet,
+        _ progress: ReadProgress,
+        _ failures: [String],
+        _ range: TimeRange?
+    ) throws {
+        // The ingesters that have not answered by now count as missing.
+        var progress = progress
+        for index in progress.outstanding { progress.record(index, hasAnswered: false) }
+        guard progress.verdict == .incomplete else { return }
+        let missing = readers.missing.map { "\($0.instance): not ready" } + failures
+        if let partial { return partial.note(missing, within: range) }
+        throw QueryError.unavailable(
+            "\(missing.count) ingesters did not answer, at most \(readers.tolerated) may be missing: "
+                + missing.sorted().joined(separator: "; ")
+        )
+    }
+}
+
+extension ReadSet {
+    /// Whether all ingesters that may hold samples have answered.
+    func isWhole<Answer>(_ answers: [Int: Answer]) -> Bool {
+        missing.isEmpty && answers.count == members.count
+    }
+}

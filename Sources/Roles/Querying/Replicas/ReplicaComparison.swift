@@ -1,0 +1,85 @@
+internal import ClusterInterface
+internal import MetricsModel
+
+/// Decides which series have to be fetched from which ingester, after some have sent series and the others digests.
+///
+/// In the end, for each series of each ingester, the querier has the same bytes, or has fetched it from that ingester.
+struct ReplicaComparison {
+    private typealias Digest = (fingerprint: Fingerprint, checksum: UInt64)
+
+    /// Of the series that the querier has.
+    private var held: Set<UInt64> = []
+    /// By member, the series that it has in another form than the querier.
+    private var open: [(member: Int, digests: [Digest])] = []
+    private var round = 0
+
+    /// So few series are fetched from all of their ingesters at once, which saves a round if samples are arriving.
+    private static let fewSeries = 64
+
+    /// - Parameters:
+    ///   - sent: The digests of the series that have come.
+    ///   - told: The digests of the other members, with the failure domain of each.
+    init(sent: [SeriesDigests], told: [(member: Int, domain: UInt32, digests: [SeriesDigests])]) {
+        // Usually each domain has exactly what was sent, and no table is needed.
+        let total = Self.sum(sent)
+        var sums: [UInt32: UInt64] = [:]
+        for one in told { sums[one.domain, default: 0] &+= Self.sum(one.digests) }
+        let differing = told.filter { sums[$0.domain] != total }
+        guard !differing.isEmpty else { return }
+        held.reserveCapacity(sent.reduce(0) { $0 + $1.checksums.count })
+        note(sent)
+        open = differing.map { one in
+            let digests = one.digests.lazy.flatMap { zip($0.fingerprints, $0.checksums) }
+            return (one.member, digests.filter { [held] in !held.contains($0.1) })
+        }
+    }
+
+    /// Takes the digests of series that have been fetched.
+    mutating func note(_ fetched: [SeriesDigests]) {
+        for digests in fetched { held.formUnion(digests.checksums) }
+    }
+
+    /// The series to fetch next, by member; empty when the answer is complete, which it is after two rounds.
+    ///
+    /// The first round fetches each form of a series from one member. If it has changed there meanwhile, the second
+    /// round fetches it from the others.
+    ///
+    /// - Parameter isNear: Whether a member is in the zone of the querier.
+    mutating func nextRound(isNear: (Int) -> Bool) -> [Int: [Fingerprint]] {
+        round += 1
+        for index in open.indices { open[index].digests.removeAll { held.contains($0.checksum) } }
+        let isFromAll = round > 1 || open.reduce(0) { $0 + $1.digests.count } <= Self.fewSeries
+        let holders = isFromAll ? [:] : holders(isNear)
+        var wanted: [Int: [Fingerprint]] = [:]
+        for index in open.indices {
+            let member = open[index].member
+            var fingerprints: [Fingerprint] = []
+            open[index].digests.removeAll { digest in
+                guard isFromAll || holders[digest.checksum]?.member == member else { return false }
+                fingerprints.append(digest.fingerprint)
+                return true
+            }
+            if !fingerprints.isEmpty { wanted[member] = fingerprints }
+        }
+        return wanted
+    }
+
+    /// For each checksum one member that has it: a near one if there is one, and otherwise each about equally often.
+    private func holders(_ isNear: (Int) -> Bool) -> [UInt64: (member: Int, rank: UInt64)] {
+        var holders: [UInt64: (member: Int, rank: UInt64)] = [:]
+        for (member, digests) in open {
+            let bonus: UInt64 = isNear(member) ? 1 << 63 : 0
+            let factor = UInt64(2 * member + 1) &* 0x9E37_79B9_7F4A_7C15
+            for digest in digests {
+                let rank = (digest.checksum &* factor) >> 1 | bonus
+                guard holders[digest.checksum].map({ $0.rank < rank }) ?? true else { continue }
+                holders[digest.checksum] = (member, rank)
+            }
+        }
+        return holders
+    }
+
+    private static func sum(_ digests: [SeriesDigests]) -> UInt64 {
+        digests.reduce(0) { $1.checksums.reduce($0, &+) }
+    }
+}

@@ -1,0 +1,117 @@
+internal import ClusterInterface
+internal import MetricsModel
+internal import PromQL
+internal import Synchronization
+
+/// Why all ingesters stop answering a read, although none has failed.
+enum ReadAbort: Error {
+    /// One of them needs the calls that all versions know.
+    case unsupported
+    /// The query is so large that other queriers get parts of it.
+    case tooLarge
+}
+
+/// Collects the pieces of the ``ReplicaRead``s for one selector, and decides how long senders are waited for.
+final class ReplicaReads: Sendable {
+    /// The whole answer of one ingester.
+    struct Answer: Sendable {
+        var pieces: [ReplicaPiece] = []
+        /// Those of the pieces, counted while they were in the processor's cache.
+        var series = SeriesPages()
+        var hasFlushedLately = false
+
+        mutating func append(_ other: Answer) {
+            pieces += other.pieces
+            series.append(other.series)
+            hasFlushedLately = hasFlushedLately || other.hasFlushedLately
+        }
+    }
+
+    private struct State {
+        /// Why the whole read has ended.
+        var failure: (any Error)?
+        /// When a sender was last heard of, as time since the start.
+        var heardAt = Duration.zero
+        /// After this time, no sender is waited for that is not needed.
+        var deadline: Duration?
+    }
+
+    /// A sender that is not needed may be silent for so long; it has far more to do than those that send digests.
+    private static let longestSilence = Duration.milliseconds(250)
+
+    private let seed: TenantSeed
+    private let memory: MemoryAccount
+    private let probe: SizeProbe?
+    private let elapsed: @Sendable () -> Duration
+    private let state = Mutex(State())
+
+    /// - Parameter memory: Accounts for all pieces until ``release()``.
+    init(of tenant: TenantID, memory: MemoryAccount, probe: SizeProbe?, clock: any Clock<Duration>)
+    {
+        seed = TenantSeed(tenant)
+        self.memory = MemoryAccount(name: memory.name, limit: .max, parent: memory)
+        self.probe = probe
+        elapsed = Fetcher.stopwatch(clock)
+    }
+
+    func release() { memory.release(memory.current) }
+
+    /// Reads the answer of one ingester, and checks its series.
+    func read(_ read: ReplicaRead, from client: any IngesterClient) async throws -> Answer {
+        let answer = Mutex(Answer())
+        do {
+            let end = try await client.read(read) { piece in
+                let part = Answer(pieces: [piece], series: try self.take(piece))
+                answer.withLock { $0.append(part) }
+            }
+            guard case .complete(let hasFlushedLately) = end else { throw ReadAbort.unsupported }
+            answer.withLock { $0.hasFlushedLately = hasFlushedLately }
+            return answer.withLock { $0 }
+        } catch let error where error is ReadAbort || error is MemoryLimitExceeded {
+            state.withLock { $0.failure = $0.failure ?? error }
+            throw error
+        }
+    }
+
+    /// - Throws: What has ended the whole read.
+    func check() throws {
+        if let failure = state.withLock({ $0.failure }) { throw failure }
+    }
+
+    /// Call it when more is asked for.
+    func beginRound() { state.withLock { $0.heardAt = elapsed() } }
+
+    /// How much longer senders are waited for although others have answered: while they send, and at most ten times
+    /// as long as the others took.
+    func patience() -> Duration {
+        let now = elapsed()
+        return state.withLock { state in
+            let deadline = state.deadline ?? now * 10 + .seconds(1)
+            state.deadline = deadline
+            return min(deadline, state.heardAt + Self.longestSilence) - now
+        }
+    }
+
+    /// - Returns: The series of the piece.
+    private func take(_ piece: ReplicaPiece) throws -> SeriesPages {
+        try memory.charge(piece.size)
+        if case .progress(let done, let total) = piece {
+            try probe?.expect(growthBy: Double(total) / Double(max(1, done)))
+            state.withLock { $0.heardAt = elapsed() }
+        }
+        guard case .series(_, let series) = piece, !series.isEmpty else { return SeriesPages() }
+        for index in 0..<series.count { try series.check(index, seed: seed) }
+        let pages = SeriesPages([series])
+        try probe?.add(series: series.count, samples: pages.floatCount + pages.histogramCount)
+        state.withLock { $0.heardAt = elapsed() }
+        return pages
+    }
+}
+
+extension ReplicaPiece {
+    var digests: SeriesDigests? { if case .series(let digests, _) = self { digests } else { nil } }
+
+    var newest: NewestSamples? { if case .newest(let newest) = self { newest } else { nil } }
+
+    var texts: [String] { if case .texts(let texts) = self { texts } else { [] } }
+}

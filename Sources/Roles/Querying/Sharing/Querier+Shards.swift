@@ -1,0 +1,62 @@
+internal import ClusterInterface
+internal import MetricsModel
+internal import PromQL
+internal import Scheduling
+
+/// Divides a large query among queriers by its series; see `docs/decisions/large-queries.md`.
+extension Querier {
+    /// The selectors by which a query may be divided, if it turns out to be large.
+    func shardedSelectors(of query: PlannedQuery) -> Set<Int> {
+        // The series of several tenants are not in the order of their fingerprints.
+        guard settings.peers?.isEmpty == false, query.isPlain, !query.request.tenants.isFederated
+        else { return [] }
+        return ShardedAggregations(query.plan).selectors
+    }
+
+    /// nil if the query has to be computed here as a whole, which also tells what is wrong with it.
+    func splitBySeries(_ query: PlannedQuery, _ selectors: Set<Int>) async throws -> QueryResult? {
+        guard
+            let work = SharedWork(of: self, for: query.running.scheduled.tenant, concurrentParts: 2)
+        else { return nil }
+        let memory = query.running.memoryOfPart()
+        var (fetched, result) = (FetchSummary(), QueryResult?.none)
+        do {
+            var aggregates = PartialAggregates()
+            for part in try await shards(of: query, work, memory) {
+                aggregates.append(part.aggregates)
+                fetched.add(part.fetched)
+            }
+            let (sources, rest) = try await fetch(query, .allBut(selectors), memory)
+            fetched.add(rest)
+            result = try await evaluate(query, sources, joining: aggregates, memory)
+        } catch QueryError.evaluation, is MemoryLimitExceeded {
+            try query.running.check()
+            return nil
+        }
+        try count(fetched, of: query)
+        result?.warnings.insert(contentsOf: fetched.warnings, at: 0)
+        return result
+    }
+
+    /// The parts of all shards, in their order.
+    private func shards(
+        of query: PlannedQuery,
+        _ work: SharedWork,
+        _ memory: MemoryAccount
+    ) async throws -> [PartResult] {
+        try await withThrowingTaskGroup(of: (Int, PartResult).self) { group in
+            for (number, shards) in SeriesShards.all.divided(into: work.team.count).enumerated() {
+                group.addTask {
+                    let part = try await work.compute(query, shards, on: work.team[number])
+                    return (number, part)
+                }
+            }
+            var parts: [(number: Int, result: PartResult)] = []
+            for try await (number, result) in group {
+                try memory.charge(result.aggregates.size)
+                parts.append((number, result))
+            }
+            return parts.sorted { $0.number < $1.number }.map(\.result)
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package import ClusterInterface
+internal import MetricsModel
+internal import Synchronization
+
+/// The other queriers that take parts of large queries.
+package final class QuerierPeers: Sendable {
+    /// A querier with the same build as this one.
+    package struct Peer: Sendable {
+        package let name: String
+        package let client: any QuerierClient
+
+        package init(name: String, client: any QuerierClient) {
+            self.name = name
+            self.client = client
+        }
+    }
+
+    private struct Avoided: Hashable {
+        let name: String
+        let tenant: TenantID
+    }
+
+    private struct State {
+        var name = ""
+        var peers: [Peer] = []
+        /// Until when queriers that failed get nothing, as time since the start.
+        ///
+        /// By tenant, because a part also fails or is slow if its tenant asks for too much.
+        var avoided: [Avoided: Duration] = [:]
+    }
+
+    /// Most queriers that work on one query.
+    private static let maximumCount = 16
+    private static let avoidedTime = Duration.seconds(10)
+
+    private let onFailure: @Sendable (_ name: String, _ cause: String) -> Void
+    private let elapsed: @Sendable () -> Duration
+    private let state = Mutex(State())
+
+    /// - Parameter onFailure: Called when a querier begins to be avoided.
+    package init(
+        clock: any Clock<Duration> = ContinuousClock(),
+        onFailure: @escaping @Sendable (_ name: String, _ cause: String) -> Void = { _, _ in }
+    ) {
+        self.onFailure = onFailure
+        elapsed = Fetcher.stopwatch(clock)
+    }
+
+    /// - Parameter name: That of this querier.
+    package func replace(_ peers: [Peer], beside name: String) {
+        state.withLock { state in
+            state.name = name
+            state.peers = peers.sorted { $0.name < $1.name }
+        }
+    }
+
+    var isEmpty: Bool { state.withLock { $0.peers.isEmpty } }
+
+    /// The queriers for a query, with nil for this one.
+    ///
+    /// All queriers put them in the same order, so that the same days and shards meet the same caches.
+    func team(for tenant: TenantID) -> [Peer?] {
+        let now = elapsed()
+        let (name, peers) = state.withLock { state in
+            state.avoided = state.avoided.filter { $0.value > now }
+            return (
+                state.name,
+                state.peers.filter { state.avoided[Avoided(name: $0.name, tenant: tenant)] == nil }
+            )
+        }
+        let usable = peers.filter { $0.client.unreachableCause == nil }
+        let later = usable.filter { $0.name > name }.prefix(Self.maximumCount - 1)
+        let earlier = usable.filter { $0.name < name }.prefix(Self.maximumCount - 1 - later.count)
+        return earlier.map(Optional.some) + [nil] + later.map(Optional.some)
+    }
+
+    func isAvoided(_ peer: Peer, for tenant: TenantID) -> Bool {
+        let now = elapsed()
+        return state.withLock {
+            $0.avoided[Avoided(name: peer.name, tenant: tenant)] ?? .zero > now
+        }
+    }
+
+    /// Gives a querier nothing of a tenant for a while.
+    func avoid(_ peer: Peer, for tenant: TenantID, because cause: String) {
+        guard !isAvoided(peer, for: tenant) else { return }
+        let until = elapsed() + Self.avoidedTime
+        state.withLock { $0.avoided[Avoided(name: peer.name, tenant: tenant)] = until }
+        onFailure(peer.name, cause)
+    }
+}

@@ -1,0 +1,139 @@
+internal import ClusterInterface
+internal import MetricsModel
+internal import PromQL
+internal import Scheduling
+internal import Synchronization
+
+/// Hands the parts of one query to queriers, and computes here what they do not deliver in time.
+final class SharedWork: Sendable {
+    typealias Peer = QuerierPeers.Peer
+
+    private enum Outcome: Sendable {
+        case delivered(PartResult)
+        case failed(String)
+        case late
+        case computed(Result<PartResult, any Error>)
+    }
+
+    /// How often it is checked whether a part is late.
+    private static let lookInterval = Duration.milliseconds(100)
+
+    /// With nil for this querier.
+    let team: [Peer?]
+    private let querier: Querier
+    private let peers: QuerierPeers
+    private let tenant: TenantID
+    /// Limits the parts that are in the memory of this querier.
+    private let limiter: ConcurrencyLimiter
+    private let elapsed: @Sendable () -> Duration
+    /// The longest time that a part has taken.
+    private let slowest = Mutex<Duration?>(nil)
+
+    /// nil if no other querier can take parts.
+    init?(of querier: Querier, for tenant: TenantID, concurrentParts: Int) {
+        guard let peers = querier.settings.peers else { return nil }
+        team = peers.team(for: tenant)
+        guard team.count > 1 else { return nil }
+        self.querier = querier
+        self.peers = peers
+        self.tenant = tenant
+        limiter = ConcurrencyLimiter(count: concurrentParts, use: TenantUse())
+        elapsed = Fetcher.stopwatch(querier.fetcher.clock)
+    }
+
+    /// Computes some steps of the query, or its aggregations over some shards.
+    ///
+    /// - Parameter peer: nil for this querier.
+    /// - Throws: Only errors of this querier: what fails elsewhere is computed here.
+    func compute(
+        _ query: PlannedQuery,
+        _ shards: SeriesShards?,
+        on peer: Peer?
+    ) async throws -> PartResult {
+        guard let peer, !peers.isAvoided(peer, for: tenant) else {
+            return try await computeHere(query, shards)
+        }
+        return try await withTaskGroup(of: Outcome.self) { group in
+            defer { group.cancelAll() }
+            group.addTask { await self.send(query, shards, to: peer) }
+            group.addTask { await self.waitUntilLate() }
+            var cause: String?
+            for await outcome in group {
+                switch outcome {
+                case .delivered(let result):
+                    querier.metrics.count(part: .delivered)
+                    return Result<PartResult, any Error>.success(result)
+                case .computed(let result):
+                    // If the part fails here too, it is the query's fault.
+                    if case .success = result, let cause {
+                        querier.metrics.count(part: .takenBack)
+                        peers.avoid(peer, for: tenant, because: cause)
+                    }
+                    return result
+                case .failed, .late:
+                    if Task.isCancelled { return .failure(QueryError.cancelled) }
+                    guard cause == nil else { continue }
+                    cause = if case .failed(let text) = outcome { text } else { "it is too slow" }
+                    group.addTask { await self.takeBack(query, shards) }
+                }
+            }
+            return .failure(QueryError.cancelled)
+        }.get()
+    }
+
+    private func send(
+        _ query: PlannedQuery,
+        _ shards: SeriesShards?,
+        to peer: Peer
+    ) async -> Outcome {
+        var request = query.request
+        request.lookbackDelta = query.plan.parameters.lookbackDelta
+        let scheduled = query.running.scheduled
+        let part = QueryPart(request: request, shards: shards, isSlow: scheduled.isSlow)
+        do {
+            let bytes = try await timed {
+                try await peer.client.compute(part.encoded(), for: tenant)
+            }
+            let result = try PartResult(decoding: bytes)
+            guard (result.steps == nil) == (shards != nil) else { throw PartError.invalid("kind") }
+            return .delivered(result)
+        } catch {
+            return .failed("\(error)")
+        }
+    }
+
+    /// Returns when a part that begins now has taken three times as long as any other, and a second more.
+    private func waitUntilLate() async -> Outcome {
+        let start = elapsed()
+        while (try? await querier.fetcher.clock.sleep(for: Self.lookInterval)) != nil {
+            guard let slowest = slowest.withLock({ $0 }) else { continue }
+            if elapsed() - start > slowest * 3 + .seconds(1) { break }
+        }
+        return .late
+    }
+
+    private func takeBack(_ query: PlannedQuery, _ shards: SeriesShards?) async -> Outcome {
+        do {
+            return .computed(.success(try await computeHere(query, shards)))
+        } catch {
+            return .computed(.failure(error))
+        }
+    }
+
+    private func computeHere(
+        _ query: PlannedQuery,
+        _ shards: SeriesShards?
+    ) async throws -> PartResult {
+        try await limiter.run(for: tenant) {
+            try await timed { try await querier.compute(query.restarted(), shards, isOwn: true) }
+        }
+    }
+
+    private func timed<Value>(_ body: () async throws -> Value) async rethrows -> Value {
+        let start = elapsed()
+        let value = try await body()
+        let time = elapsed() - start
+        slowest.withLock { $0 = max($0 ?? .zero, time) }
+        return value
+    }
+}

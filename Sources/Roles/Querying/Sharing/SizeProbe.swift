@@ -1,0 +1,33 @@
+internal import BlockFormat
+internal import Synchronization
+
+/// Ends the fetch of a query as soon as it is known to be large.
+final class SizeProbe: Sendable {
+    /// Beside its samples, a series takes as long as so many samples.
+    private static let seriesWeight = 100
+
+    private let limit: Int
+    private let size = Atomic(0)
+
+    /// - Parameter limit: In samples.
+    init(limit: Int) { self.limit = limit }
+
+    func add(series: Int, samples: Int) throws(ReadAbort) {
+        let total = size.add(series * Self.seriesWeight + samples, ordering: .relaxed).newValue
+        if total > limit { throw .tooLarge }
+    }
+
+    /// Ends the fetch early if the rest would make it large; what has come so far is fetched again.
+    func expect(growthBy factor: Double) throws(ReadAbort) {
+        let size = size.load(ordering: .relaxed)
+        // The first series say little about the others.
+        if size > limit / 8, Double(size) * factor > Double(limit) { throw .tooLarge }
+    }
+
+    func add(_ found: [StoredSelection]) throws(ReadAbort) {
+        for selection in found {
+            let samples = selection.series.reduce(0) { $0 + $1.sampleCount }
+            try add(series: selection.series.count, samples: samples)
+        }
+    }
+}

@@ -1,0 +1,50 @@
+import MetricsModel
+import RemoteWrite
+import TestSupport
+import Testing
+
+extension IntegrationTests {
+    /// Large queries on the two queriers of a cluster.
+    @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
+    struct SharedQueryTests {}
+}
+
+extension IntegrationTests.SharedQueryTests {
+    @Test(.timeLimit(.minutes(5)))
+    func `the answer is the same while the other querier helps, hangs and is dead`() throws {
+        let cluster = try LocalCluster(queriers: ["--querier-large-query-samples", "1000"])
+        try cluster.awaitConnections(tenant: "other")
+        let now = Moment.now
+        var body = WriteRequestEncoder()
+        for number in 0..<200 {
+            body.add(
+                ["__name__": "load", "number": "\(number)"],
+                timestamp: now,
+                value: 1 / Double(number + 1)
+            )
+        }
+        #expect(try cluster.send(HTTPRequest.push(body).tenant("a")).status == 204)
+        let (first, second) = (cluster.queriers[0], cluster.queriers[1])
+        func sum(_ more: [(String, String)] = []) throws -> String {
+            let parameters = [("query", "sum(load)"), ("time", QueryClient.seconds(now))] + more
+            let text = try first.queries(tenant: "a").get("/api/v1/query", parameters).text
+            return try #require(text.firstMatch(of: /"value":\[[^\]]*\]/).map { String($0.output) })
+        }
+        func parts(_ outcome: String) throws -> Double {
+            try first.metric("engram_querier_shared_parts_total", where: outcome)
+        }
+        // A query that explains itself is not divided.
+        let expected = try sum([("trace", "1")])
+        try eventually(within: 30, "a part was delivered: \(first.log)", every: 0.1) {
+            #expect(try sum() == expected)
+            return try parts("delivered") > 0
+        }
+        let takenBack = try parts("taken_back")
+        second.pause()
+        #expect(try sum() == expected)
+        #expect(try parts("taken_back") > takenBack)
+        #expect(first.wholeLog.contains("did not deliver its part"))
+        second.killNow()
+        #expect(try sum() == expected)
+    }
+}
