@@ -22,12 +22,16 @@ public struct BlockSelection: Sendable {
     /// - Parameters:
     ///   - matchers: A series must pass all of them. Without matchers all series match.
     ///   - seed: The seed of the block's tenant.
-    ///   - shards: Other series are left out.
+    public init(directory: BlockDirectory, matchers: [LabelMatcher], seed: TenantSeed) {
+        self.init(directory: directory, matchers: matchers, seed: seed, shards: .all)
+    }
+
+    /// Begins a selection that leaves out the series of other shards.
     public init(
         directory: BlockDirectory,
         matchers: [LabelMatcher],
         seed: TenantSeed,
-        shards: SeriesShards = .all
+        shards: SeriesShards
     ) {
         self.shards = shards
         self.directory = directory
