@@ -38,6 +38,7 @@ SCRAPE_PAUSE = 2
 LATER_SCRAPES = 60
 # Longer than a querier keeps what the store has said, in seconds.
 QUERY_PAUSE = 0.15
+SWITCH_REPEATS = 1000
 
 
 def main() -> None:
@@ -89,6 +90,11 @@ def compare(workload: Workload, later: Workload | None, options: argparse.Namesp
         queries = query_set.load(options.only)
         print_sum("sum, ms", [measure(one, urls, workload, options) for one in queries])
         print_row(f"{queries[0]['name']} after a pause", [after_pause(queries[0], url, workload) for url in urls])
+        processes = [single.process.pid, cluster.process_id("querier-1")]
+        print_row(
+            "its context switches in the querier",
+            [switches(queries[0], url, process, workload) for url, process in zip(urls, processes, strict=False)],
+        )
         print_row("CPU s to take the samples", cpu)
 
         span = workload.start, workload.end
@@ -131,6 +137,13 @@ def after_pause(one: Query, url: str, workload: Workload) -> float:
             connection.request("GET", path)
             times.append(time.perf_counter() - started)
     return statistics.median(times) * 1000
+
+
+def switches(one: Query, url: str, process: int, workload: Workload) -> float:
+    """How often a process changes threads or waits for each of many equal queries."""
+    before = usage.context_switches(process)
+    query_set.run(one, url, workload.start, workload.end, SWITCH_REPEATS)
+    return (usage.context_switches(process) - before) / SWITCH_REPEATS
 
 
 @contextlib.contextmanager

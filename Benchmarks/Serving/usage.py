@@ -32,6 +32,16 @@ def machine_cpu_seconds() -> float:
     return (user + nice + system + irq + softirq) / TICKS
 
 
+def context_switches(pid: int) -> int:
+    """How often the threads of a process have gone to sleep."""
+    total = 0
+    for thread in pathlib.Path(f"/proc/{pid}/task").iterdir():
+        # The thread may end meanwhile.
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+            total += int((thread / "status").read_text().split("\nvoluntary_ctxt_switches:")[1].split()[0])
+    return total
+
+
 def memory(pid: int) -> int:
     """Resident bytes."""
     return _status(pid, "VmRSS")
