@@ -523,10 +523,10 @@ let support = layer("Support", in: "Tests") {
     executable("engram-simulation", ["ClusterSimulation", argumentParser])
 }
 
-let system = layer("System") {
+/// Tests of several layers that `make test` runs.
+let crossLayer = layer("CrossLayer") {
     tests("ArchitectureTests", [])
     tests("ClusterSimulationTests", ["ClusterSimulation"])
-    tests("DifferentialTests", ["MetricsModel", "PromQL", "QueryFuzzing", "RemoteWrite"])
     tests(
         "FuzzTests",
         [
@@ -535,6 +535,13 @@ let system = layer("System") {
             "Ruling", "TextFormats", "WriteAheadLog", nioCore,
         ]
     )
+    tests("QueryFuzzingTests", ["MetricsModel", "PromQL", "QueryFuzzing"])
+    tests("TestRunnerTests", [])
+}
+
+/// The tests of `make test-system`.
+let system = layer("System") {
+    tests("DifferentialTests", ["MetricsModel", "PromQL", "QueryFuzzing", "RemoteWrite"])
     tests(
         "IntegrationTests",
         [
@@ -543,8 +550,6 @@ let system = layer("System") {
         ],
         exclude: ["Clients/Python"]
     )
-    tests("QueryFuzzingTests", ["MetricsModel", "PromQL", "QueryFuzzing"])
-    tests("TestRunnerTests", [])
 }
 
 let package = Package(
@@ -600,8 +605,7 @@ let package = Package(
     ],
     targets: [
         cLibraries, core, formats, cluster, runtime, roles, storage, network, process, tools,
-        executables,
-        support, system,
+        executables, support, crossLayer, system,
     ].flatMap { $0 },
     swiftLanguageModes: [.v6],
     cxxLanguageStandard: .cxx17
