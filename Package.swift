@@ -81,7 +81,7 @@ let formats = layer("Formats") {
     )
     tests("RemoteWriteTests", ["MetricsModel", "RemoteWrite"])
     tests("OTLPTests", ["MetricsModel", "OTLP", "PromQL", "RemoteWrite"])
-    tests("TextFormatsTests", ["MetricsModel", "RemoteWrite", "TextFormats"])
+    tests("TextFormatsTests", ["MetricsModel", "RemoteWrite", "StorageFixtures", "TextFormats"])
     tests("YAMLCodingTests", ["MetricsModel", "YAMLCoding"])
 }
 
@@ -184,7 +184,7 @@ let roles = layer("Roles") {
         "CompactionTests",
         [
             "BlockFormat", "ClusterInterface", "Compaction", "EmbeddedStorage", "Ingestion",
-            "LocalFiles", "MetricsModel", "PromQL", "Querying", "StorageSchema",
+            "LocalFiles", "MetricsModel", "PromQL", "Querying", "StorageFixtures", "StorageSchema",
         ]
     )
     tests(
@@ -237,13 +237,16 @@ let storage = layer("Storage") {
     )
     tests(
         "LocalFilesTests",
-        ["ClusterInterface", "LocalFiles", "Machine", "MetricsModel", "WriteAheadLog"]
+        [
+            "ClusterInterface", "LocalFiles", "Machine", "MetricsModel", "StorageFixtures",
+            "WriteAheadLog",
+        ]
     )
     tests(
         "PostgresStorageTests",
         [
             "ClusterInterface", "HashRing", "MetricsModel", "PostgresStorage", "SchemaMigrations",
-            "StorageSchema",
+            "StorageFixtures", "StorageSchema",
         ]
     )
     tests(
@@ -313,16 +316,16 @@ let network = layer("Network") {
     tests(
         "ObjectStorageTests",
         [
-            "ClusterInterface", "Machine", "MetricsModel", "ObjectStorage", "Telemetry", httpClient,
-            logging, metrics, nioHTTP1,
+            "ClusterInterface", "Machine", "MetricsModel", "NetworkFixtures", "ObjectStorage",
+            "Telemetry", httpClient, nioHTTP1,
         ]
     )
     tests(
         "ClusterTransportTests",
         [
-            "ChunkCoding", "ClusterInterface", "ClusterTransport", "MetricsModel", "Telemetry",
-            logging, nioCore,
-            nioEmbedded, nioHPACK, nioHTTP2, nioPosix, tracing,
+            "ChunkCoding", "ClusterInterface", "ClusterTransport", "MetricsModel",
+            "NetworkFixtures", "Telemetry", nioCore, nioEmbedded, nioHPACK, nioHTTP2, nioPosix,
+            tracing,
         ],
         exclude: ["Recorded"]
     )
@@ -330,11 +333,11 @@ let network = layer("Network") {
         "PrometheusAPITests",
         [
             "AccessControl", "CZlib", "CZstd", "ChunkCoding", "ClusterInterface",
-            "ClusterTransport", "Compaction", "Distribution", "EmbeddedStorage", "HashRing",
-            "Ingestion", "Limits", "MetricsModel", "OTLP", "PromQL", "PrometheusAPI", "QueryClient",
-            "Querying", "RemoteWrite", "RuleScripts", "Ruling", "StorageSchema", httpTypes,
-            hummingbird, hummingbirdCore, hummingbirdTesting, lifecycle, logging, nioCore,
-            nioEmbedded, nioPosix, yams,
+            "ClusterTransport", "Compaction", "ConfigurationText", "Distribution",
+            "EmbeddedStorage", "HashRing", "Ingestion", "Limits", "MetricsModel", "NetworkFixtures",
+            "OTLP", "PromQL", "PrometheusAPI", "QueryClient", "Querying", "RemoteWrite",
+            "RuleScripts", "Ruling", "StorageSchema", httpTypes, hummingbird, hummingbirdCore,
+            hummingbirdTesting, logging, nioCore, nioEmbedded, yams,
         ]
     )
     tests(
@@ -346,7 +349,7 @@ let network = layer("Network") {
     )
     tests(
         "QueryClientTests",
-        ["Machine", "MetricsModel", "QueryClient", httpClient, nioCore, nioHTTP1, nioPosix]
+        ["Machine", "MetricsModel", "NetworkFixtures", "QueryClient", httpClient]
     )
     tests(
         "RemoteReadingTests",
@@ -483,7 +486,7 @@ let tools = layer("Tools") {
         "ImportingTests",
         [
             "BlockFormat", "ClusterInterface", "Compaction", "EmbeddedStorage", "Importing",
-            "MetricsModel", "StorageSchema", "TextFormats",
+            "MetricsModel", "StorageFixtures", "StorageSchema", "TextFormats",
         ]
     )
     tests("ExportingTests", ["Exporting", "MetricsModel", "RemoteReading", "TextFormats"])
@@ -507,6 +510,29 @@ let executables = layer("Executables") {
     executable("engram-distributor", ["CJemalloc", "Services"])
     executable("engram-ingester", ["CJemalloc", "Services"])
     executable("engram-querier", ["CJemalloc", "Services"])
+}
+
+/// What tests of several tiers share.
+///
+/// These are test targets without tests, because only test targets may use `@testable import`.
+let fixtures = layer("Fixtures") {
+    tests(
+        "NetworkFixtures",
+        [
+            "AccessControl", "ChunkCoding", "ClusterInterface", "ClusterTransport", "Machine",
+            "MetricsModel", "ObjectStorage", "PromQL", "PrometheusAPI", "QueryClient", "Querying",
+            "Telemetry", httpClient, lifecycle, logging, nioCore, nioHPACK, nioHTTP1, nioHTTP2,
+            nioPosix,
+        ]
+    )
+    tests(
+        "StorageFixtures",
+        [
+            "BlockFormat", "ClusterInterface", "Compaction", "EmbeddedStorage", "Importing",
+            "LocalFiles", "MetricsModel", "PostgresStorage", "PromQL", "Querying", "StorageSchema",
+            "TextFormats", "WriteAheadLog",
+        ]
+    )
 }
 
 let support = layer("Support", in: "Tests") {
@@ -605,7 +631,7 @@ let package = Package(
     ],
     targets: [
         cLibraries, core, formats, cluster, runtime, roles, storage, network, process, tools,
-        executables, support, crossLayer, system,
+        executables, fixtures, support, crossLayer, system,
     ].flatMap { $0 },
     swiftLanguageModes: [.v6],
     cxxLanguageStandard: .cxx17

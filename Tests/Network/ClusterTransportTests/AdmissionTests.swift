@@ -3,6 +3,8 @@ import ClusterTransport
 import MetricsModel
 import Testing
 
+@testable import NetworkFixtures
+
 @Suite(.timeLimit(.minutes(3))) struct AdmissionTests {
     /// Has lost the samples before the time 100.
     private struct Admission: CallAdmission {

@@ -5,6 +5,8 @@ import Synchronization
 import TestSupport
 import Testing
 
+@testable import NetworkFixtures
+
 @Suite(.timeLimit(.minutes(3))) struct BatchPartTests {
     @Test(arguments: 1...4 as ClosedRange<UInt64>)
     func `a batch in parts has the answer of the whole`(seed: UInt64) async throws {

@@ -7,6 +7,7 @@ import Synchronization
 import Testing
 
 @testable import ClusterTransport
+@testable import NetworkFixtures
 
 /// What becomes of calls if the other end, or the network, does not do what it should.
 @Suite(.timeLimit(.minutes(3))) struct CallFaultTests {
@@ -25,7 +26,7 @@ import Testing
     @Test func `a server that speaks HTTP 1 is no ingester`() async throws {
         let refusal = Array("HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n".utf8)
         try await RawServer.run(answering: refusal) { address in
-            try await Self.expectUnavailable(at: address, because: "HTTP/2")
+            try await Loopback.expectUnavailable(at: address, because: "HTTP/2")
         }
     }
 
@@ -34,7 +35,7 @@ import Testing
         // A busy machine needs some time to connect.
         settings.connectTimeout = .seconds(2)
         try await RawServer.run(answering: []) { address in
-            try await Self.expectUnavailable(
+            try await Loopback.expectUnavailable(
                 at: address,
                 settings,
                 because: "did not answer in HTTP/2"
@@ -214,63 +215,6 @@ import Testing
             let path = IngesterMethod.write.path
             let answer = try await ForeignClient.call(path, [message], at: address)
             #expect(answer.status == CallError.Code.resourceExhausted.rawValue)
-        }
-    }
-
-    private static func expectUnavailable(
-        at address: String,
-        _ settings: TransportSettings = Loopback.settings,
-        because cause: String
-    ) async throws {
-        try await Loopback.withClient(of: address, settings: settings) { client in
-            await #expect {
-                try await client.labelNames(request)
-            } throws: { error in
-                guard case TransportError.unavailable(address, let text) = error else {
-                    return false
-                }
-                return text.contains(cause)
-            }
-            await #expect(throws: TransportError.self) {
-                try await client.write(.steady(tenant: .anonymous, rows: 1))
-            }
-        }
-    }
-}
-
-/// A server that answers the first bytes of each connection by others.
-private enum RawServer {
-    static func run(
-        answering bytes: [UInt8],
-        _ body: (_ address: String) async throws -> Void
-    ) async throws {
-        let listener = try await ServerBootstrap(group: .singletonMultiThreadedEventLoopGroup)
-            .childChannelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture {
-                    try channel.pipeline.syncOperations.addHandler(Answerer(bytes))
-                }
-            }
-            .bind(host: "127.0.0.1", port: 0).get()
-        let port = try #require(listener.localAddress?.port)
-        let result: Result<Void, any Error>
-        do { result = .success(try await body("127.0.0.1:\(port)")) } catch {
-            result = .failure(error)
-        }
-        try await listener.close()
-        try result.get()
-    }
-
-    private final class Answerer: ChannelInboundHandler {
-        typealias InboundIn = ByteBuffer
-
-        private let bytes: [UInt8]
-
-        init(_ bytes: [UInt8]) { self.bytes = bytes }
-
-        func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-            guard !bytes.isEmpty else { return }
-            context.writeAndFlush(NIOAny(ByteBuffer(bytes: bytes)), promise: nil)
-            context.close(promise: nil)
         }
     }
 }

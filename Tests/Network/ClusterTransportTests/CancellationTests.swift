@@ -4,6 +4,8 @@ import ClusterTransport
 import MetricsModel
 import Testing
 
+@testable import NetworkFixtures
+
 @Suite(.timeLimit(.minutes(3))) struct CancellationTests {
     @Test func `a cancelled read ends the server's work`() async throws {
         let started = Event()

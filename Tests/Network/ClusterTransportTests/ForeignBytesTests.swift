@@ -5,6 +5,7 @@ import Synchronization
 import Testing
 
 @testable import ClusterTransport
+@testable import NetworkFixtures
 
 /// What a server answers to bytes that our client would not send.
 @Suite(.timeLimit(.minutes(3))) struct ForeignBytesTests {

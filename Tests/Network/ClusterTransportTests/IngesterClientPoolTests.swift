@@ -3,6 +3,8 @@ import ClusterTransport
 import MetricsModel
 import Testing
 
+@testable import NetworkFixtures
+
 @Suite(.timeLimit(.minutes(3))) struct IngesterClientPoolTests {
     private let batch = WriteBatch.steady(tenant: .anonymous, rows: 1)
 

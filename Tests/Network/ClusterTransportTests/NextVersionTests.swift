@@ -4,6 +4,7 @@ import NIOHPACK
 import Testing
 
 @testable import ClusterTransport
+@testable import NetworkFixtures
 
 /// Whole calls between this version and a peer of the next one, and of one too far away.
 @Suite(.timeLimit(.minutes(3))) struct NextVersionTests {

@@ -5,6 +5,7 @@ import TestSupport
 import Testing
 
 @testable import ClusterTransport
+@testable import NetworkFixtures
 
 @Suite(.timeLimit(.minutes(1))) struct QuerierCallTests {
     /// Answers with a million copies of the first byte; waits if there is none.

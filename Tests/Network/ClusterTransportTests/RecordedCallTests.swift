@@ -8,6 +8,7 @@ import NIOPosix
 import Testing
 
 @testable import ClusterTransport
+@testable import NetworkFixtures
 
 /// Plays each end of a recorded connection to the other end of this version.
 ///

@@ -5,6 +5,8 @@ import Synchronization
 import TestSupport
 import Testing
 
+@testable import NetworkFixtures
+
 @Suite(.timeLimit(.minutes(3))) struct RoundTripTests {
     @Test func `a batch arrives as it was sent and so does its answer`() async throws {
         var generator = SeededGenerator(seed: 1)

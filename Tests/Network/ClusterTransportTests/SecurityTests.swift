@@ -6,6 +6,7 @@ import TestSupport
 import Testing
 
 @testable import ClusterTransport
+@testable import NetworkFixtures
 
 /// TLS with certificates on both ends, made by `openssl` for each test.
 @Suite(

@@ -5,6 +5,7 @@ import Synchronization
 import Testing
 
 @testable import ClusterTransport
+@testable import NetworkFixtures
 
 /// Series that are sent in order of their fingerprints, piece by piece.
 @Suite(.timeLimit(.minutes(3))) struct StreamTests {

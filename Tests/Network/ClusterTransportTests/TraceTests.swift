@@ -5,6 +5,7 @@ import Testing
 import Tracing
 
 @testable import ClusterTransport
+@testable import NetworkFixtures
 @testable import Telemetry
 
 @Suite(.timeLimit(.minutes(3))) struct TraceTests {

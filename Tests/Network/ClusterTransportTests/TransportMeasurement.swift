@@ -6,6 +6,7 @@ import TestSupport
 import Testing
 
 @testable import ClusterTransport
+@testable import NetworkFixtures
 
 /// What calls cost with and without TLS, both ends in this process; for `docs/performance.md`.
 ///

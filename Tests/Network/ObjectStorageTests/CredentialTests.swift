@@ -3,6 +3,7 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import NetworkFixtures
 @testable import ObjectStorage
 
 @Suite(.timeLimit(.minutes(2))) final class CredentialTests: Sendable {

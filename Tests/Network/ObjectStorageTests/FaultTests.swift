@@ -3,6 +3,7 @@ import Telemetry
 import TestSupport
 import Testing
 
+@testable import NetworkFixtures
 @testable import ObjectStorage
 
 @Suite(.timeLimit(.minutes(2))) struct FaultTests {

@@ -4,6 +4,7 @@ import Telemetry
 import TestSupport
 import Testing
 
+@testable import NetworkFixtures
 @testable import ObjectStorage
 
 @Suite(.timeLimit(.minutes(2))) struct PacingTests {

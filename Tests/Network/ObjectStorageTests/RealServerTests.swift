@@ -4,6 +4,7 @@ import Machine
 import TestSupport
 import Testing
 
+@testable import NetworkFixtures
 @testable import ObjectStorage
 
 /// The contract of `ObjectStore`, against real servers.

@@ -3,6 +3,7 @@ import NIOHTTP1
 import TestSupport
 import Testing
 
+@testable import NetworkFixtures
 @testable import ObjectStorage
 
 @Suite(.timeLimit(.minutes(2))) struct RequestTests {

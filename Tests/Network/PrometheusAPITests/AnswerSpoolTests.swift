@@ -7,6 +7,7 @@ import Synchronization
 import TestSupport
 import Testing
 
+@testable import NetworkFixtures
 @testable import PrometheusAPI
 
 @Suite struct AnswerSpoolTests {

@@ -6,6 +6,7 @@ import MetricsModel
 import TestSupport
 import Testing
 
+@testable import NetworkFixtures
 @testable import PrometheusAPI
 
 /// How the web interface is served; `WebInterfaceTests` look at it in a browser.

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import NetworkFixtures
 @testable import PrometheusAPI
 
 /// Responses larger than any socket's buffers, to a client that takes them in small pieces.
@@ -75,23 +76,5 @@ import Testing
         #expect(answer.length == nil || answer.length == answer.body.utf8.count)
         #expect(answer.body.hasSuffix("]]}]}}"))
         #expect(answer.body.utf8.count > 7_000_000)
-    }
-}
-
-/// All that a connection brought until its end.
-struct ReceivedAnswer {
-    var text: String
-
-    /// In lower case.
-    var head: String { parts.head.lowercased() }
-    var body: Substring { parts.body }
-    /// What the head says of the body.
-    var length: Int? {
-        head.firstMatch(of: /content-length: (\d+)/).flatMap { Int($0.output.1) }
-    }
-
-    private var parts: (head: Substring, body: Substring) {
-        guard let border = text.firstRange(of: "\r\n\r\n") else { return (text[...], "") }
-        return (text[..<border.lowerBound], text[border.upperBound...])
     }
 }

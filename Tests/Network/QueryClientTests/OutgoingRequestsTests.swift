@@ -1,44 +1,24 @@
-import AsyncHTTPClient
 import Machine
-import NIOCore
-import NIOHTTP1
 import TestSupport
 import Testing
 
+@testable import NetworkFixtures
 @testable import QueryClient
 
 @Suite(.timeLimit(.minutes(2))) struct OutgoingRequestsTests {
-    /// The status and the body of a response.
-    private static func get(
-        _ url: String,
-        address: String? = nil,
-        environment: [String: String] = [:],
-        silenceLimit: Duration = .seconds(600),
-        timeLimit: Duration = .seconds(600)
-    ) async throws -> String {
-        let requests = OutgoingRequests(
-            environment: environment,
-            silenceLimit: silenceLimit,
-            timeLimit: timeLimit
-        )
-        return try await requests.withClient(for: url, address: address) { client in
-            try await client.send(HTTPClientRequest(url: url)) { response in
-                let body = try await response.body.collect(upTo: 1 << 20)
-                return "\(response.status.code) \(String(buffer: body))"
-            }
-        }
-    }
-
     @Test func `a request names Engram and its version`() async throws {
         let server = try DocumentServer("hello")
-        #expect(try await Self.get("http://127.0.0.1:\(server.port)/") == "200 hello")
+        #expect(try await OutgoingRequests.get("http://127.0.0.1:\(server.port)/") == "200 hello")
         #expect(server.lastHeaders["user-agent"] == "engram/\(BuildInformation.version)")
     }
 
     @Test func `a body that never comes is a failure`() async throws {
         let server = try StallingServer()
         await #expect(throws: OutgoingRequests.Failure("the server was silent for 2.0 seconds")) {
-            try await Self.get("http://127.0.0.1:\(server.port)/", silenceLimit: .seconds(2))
+            try await OutgoingRequests.get(
+                "http://127.0.0.1:\(server.port)/",
+                silenceLimit: .seconds(2)
+            )
         }
     }
 
@@ -46,7 +26,10 @@ import Testing
         let server = try StallingServer(drips: true)
         let failure = OutgoingRequests.Failure("the response did not end within 1.0 seconds")
         await #expect(throws: failure) {
-            try await Self.get("http://127.0.0.1:\(server.port)/", timeLimit: .seconds(1))
+            try await OutgoingRequests.get(
+                "http://127.0.0.1:\(server.port)/",
+                timeLimit: .seconds(1)
+            )
         }
     }
 
@@ -57,18 +40,22 @@ import Testing
         let url = "http://provider.test:\(server.port)/keys?app=1"
         let environment = ["http_proxy": "127.0.0.1:\(proxy.port)"]
         let error = await #expect(throws: OutgoingRequests.Failure.self) {
-            try await Self.get(url, environment: environment)
+            try await OutgoingRequests.get(url, environment: environment)
         }
         #expect(error?.description.hasPrefix("the proxy refused") == true)
         #expect(
-            try await Self.get(url, address: "127.0.0.1", environment: environment) == "200 direct"
+            try await OutgoingRequests.get(url, address: "127.0.0.1", environment: environment)
+                == "200 direct"
         )
         #expect(proxy.requests == 1)
     }
 
     @Test func `an invalid proxy fails each request, and its password is not shown`() async throws {
         let error = await #expect(throws: (any Error).self) {
-            try await Self.get("http://provider.test/", environment: ["http_proxy": "a:secret@"])
+            try await OutgoingRequests.get(
+                "http://provider.test/",
+                environment: ["http_proxy": "a:secret@"]
+            )
         }
         #expect(error.map { "\($0)" } == "the proxy of http_proxy or all_proxy is not a URL")
     }
@@ -77,14 +64,14 @@ import Testing
     func `SSL_CERT_FILE names a private authority`() async throws {
         let server = try await HTTPSFileServer("keys")
         let trusting = ["SSL_CERT_FILE": server.authority.trustRoots]
-        #expect(try await Self.get(server.url, environment: trusting) == "200 keys")
+        #expect(try await OutgoingRequests.get(server.url, environment: trusting) == "200 keys")
         let missing = server.authority.file("missing")
         for (environment, advice) in [
             ([:], "SSL_CERT_FILE can name its authority"),
             (["SSL_CERT_FILE": missing], "SSL_CERT_FILE names \(missing), which cannot be read"),
         ] {
             let error = await #expect(throws: OutgoingRequests.Failure.self) {
-                try await Self.get(server.url, environment: environment)
+                try await OutgoingRequests.get(server.url, environment: environment)
             }
             #expect(error?.description.hasSuffix(advice) == true)
         }

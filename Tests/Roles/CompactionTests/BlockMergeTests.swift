@@ -5,6 +5,7 @@ import TestSupport
 import Testing
 
 @testable import Compaction
+@testable import StorageFixtures
 
 @Suite struct BlockMergeTests {
     /// The merged blocks, and the most memory that the merge used.

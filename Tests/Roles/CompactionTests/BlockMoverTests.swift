@@ -8,6 +8,7 @@ import Synchronization
 import Testing
 
 @testable import Compaction
+@testable import StorageFixtures
 
 @Suite struct BlockMoverTests {
     private let bucket = MemoryBucket()

@@ -10,9 +10,10 @@ import Synchronization
 import TestSupport
 import Testing
 
+@testable import StorageFixtures
+
 @Suite struct BucketReadTests {
     private let bucket = MemoryBucket()
-    private static let day: Int64 = 86_400_000
 
     @Test func `any ranges of an object are read as they are`() async throws {
         var random = SeededGenerator(seed: 1)
@@ -20,7 +21,7 @@ import Testing
         for index in stride(from: 0, to: body.count, by: 997) {
             body[index] = UInt8(truncatingIfNeeded: random.next())
         }
-        var block = try Self.block(at: 0).record
+        var block = try ServiceDays.block(at: 0).record
         (block.size, block.objectKey) = (body.count, "k")
         try await bucket.put(body, as: "k")
         for _ in 0..<10 {
@@ -49,11 +50,16 @@ import Testing
     @Test(.timeLimit(.minutes(2)), arguments: [0, 1000])
     func `a month of one service takes few round trips in a row`(seriesLimit: Int) async throws {
         try await StoreFixture.with { place async throws in
-            let start = DayFixture.day - 30 * Self.day
+            let start = DayFixture.day - 30 * ServiceDays.day
             for number in 0..<30 as Range<Int64> {
-                try await place.store.publish(try Self.block(at: start + number * Self.day))
+                try await place.store.publish(
+                    try ServiceDays.block(at: start + number * ServiceDays.day)
+                )
             }
-            let expected = try await Self.ask(querier(place), start..<DayFixture.day)
+            let expected = try await ServiceDays.ask(
+                ServiceDays.querier(place),
+                start..<DayFixture.day
+            )
             #expect(expected.first?.count == 30 * 24 - 1)
             #expect(try await place.mover(bucket).moveDueBlocks { _ in }.moved.count == 30)
 
@@ -61,8 +67,8 @@ import Testing
             bucket.beforeEachRequest { _ in try await rounds.wait() }
             var limits = TenantLimits()
             limits.maxFetchedSeriesPerQuery = seriesLimit
-            let limited = querier(place) { $0.limits = LimitsTable(defaults: limits) }
-            #expect(try await Self.ask(limited, start..<DayFixture.day) == expected)
+            let limited = ServiceDays.querier(place) { $0.limits = LimitsTable(defaults: limits) }
+            #expect(try await ServiceDays.ask(limited, start..<DayFixture.day) == expected)
             let (trips, requests) = rounds.state.withLock { ($0.finished, $0.requests) }
             #expect(trips <= 20)
             #expect(requests <= 300)
@@ -72,23 +78,27 @@ import Testing
     @Test(.timeLimit(.minutes(1)))
     func `queries that wait for the bucket do not hold up one of recent data`() async throws {
         try await StoreFixture.with { place async throws in
-            let (old, recent) = (DayFixture.day, StoreFixture.now - Self.day)
-            for start in [old, recent] { try await place.store.publish(try Self.block(at: start)) }
+            let (old, recent) = (DayFixture.day, StoreFixture.now - ServiceDays.day)
+            for start in [old, recent] {
+                try await place.store.publish(try ServiceDays.block(at: start))
+            }
             #expect(try await place.mover(bucket).moveDueBlocks { _ in }.moved.count == 1)
             let (requests, arrival) = AsyncStream.makeStream(of: Void.self)
             bucket.beforeEachRequest { _ in
                 arrival.yield()
                 try await Task.sleep(for: .seconds(600))
             }
-            let querier = querier(place)
+            let querier = ServiceDays.querier(place)
             try await withThrowingTaskGroup(of: [[Double]].self) { group in
                 for _ in 0..<8 {
-                    group.addTask { try await Self.ask(querier, old..<old + Self.day / 2) }
+                    group.addTask {
+                        try await ServiceDays.ask(querier, old..<old + ServiceDays.day / 2)
+                    }
                 }
                 for await _ in requests.prefix(8) {}
-                let found = try await Self.ask(
+                let found = try await ServiceDays.ask(
                     querier,
-                    StoreFixture.now - Self.day / 2..<StoreFixture.now
+                    StoreFixture.now - ServiceDays.day / 2..<StoreFixture.now
                 )
                 #expect(found.count == 1)
                 group.cancelAll()
@@ -99,61 +109,18 @@ import Testing
     @Test(.timeLimit(.minutes(1)))
     func `a query that times out while it waits for the bucket says so`() async throws {
         try await StoreFixture.with { place async throws in
-            try await place.store.publish(try Self.block(at: DayFixture.day))
+            try await place.store.publish(try ServiceDays.block(at: DayFixture.day))
             #expect(try await place.mover(bucket).moveDueBlocks { _ in }.moved.count == 1)
             bucket.beforeEachRequest { _ in try await Task.sleep(for: .seconds(600)) }
             let error = await #expect(throws: QueryError.self) {
-                let querier = querier(place) { $0.timeout = 3000 }
-                return try await Self.ask(querier, DayFixture.day..<DayFixture.day + Self.day / 4)
+                let querier = ServiceDays.querier(place) { $0.timeout = 3000 }
+                return try await ServiceDays.ask(
+                    querier,
+                    DayFixture.day..<DayFixture.day + ServiceDays.day / 4
+                )
             }
             #expect(error?.description.hasSuffix("while waiting for the bucket") == true)
         }
-    }
-
-    private func querier(
-        _ place: StoreFixture,
-        change: (inout QueryingSettings) -> Void = { _ in }
-    ) -> Querier {
-        var settings = QueryingSettings()
-        change(&settings)
-        settings.now = { StoreFixture.now }
-        settings.bucketAge = Self.day
-        return Querier(
-            settings: settings,
-            directory: NoIngesters(),
-            store: place.store,
-            deletions: place.store,
-            workers: InlineWorkers()
-        )
-    }
-
-    private static func ask(_ querier: Querier, _ times: Range<Int64>) async throws -> [[Double]] {
-        let request = QueryRequest(
-            tenants: TenantSet(.anonymous),
-            text: #"sum(rate(requests{service="s3"}[2h]))"#,
-            start: times.lowerBound,
-            end: times.upperBound,
-            step: 3_600_000,
-            features: .standard
-        )
-        guard case .matrix(let series) = try await querier.query(request).value else { return [] }
-        return series.map(\.values)
-    }
-
-    private static func block(at start: Int64) throws -> NewBlock {
-        var builder = BlockBuilder(range: TimeRange(start: start, end: start + day))
-        let times = Array(stride(from: start, to: start + day, by: 3_600_000))
-        for number in 0..<20 {
-            let labels = Labels([
-                ("__name__", "requests"), ("pod", "p\(number)"), ("service", "s\(number % 5)"),
-            ])
-            builder.add(
-                labels: labels,
-                fingerprint: Fingerprint(seed: TenantSeed(.anonymous), labels: labels),
-                samples: SampleColumns(timestamps: times, values: times.map { Double($0 / 1000) })
-            )
-        }
-        return NewBlock(try builder.finish(), of: .anonymous, level: 2)
     }
 }
 

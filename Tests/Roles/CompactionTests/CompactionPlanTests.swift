@@ -3,6 +3,7 @@ import MetricsModel
 import Testing
 
 @testable import Compaction
+@testable import StorageFixtures
 
 @Suite struct CompactionPlanTests {
     private let settings = CompactionSettings()

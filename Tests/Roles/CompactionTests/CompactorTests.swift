@@ -7,6 +7,7 @@ import Synchronization
 import Testing
 
 @testable import Compaction
+@testable import StorageFixtures
 
 @Suite struct CompactorTests {
     @Test func `a day becomes one block, and queries return the same`() async throws {

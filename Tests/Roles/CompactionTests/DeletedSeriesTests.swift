@@ -9,6 +9,8 @@ import Querying
 import StorageSchema
 import Testing
 
+@testable import StorageFixtures
+
 /// What is left of deleted series besides their samples.
 @Suite(.timeLimit(.minutes(3))) struct DeletedSeriesTests {
     private static let now = StoreFixture.now + 600_000

@@ -8,6 +8,7 @@ import Synchronization
 import Testing
 
 @testable import Compaction
+@testable import StorageFixtures
 
 /// Deletions from the request until all samples are removed.
 @Suite struct DeletionTests {

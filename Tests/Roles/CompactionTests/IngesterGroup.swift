@@ -5,6 +5,8 @@ import LocalFiles
 import MetricsModel
 import Synchronization
 
+@testable import StorageFixtures
+
 /// Ingesters with logs on disk that all get the same samples; at most one of them is away.
 final class IngesterGroup: IngesterDirectory {
     private struct Member {

@@ -9,6 +9,7 @@ import TestSupport
 import Testing
 
 @testable import Querying
+@testable import StorageFixtures
 
 /// Results are kept while blocks come, merge and go.
 @Suite struct KeptResultTests {

@@ -10,6 +10,7 @@ import TestSupport
 import Testing
 
 @testable import Querying
+@testable import StorageFixtures
 
 /// Results are kept while most of their samples are in the memory of ingesters.
 @Suite struct RecentResultTests {

@@ -8,6 +8,8 @@ import Querying
 import StorageSchema
 import Synchronization
 
+@testable import StorageFixtures
+
 extension RetentionPolicy {
     static let day: Int64 = 86_400_000
     static let parse: Parse = { try Parser.parseSelector($0).matchers }

@@ -9,6 +9,8 @@ import Synchronization
 import TestSupport
 import Testing
 
+@testable import StorageFixtures
+
 /// Queries and compaction beside a plain model, while policies change and time passes.
 @Suite(.timeLimit(.minutes(3))) struct RetentionModelTests {
     private typealias Times = [Labels: [Int64]]

@@ -9,6 +9,7 @@ import Synchronization
 import Testing
 
 @testable import Querying
+@testable import StorageFixtures
 
 /// A tenant with ten days of a pod and of a sum, which keeps pods for four days.
 @Suite(.timeLimit(.minutes(3))) struct RetentionTests {

@@ -7,6 +7,7 @@ import TestSupport
 import Testing
 
 @testable import Compaction
+@testable import StorageFixtures
 
 /// Blocks of earlier versions get summaries.
 @Suite struct RewritingTests {

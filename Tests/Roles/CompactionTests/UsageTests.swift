@@ -8,6 +8,8 @@ import Synchronization
 import TestSupport
 import Testing
 
+@testable import StorageFixtures
+
 /// The bytes of each metric.
 @Suite(.timeLimit(.minutes(3))) struct UsageTests {
     /// Counts the bytes that are read.

@@ -5,6 +5,7 @@ import Synchronization
 import Testing
 
 @testable import LocalFiles
+@testable import StorageFixtures
 
 @Suite struct BlockFileCacheTests {
     private let tenant = TenantID.anonymous

@@ -3,6 +3,7 @@ import Foundation
 import Testing
 
 @testable import LocalFiles
+@testable import StorageFixtures
 
 @Suite struct CheckpointFileTests {
     private static let records = (1...200 as ClosedRange<UInt8>).map {

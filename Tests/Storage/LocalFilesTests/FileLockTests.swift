@@ -2,6 +2,8 @@ import Dispatch
 import LocalFiles
 import Testing
 
+@testable import StorageFixtures
+
 @Suite struct FileLockTests {
     @Test func `a lock that is released soon is waited for`() throws {
         let directory = try ScratchDirectory()

@@ -6,6 +6,7 @@ import Testing
 import WriteAheadLog
 
 @testable import LocalFiles
+@testable import StorageFixtures
 
 @Suite struct FileLogFaultTests {
     @Test func `on a full disk waiting and later records fail`() async throws {

@@ -6,6 +6,7 @@ import Testing
 import WriteAheadLog
 
 @testable import LocalFiles
+@testable import StorageFixtures
 
 @Suite struct FileLogTests {
     @Test func `records come back in order after a restart`() async throws {

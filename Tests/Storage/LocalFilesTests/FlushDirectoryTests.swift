@@ -4,6 +4,7 @@ import MetricsModel
 import Testing
 
 @testable import LocalFiles
+@testable import StorageFixtures
 
 @Suite struct FlushDirectoryTests {
     private static let block = NewBlock(

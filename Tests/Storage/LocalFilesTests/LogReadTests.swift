@@ -7,6 +7,7 @@ import Testing
 import WriteAheadLog
 
 @testable import LocalFiles
+@testable import StorageFixtures
 
 /// Reads an old log with missing segments and disk errors, and passes records to several threads.
 @Suite struct LogReadTests {

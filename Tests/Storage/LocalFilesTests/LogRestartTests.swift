@@ -6,6 +6,7 @@ import Testing
 import WriteAheadLog
 
 @testable import LocalFiles
+@testable import StorageFixtures
 
 /// What happens after a write to the log has failed.
 @Suite struct LogRestartTests {

@@ -3,6 +3,8 @@ import StorageSchema
 import TestSupport
 import Testing
 
+@testable import StorageFixtures
+
 @Suite(.disabled(if: TestDatabase.isMissing, TestDatabase.skipReason))
 struct DatabaseServerTests {
     private func server(_ url: String) async throws -> DatabaseServer {

@@ -4,6 +4,7 @@ import TestSupport
 import Testing
 
 @testable import PostgresStorage
+@testable import StorageFixtures
 
 @Suite(
     .disabled(

@@ -5,6 +5,7 @@ import TestSupport
 import Testing
 
 @testable import PostgresStorage
+@testable import StorageFixtures
 
 /// A real primary with a real standby.
 @Suite(.disabled(if: TestDatabase.isMissing, TestDatabase.skipReason))

@@ -6,6 +6,8 @@ import StorageSchema
 import TestSupport
 import Testing
 
+@testable import StorageFixtures
+
 @Suite(.disabled(if: TestDatabase.isMissing, TestDatabase.skipReason))
 struct OutageTests {
     /// Expects that a call fails for a cause of its own, and not because it has waited as long as it may.

@@ -4,6 +4,8 @@ import PostgresStorage
 import StorageSchema
 import Testing
 
+@testable import StorageFixtures
+
 @Suite(.disabled(if: TestDatabase.isMissing, TestDatabase.skipReason))
 struct PartitionTests {
     private static let partitions = """

@@ -6,6 +6,8 @@ import StorageSchema
 import TestSupport
 import Testing
 
+@testable import StorageFixtures
+
 @Suite(
     .timeLimit(.minutes(5)),
     .disabled(

@@ -6,6 +6,8 @@ import StorageSchema
 import TestSupport
 import Testing
 
+@testable import StorageFixtures
+
 /// `scripts/restore-deleted` on blocks that a deletion emptied.
 @Suite(.disabled(if: TestDatabase.isMissing, TestDatabase.skipReason))
 struct RestoreDeletedTests {

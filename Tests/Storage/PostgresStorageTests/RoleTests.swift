@@ -7,6 +7,8 @@ import StorageSchema
 import TestSupport
 import Testing
 
+@testable import StorageFixtures
+
 @Suite(.disabled(if: TestDatabase.isMissing, TestDatabase.skipReason))
 struct RoleTests {
     /// The statements of `docs/postgresql.md`.

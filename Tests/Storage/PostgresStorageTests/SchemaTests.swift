@@ -5,6 +5,8 @@ import SchemaMigrations
 import StorageSchema
 import Testing
 
+@testable import StorageFixtures
+
 @Suite(.disabled(if: TestDatabase.isMissing, TestDatabase.skipReason))
 struct SchemaTests {
     private func block(_ tenant: TenantID, start: Int64, number: UInt64 = 1) -> NewBlock {

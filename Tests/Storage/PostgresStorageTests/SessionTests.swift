@@ -4,6 +4,7 @@ import StorageSchema
 import Testing
 
 @testable import PostgresStorage
+@testable import StorageFixtures
 
 @Suite(.disabled(if: TestDatabase.isMissing, TestDatabase.skipReason))
 struct SessionTests {
@@ -179,15 +180,5 @@ struct SessionTests {
             )
             #expect(counts == "2|2")
         }
-    }
-}
-
-extension ServerSearch {
-    init(_ url: String, _ settings: PostgresSettings = .patient) {
-        self.init(
-            addresses: ServerAddress.all(in: url) ?? [],
-            settings: settings,
-            database: SharedDatabaseState(settings)
-        )
     }
 }

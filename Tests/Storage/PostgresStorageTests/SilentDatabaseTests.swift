@@ -5,6 +5,8 @@ import StorageSchema
 import TestSupport
 import Testing
 
+@testable import StorageFixtures
+
 /// A database on another host, because a cut of the loopback shows at once.
 @Suite(.disabled(if: TestDatabase.isMissing, TestDatabase.skipReason), .timeLimit(.minutes(2)))
 struct SilentDatabaseTests {

@@ -8,6 +8,8 @@ import StorageSchema
 import TestSupport
 import Testing
 
+@testable import StorageFixtures
+
 /// What an import takes from its source.
 struct ImporterTests {
     private let up: Labels = ["__name__": "up", "job": "a"]

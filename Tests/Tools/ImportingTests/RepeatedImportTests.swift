@@ -6,6 +6,8 @@ import MetricsModel
 import StorageSchema
 import Testing
 
+@testable import StorageFixtures
+
 /// Imports beside what is stored: earlier imports, compactors and deletions.
 struct RepeatedImportTests {
     private let up: Labels = ["__name__": "up", "job": "a"]

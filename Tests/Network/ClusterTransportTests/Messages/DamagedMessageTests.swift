@@ -4,6 +4,7 @@ import TestSupport
 import Testing
 
 @testable import ClusterTransport
+@testable import NetworkFixtures
 
 /// Every decoder meets truncated, changed and random bytes: it gives an error or a valid value.
 @Suite struct DamagedMessageTests {

@@ -4,6 +4,7 @@ import TestSupport
 import Testing
 
 @testable import ClusterTransport
+@testable import NetworkFixtures
 
 @Suite struct ExemplarMessageTests {
     private static func exemplar(_ time: Int64, _ id: String = "a") -> Exemplar {

@@ -4,6 +4,7 @@ import TestSupport
 import Testing
 
 @testable import ClusterTransport
+@testable import NetworkFixtures
 
 @Suite struct PushMessageTests {
     @Test(arguments: [

@@ -4,6 +4,7 @@ import MetricsModel
 import Testing
 
 @testable import ClusterTransport
+@testable import NetworkFixtures
 
 @Suite struct ReadMessageTests {
     @Test func `a request is the same after a round trip`() throws {

@@ -4,6 +4,7 @@ import MetricsModel
 import Testing
 
 @testable import ClusterTransport
+@testable import NetworkFixtures
 
 /// A message whose bytes are kept in a file, with what it says.
 struct RecordedMessage: Sendable, CustomTestStringConvertible {

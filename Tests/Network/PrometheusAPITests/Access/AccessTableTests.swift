@@ -5,6 +5,7 @@ import HTTPTypes
 import MetricsModel
 import Testing
 
+@testable import NetworkFixtures
 @testable import PrometheusAPI
 
 /// Who gets 200, 401 and 403 from each route, in each mode and with each scope.

@@ -6,6 +6,7 @@ import NIOCore
 import Querying
 import Testing
 
+@testable import NetworkFixtures
 @testable import PrometheusAPI
 
 /// What belongs to a caller with several tenants, or with rules that read other tenants.

@@ -4,6 +4,7 @@ import MetricsModel
 import Synchronization
 import Testing
 
+@testable import NetworkFixtures
 @testable import PrometheusAPI
 
 /// Requests through the proxies of a service mesh.

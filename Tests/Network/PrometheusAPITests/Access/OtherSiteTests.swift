@@ -1,6 +1,7 @@
 import HTTPTypes
 import Testing
 
+@testable import NetworkFixtures
 @testable import PrometheusAPI
 
 /// Requests that scripts and forms on web pages send.

@@ -3,6 +3,7 @@ import HTTPTypes
 import MetricsModel
 import Testing
 
+@testable import NetworkFixtures
 @testable import PrometheusAPI
 
 /// Clients that cannot send a header name the tenant in the path.

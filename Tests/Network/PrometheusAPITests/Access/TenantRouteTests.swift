@@ -4,6 +4,7 @@ import MetricsModel
 import Synchronization
 import Testing
 
+@testable import NetworkFixtures
 @testable import PrometheusAPI
 
 /// The header `X-Scope-OrgID`, for writes and queries.

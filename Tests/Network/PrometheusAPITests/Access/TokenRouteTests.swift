@@ -6,6 +6,7 @@ import MetricsModel
 import Synchronization
 import Testing
 
+@testable import NetworkFixtures
 @testable import PrometheusAPI
 
 /// Requests with access tokens.

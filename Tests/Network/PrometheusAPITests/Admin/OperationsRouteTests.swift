@@ -5,6 +5,7 @@ import MetricsModel
 import Synchronization
 import Testing
 
+@testable import NetworkFixtures
 @testable import PrometheusAPI
 
 @Suite struct OperationsRouteTests {

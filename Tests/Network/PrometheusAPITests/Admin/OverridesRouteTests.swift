@@ -6,6 +6,7 @@ import NIOCore
 import Synchronization
 import Testing
 
+@testable import NetworkFixtures
 @testable import PrometheusAPI
 
 @Suite struct OverridesRouteTests {

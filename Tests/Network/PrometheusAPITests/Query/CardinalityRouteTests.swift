@@ -4,6 +4,7 @@ import MetricsModel
 import Querying
 import Testing
 
+@testable import NetworkFixtures
 @testable import PrometheusAPI
 
 @Suite struct CardinalityRouteTests {

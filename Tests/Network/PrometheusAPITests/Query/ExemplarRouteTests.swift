@@ -3,6 +3,7 @@ import NIOCore
 import TestSupport
 import Testing
 
+@testable import NetworkFixtures
 @testable import PrometheusAPI
 
 @Suite struct ExemplarRouteTests {

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import NetworkFixtures
 @testable import QueryClient
 
 /// The client of `engram query` and a running server.

@@ -4,6 +4,7 @@ import MetricsModel
 import NIOCore
 import Testing
 
+@testable import NetworkFixtures
 @testable import PrometheusAPI
 
 /// Requests that are refused with the texts of Prometheus.

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import NetworkFixtures
 @testable import PrometheusAPI
 
 @Suite(.timeLimit(.minutes(5))) struct DisconnectTests {

@@ -7,6 +7,7 @@ import NIOEmbedded
 import TestSupport
 import Testing
 
+@testable import NetworkFixtures
 @testable import PrometheusAPI
 
 /// HTTP/2 without TLS, as the sidecars of a service mesh speak it.

@@ -8,6 +8,7 @@ import NIOEmbedded
 import TestSupport
 import Testing
 
+@testable import NetworkFixtures
 @testable import PrometheusAPI
 
 /// Connections with TLS.

@@ -3,6 +3,7 @@ import HTTPTypes
 import TestSupport
 import Testing
 
+@testable import NetworkFixtures
 @testable import PrometheusAPI
 
 /// Clients with one scope each and access to all tenants, and how the server knows them.

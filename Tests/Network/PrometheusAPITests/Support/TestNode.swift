@@ -14,6 +14,7 @@ import Querying
 import RemoteWrite
 import Synchronization
 
+@testable import NetworkFixtures
 @testable import PrometheusAPI
 
 /// All roles in one process with a log and a store in memory, behind the router of the HTTP server.
@@ -151,15 +152,6 @@ struct TestNode: RingView, IngesterDirectory {
     )
 }
 
-/// Runs work on the thread of the caller.
-struct InlineWorkers: WorkerPool {
-    func run<Value: Sendable>(
-        _ work: @escaping @Sendable () throws -> Value
-    ) async throws -> Value {
-        try work()
-    }
-}
-
 /// A log that stores nothing.
 final class MemoryLog: SampleLog {
     private let sequence = Mutex<UInt64>(0)
@@ -189,59 +181,4 @@ final class MemoryLog: SampleLog {
     func removeSegments(below segment: UInt64) {}
 
     func restart() throws {}
-}
-
-/// A store in memory that can be away.
-final class MemoryStore: BlockStore, BlockCatalog {
-    private let state = Mutex((blocks: [NewBlock](), isAway: false))
-
-    var blockCount: Int { state.withLock { $0.blocks.count } }
-
-    func setAway(_ isAway: Bool) { state.withLock { $0.isAway = isAway } }
-
-    func publish(_ block: NewBlock) async throws -> Bool {
-        try state.withLock { state in
-            if state.isAway { throw StoreError.unavailable("no answer") }
-            state.blocks.append(block)
-            return true
-        }
-    }
-
-    func blocks(of tenant: TenantID, overlapping range: TimeRange) async throws -> [BlockRecord] {
-        try state.withLock { state in
-            if state.isAway { throw StoreError.unavailable("no answer") }
-            return state.blocks.map(\.record)
-                .filter { $0.tenant == tenant && $0.range.overlaps(range) }
-        }
-    }
-
-    func tenantsWithBlocks(after tenant: TenantID?, limit: Int) async throws -> [TenantID] {
-        state.withLock { state in
-            Array(
-                Set(state.blocks.map(\.record.tenant)).sorted()
-                    .filter { one in tenant.map { $0 < one } ?? true }.prefix(limit)
-            )
-        }
-    }
-
-    func metrics(
-        of tenant: TenantID,
-        overlapping range: TimeRange
-    ) async throws -> [BlockMetrics] {
-        try state.withLock { state in
-            if state.isAway { throw StoreError.unavailable("no answer") }
-            return state.blocks
-                .filter { $0.record.tenant == tenant && $0.record.range.overlaps(range) }
-                .map { BlockMetrics(range: $0.record.range, metrics: $0.metrics) }
-        }
-    }
-
-    func read(_ block: BlockRecord, ranges: [Range<Int>]) async throws -> [[UInt8]] {
-        try state.withLock { state in
-            guard let found = state.blocks.first(where: { $0.record == block }) else {
-                throw StoreError.missing("block \(block.id)")
-            }
-            return ranges.map { Array(found.body[$0]) }
-        }
-    }
 }

@@ -1,6 +1,8 @@
 import ClusterInterface
 import MetricsModel
 
+@testable import NetworkFixtures
+
 /// What a store in memory knows about retention if no compactor ever runs.
 struct UncompactedStore: RetentionStore {
     let store: MemoryStore

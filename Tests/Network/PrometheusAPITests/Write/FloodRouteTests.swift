@@ -8,6 +8,7 @@ import Logging
 import MetricsModel
 import Testing
 
+@testable import NetworkFixtures
 @testable import PrometheusAPI
 
 /// A flood of new series, through a distributor whose tenants share one connection to the ingester.

@@ -3,6 +3,8 @@ import MetricsModel
 import TestSupport
 import Testing
 
+@testable import StorageFixtures
+
 /// Reads the folders of real servers, and compares with what Prometheus answers for them.
 @Suite struct FolderCorpusTests {
     private static let corpus = Checkout.file("../shared/tsdb")

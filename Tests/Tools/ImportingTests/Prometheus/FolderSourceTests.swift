@@ -4,6 +4,8 @@ import MetricsModel
 import TestSupport
 import Testing
 
+@testable import StorageFixtures
+
 @Suite struct FolderSourceTests {
     private let folder: ServerFolder
     private let day = SourceDay.milliseconds

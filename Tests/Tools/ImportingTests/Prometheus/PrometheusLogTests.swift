@@ -4,6 +4,8 @@ import MetricsModel
 import TestSupport
 import Testing
 
+@testable import StorageFixtures
+
 @Suite struct PrometheusLogTests {
     private let folder: ServerFolder
     private let up = MadeUpLog.series(1, [("__name__", "up")])

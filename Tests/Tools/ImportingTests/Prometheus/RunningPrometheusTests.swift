@@ -3,6 +3,8 @@ import MetricsModel
 import TestSupport
 import Testing
 
+@testable import StorageFixtures
+
 /// Reads the data directory of a real Prometheus that scrapes itself.
 @Suite struct RunningPrometheusTests {
     private static let program = Command.find("prometheus")

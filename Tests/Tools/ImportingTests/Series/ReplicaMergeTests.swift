@@ -3,6 +3,7 @@ import TestSupport
 import Testing
 
 @testable import Importing
+@testable import StorageFixtures
 
 struct ReplicaMergeTests {
     private static let interval: Int64 = 15_000

@@ -4,6 +4,7 @@ import TestSupport
 import Testing
 
 @testable import Importing
+@testable import StorageFixtures
 
 struct SampleSpillTests {
     private let folder = FileManager.default.temporaryDirectory.path

@@ -132,7 +132,7 @@ struct LoopbackServer {
             ),
             limits: LimitsTable(),
             version: "1",
-            now: { TestNode.now }
+            now: { 1_700_000_000_000 }
         )
         return HTTPServer(
             parts: parts,

@@ -124,9 +124,3 @@ final class ImportRig {
         return times.map { ($0 - Self.start) / Self.hour }.sorted()
     }
 }
-
-private struct InlineWorkers: WorkerPool {
-    func run<Value: Sendable>(_ work: @escaping @Sendable () throws -> Value) throws -> Value {
-        try work()
-    }
-}

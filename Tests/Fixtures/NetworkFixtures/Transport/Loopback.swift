@@ -1,5 +1,7 @@
 import ClusterInterface
 import Logging
+import MetricsModel
+import Testing
 
 @testable import ClusterTransport
 
@@ -71,6 +73,27 @@ enum Loopback {
         try await withServer(ingester, settings: settings) { server, address in
             try await withClient(of: address, settings: settings) { client in
                 try await body(client, server)
+            }
+        }
+    }
+
+    /// Expects that reads and writes to an address fail, the reads for this cause.
+    static func expectUnavailable(
+        at address: String,
+        _ settings: TransportSettings = settings,
+        because cause: String
+    ) async throws {
+        try await withClient(of: address, settings: settings) { client in
+            await #expect {
+                try await client.labelNames(.everything(of: .anonymous))
+            } throws: { error in
+                guard case TransportError.unavailable(address, let text) = error else {
+                    return false
+                }
+                return text.contains(cause)
+            }
+            await #expect(throws: TransportError.self) {
+                try await client.write(.steady(tenant: .anonymous, rows: 1))
             }
         }
     }
