@@ -341,13 +341,6 @@ let network = layer("Network") {
         ]
     )
     tests(
-        "AlertSendingTests",
-        [
-            "AlertSending", "ClusterInterface", "JSONCoding", "Machine", "MetricsModel",
-            "QueryClient", "RuleScripts", "Ruling", logging,
-        ]
-    )
-    tests(
         "QueryClientTests",
         ["Machine", "MetricsModel", "NetworkFixtures", "QueryClient", httpClient]
     )
@@ -567,6 +560,16 @@ let crossLayer = layer("CrossLayer") {
 
 /// The tests of `make test-system`.
 let system = layer("System") {
+    tests(
+        "NetworkSystemTests",
+        [
+            "AccessControl", "AlertSending", "ClusterInterface", "ClusterTransport",
+            "ConfigurationText", "Credentials", "JSONCoding", "Machine", "MetricsModel",
+            "NetworkFixtures", "ObjectStorage", "PromQL", "PrometheusAPI", "QueryClient",
+            "Querying", "RuleScripts", "Ruling", "Services", "Settings", "Telemetry",
+            "TraceSending", lifecycle, logging, nioCore,
+        ]
+    )
     tests("DifferentialTests", ["MetricsModel", "PromQL", "QueryFuzzing", "RemoteWrite"])
     tests(
         "IntegrationTests",

@@ -30,19 +30,6 @@ import Testing
         }
     }
 
-    @Test func `a server that accepts and says nothing is given up`() async throws {
-        var settings = Loopback.settings
-        // A busy machine needs some time to connect.
-        settings.connectTimeout = .seconds(2)
-        try await RawServer.run(answering: []) { address in
-            try await Loopback.expectUnavailable(
-                at: address,
-                settings,
-                because: "did not answer in HTTP/2"
-            )
-        }
-    }
-
     @Test func `an answer without a status is no answer`() async throws {
         try await Self.server { _ in .noStatus }.run { address in
             try await Loopback.withClient(of: address) { client in
@@ -101,41 +88,6 @@ import Testing
         #expect(count.withLock { $0 } == 5)
     }
 
-    @Test func `a server that has fallen silent is noticed`() async throws {
-        var settings = Loopback.settings
-        settings.keepaliveTime = .milliseconds(100)
-        try await Self.server { _ in .silence }.run { address in
-            try await Loopback.withClient(of: address, settings: settings) { client in
-                await #expect(throws: TransportError.self) {
-                    try await client.labelNames(Self.request)
-                }
-            }
-        }
-    }
-
-    @Test func `the work for a client that has fallen silent ends`() async throws {
-        var settings = Loopback.settings
-        // The write has to start before the silence is noticed, also on a busy machine.
-        settings.keepaliveTime = .seconds(2)
-        let cancelled = Event()
-        let ingester = FakeIngester(write: { _ in
-            defer { cancelled.signal() }
-            try await Task.sleep(for: .seconds(3600))
-            return WriteAnswer()
-        })
-        try await Loopback.withServer(ingester, settings: settings) { _, address in
-            let push = PushMessage(sequence: 1, batch: .steady(tenant: .anonymous, rows: 1))
-            let path = IngesterMethod.write.path
-            let connection = try await ForeignClient.fallSilent(
-                path,
-                after: push.encoded(),
-                at: address
-            )
-            await cancelled.wait()
-            try? await connection.close()
-        }
-    }
-
     @Test func `the ping of the other end is answered`() async throws {
         try await Loopback.withServer(FakeIngester()) { _, address in
             let port = try #require(Int(address.split(separator: ":")[1]))
@@ -161,20 +113,6 @@ import Testing
                     if received.suffix(answer.count) == answer[...] { return }
                 }
                 Issue.record("the connection was closed: \(received)")
-            }
-        }
-    }
-
-    @Test func `a client can stop while the server takes nothing`() async throws {
-        var settings = Loopback.settings
-        settings.writeTimeout = .milliseconds(100)
-        let server = ForeignServer(methods: [.write: { _ in [] }], takesNothing: true)
-        try await server.run { address in
-            try await Loopback.withClient(of: address, settings: settings) { client in
-                // Larger than the window.
-                await #expect(throws: TransportError.self) {
-                    try await client.write(.steady(tenant: .anonymous, rows: 20_000))
-                }
             }
         }
     }

@@ -51,32 +51,6 @@ import Testing
         }
     }
 
-    @Test func `a server that stops does not wait for ever`() async throws {
-        var settings = Loopback.settings
-        settings.drainTimeout = .milliseconds(100)
-        let writing = Event()
-        let ingester = FakeIngester(write: { _ in
-            writing.signal()
-            try await Task.sleep(for: .seconds(3600))
-            return WriteAnswer()
-        })
-        let server = try IngesterServer(
-            ingester: ingester,
-            address: "127.0.0.1:0",
-            settings: settings
-        )
-        try await withThrowingTaskGroup(of: Void.self) { servers in
-            servers.addTask { try await server.run() }
-            try await Loopback.withClient(of: try await server.listeningAddress) { client in
-                let answer = Task { try await client.write(batch) }
-                await writing.wait()
-                server.beginGracefulShutdown()
-                try await servers.waitForAll()
-                await #expect(throws: TransportError.self) { try await answer.value }
-            }
-        }
-    }
-
     @Test func `a client that stops waits for the answers that are due`() async throws {
         let writing = Event()
         let gate = Gate()

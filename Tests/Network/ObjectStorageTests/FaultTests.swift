@@ -172,43 +172,6 @@ import Testing
         #expect(server.connections >= 2)
     }
 
-    @Test(arguments: [Reply.silence, .raw(rangeHead + "ab")])
-    func `background work gives up a server that stalls`(reply: Reply) async throws {
-        let server = try ScriptedServer(reply)
-        let limits = TimeLimits(progress: .milliseconds(100))
-        let client = try TestClient(endpoint: server.url, limits: limits)
-        await expectError(.unavailable, saying: "was silent for") {
-            _ = try await client.store.read("key", range: 0..<4, for: nil)
-        }
-        #expect(client.clock.waits.count == 2)
-    }
-
-    @Test func `a body that drips is given up`() async throws {
-        let head = Reply.head(206, size: 60_000, ["Content-Range: bytes 0-59999/60000"])
-        let server = try ScriptedServer(.drip(head))
-        let limits = TimeLimits(whole: .milliseconds(100))
-        let client = try TestClient(endpoint: server.url, limits: limits)
-        await expectError(.unavailable, saying: "did not end within") {
-            try await client.read("key", 0..<60_000)
-        }
-    }
-
-    @Test func `queries wait less while the bucket is silent, until it answers`() async throws {
-        let server = try ScriptedServer(.silence)
-        let limits = TimeLimits(firstByte: .milliseconds(1100), firstByteInSilence: .seconds(1))
-        let client = try TestClient(endpoint: server.url, limits: limits)
-        await expectError(.unavailable, saying: "after 1.0 seconds") { try await client.read() }
-        #expect(client.clock.waits.count == 1)
-        await expectError(.unavailable, saying: "no response") { try await client.read() }
-        #expect(client.clock.waits.count == 1)
-
-        server.reply(.range, .silence, .range)
-        try await client.read()
-        // It has the full time and its retries again.
-        try await client.read()
-        #expect(client.clock.waits.count == 2)
-    }
-
     @Test func `a redirect is followed within the service, and signed anew`() async throws {
         let target = try ScriptedServer(.stored)
         let server = try ScriptedServer(

@@ -12,27 +12,6 @@ import Testing
         #expect(server.lastHeaders["user-agent"] == "engram/\(BuildInformation.version)")
     }
 
-    @Test func `a body that never comes is a failure`() async throws {
-        let server = try StallingServer()
-        await #expect(throws: OutgoingRequests.Failure("the server was silent for 2.0 seconds")) {
-            try await OutgoingRequests.get(
-                "http://127.0.0.1:\(server.port)/",
-                silenceLimit: .seconds(2)
-            )
-        }
-    }
-
-    @Test func `a body that comes a byte at a time is a failure`() async throws {
-        let server = try StallingServer(drips: true)
-        let failure = OutgoingRequests.Failure("the response did not end within 1.0 seconds")
-        await #expect(throws: failure) {
-            try await OutgoingRequests.get(
-                "http://127.0.0.1:\(server.port)/",
-                timeLimit: .seconds(1)
-            )
-        }
-    }
-
     @Test func `the proxy of the environment is asked, unless the address is exempt`() async throws
     {
         let (proxy, server) = (try DocumentServer(""), try DocumentServer("direct"))
@@ -58,22 +37,5 @@ import Testing
             )
         }
         #expect(error.map { "\($0)" } == "the proxy of http_proxy or all_proxy is not a URL")
-    }
-
-    @Test(.enabled(if: TestAuthority.unavailableReason == nil, "openssl is not installed"))
-    func `SSL_CERT_FILE names a private authority`() async throws {
-        let server = try await HTTPSFileServer("keys")
-        let trusting = ["SSL_CERT_FILE": server.authority.trustRoots]
-        #expect(try await OutgoingRequests.get(server.url, environment: trusting) == "200 keys")
-        let missing = server.authority.file("missing")
-        for (environment, advice) in [
-            ([:], "SSL_CERT_FILE can name its authority"),
-            (["SSL_CERT_FILE": missing], "SSL_CERT_FILE names \(missing), which cannot be read"),
-        ] {
-            let error = await #expect(throws: OutgoingRequests.Failure.self) {
-                try await OutgoingRequests.get(server.url, environment: environment)
-            }
-            #expect(error?.description.hasSuffix(advice) == true)
-        }
     }
 }

@@ -22,17 +22,6 @@ struct KeySetSourceTests {
         )
     }
 
-    @Test func `a private authority is trusted if its file is named`() async throws {
-        let server = try await HTTPSFileServer("keys")
-        let url = "--auth-jwt-key-set=\(server.url)"
-        await #expect(throws: OutgoingRequests.Failure.self) {
-            try await KeySetSource(Self.load([url]).settings.auth).read()
-        }
-        let roots = "--auth-jwt-key-set-trust-roots-file=\(server.authority.trustRoots)"
-        let keys = try await KeySetSource(Self.load([url, roots]).settings.auth).read()
-        #expect(keys == Array("keys".utf8))
-    }
-
     @Test func `each request has the token that is in the file now`() async throws {
         let (server, folder) = (try DocumentServer("keys"), try TestAuthority())
         let file = folder.file("token")

@@ -3,6 +3,7 @@ import ClusterInterface
 import MetricsModel
 import PromQL
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Querying

@@ -3,6 +3,7 @@ import ClusterInterface
 import Foundation
 import MetricsModel
 import PromQL
+import TestSupport
 import Testing
 
 @testable import Querying

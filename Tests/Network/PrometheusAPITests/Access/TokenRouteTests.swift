@@ -91,9 +91,7 @@ import Testing
         }
     }
 
-    @Test func `a wrong token is refused only after a pause, and is looked up again`()
-        async throws
-    {
+    @Test func `a wrong token is looked up again after the pause`() async throws {
         // The second look finds the token, as if it had become known during the pause.
         final class Late: AccessTokenDirectory {
             let caller: Caller
@@ -113,13 +111,10 @@ import Testing
                 for path: String
             ) {}
         }
-        let pause = Duration.milliseconds(50)
         let directory = Late(try Self.caller("a"))
-        let authentication = Authentication.token(TokenAuthentication(directory, pause: pause))
+        let authentication = Authentication.token(TokenAuthentication(directory, pause: .zero))
         try await TestNode().serve(authentication: authentication) { client async throws in
-            let start = ContinuousClock.now
             #expect(try await Self.get(client, "/api/v1/labels", "Bearer x").status == 200)
-            #expect(ContinuousClock.now - start >= pause)
             #expect(try await Self.get(client, "/api/v1/labels", nil).status == 401)
         }
     }

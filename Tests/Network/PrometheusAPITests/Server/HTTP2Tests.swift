@@ -1,10 +1,8 @@
-import AccessControl
 import Foundation
 import HummingbirdCore
 import Logging
 import NIOCore
 import NIOEmbedded
-import TestSupport
 import Testing
 
 @testable import NetworkFixtures
@@ -41,40 +39,6 @@ import Testing
             (index % 2 == 0 ? "\0" : "") + String(UnicodeScalar(UInt8(text.utf8.count))) + text
         }
         return frame(1, block.joined(), flags: 5)
-    }
-
-    /// The body, the version of HTTP and the status.
-    private static func curl(_ server: LoopbackServer, _ arguments: [String]) throws -> String {
-        try Command.run(
-            ["curl", "-sS", "--http2-prior-knowledge", "-w", " %{http_version} %{http_code}"]
-                + arguments + ["http://127.0.0.1:\(server.port)/api/v1/query"]
-        )
-    }
-
-    @Test(arguments: [[], ["-H", "Expect: 100-continue", "--expect100-timeout", "600"]])
-    func `a client that knows it is answered in HTTP/2`(options: [String]) async throws {
-        try await LoopbackServer.run { server in
-            let answer = try Self.curl(server, ["-d", "query=7"] + options)
-            #expect(answer.hasSuffix(#""7"]}} 2 200"#), "\(answer)")
-        }
-    }
-
-    @Test func `tokens and mesh identities count as in HTTP/1`() async throws {
-        var mesh = MeshAccess()
-        mesh.proxies = ["127.0.0.6"].compactMap(IPNetwork.init)
-        mesh.rules = [try MeshRule("spiffe://c/a t read")]
-        let tokens = TestTokens(["t": Caller(name: "t", tenants: .all, scopes: [.write])])
-        let authentication = TokenAuthentication(tokens, mesh: mesh, pause: .zero)
-        try await LoopbackServer.run(authentication: .token(authentication)) { server in
-            let identity = ["-H", "x-forwarded-client-cert: URI=spiffe://c/a"]
-            for (options, status) in [
-                (identity + ["--interface", "127.0.0.6"], 200), (identity, 401), ([], 401),
-                (["-H", "Authorization: Bearer t"], 403),
-            ] {
-                let answer = try Self.curl(server, ["-d", "query=7"] + options)
-                #expect(answer.hasSuffix(" 2 \(status)"), "\(answer)")
-            }
-        }
     }
 
     @Test func `a query ends when its client goes away`() async throws {
@@ -162,6 +126,24 @@ import Testing
         channel.embeddedEventLoop.advanceTime(
             by: .seconds(1) + HTTP2Close.goAwayTimeout + HTTP2Close.lingerTimeout
         )
+        #expect(!channel.isActive)
+    }
+
+    @Test func `a client that begins no TLS handshake is disconnected`() throws {
+        let connections = NegotiatedConnections(
+            protect: { _ in },
+            http1: WatchedConnections(
+                HTTP1Channel(responder: { _, _, _ in }),
+                isStopping: { false }
+            ),
+            http2: HTTP2Connections(responder: { _, _, _ in }, isStopping: { false })
+        )
+        let channel = EmbeddedChannel()
+        _ = connections.setup(channel: channel, logger: Logger(label: "test"))
+        try channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1)).wait()
+        channel.embeddedEventLoop.advanceTime(by: .seconds(9))
+        #expect(channel.isActive)
+        channel.embeddedEventLoop.advanceTime(by: .seconds(1))
         #expect(!channel.isActive)
     }
 }

@@ -2,6 +2,7 @@ import ClusterInterface
 import MetricsModel
 import PromQL
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Querying

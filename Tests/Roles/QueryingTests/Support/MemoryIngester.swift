@@ -4,15 +4,6 @@ import MetricsModel
 import Synchronization
 import TestSupport
 
-/// Records events in order.
-final class CallList: Sendable {
-    private let calls = Mutex<[String]>([])
-
-    var all: [String] { calls.withLock { $0 } }
-
-    func add(_ call: String) { calls.withLock { $0.append(call) } }
-}
-
 /// An ingester that answers from an array.
 struct MemoryIngester: IngesterClient {
     /// One series and its samples.

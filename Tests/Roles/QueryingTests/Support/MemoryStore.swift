@@ -2,6 +2,7 @@ import BlockFormat
 import ClusterInterface
 import MetricsModel
 import Synchronization
+import TestSupport
 
 /// A store of blocks in memory.
 ///

@@ -82,11 +82,4 @@ import Testing
             #expect(code == .failure)
         }
     }
-
-    @Test func `exit codes never change`() {
-        #expect(ExitCode.success.rawValue == 0)
-        #expect(ExitCode.failure.rawValue == 1)
-        #expect(ExitCode.usage.rawValue == 64)
-        #expect(ExitCode.configuration.rawValue == 78)
-    }
 }

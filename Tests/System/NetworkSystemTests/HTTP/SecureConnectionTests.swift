@@ -1,10 +1,7 @@
 import AccessControl
 import ClusterTransport
 import Foundation
-import HummingbirdCore
-import Logging
 import NIOCore
-import NIOEmbedded
 import TestSupport
 import Testing
 
@@ -60,23 +57,5 @@ struct SecureConnectionTests {
             client.stop(keepingFolder: true)
             #expect(await server.nextEvent() == .cancelled)
         }
-    }
-
-    @Test func `a client that sends nothing is disconnected`() throws {
-        let connections = NegotiatedConnections(
-            protect: { _ in },
-            http1: WatchedConnections(
-                HTTP1Channel(responder: { _, _, _ in }),
-                isStopping: { false }
-            ),
-            http2: HTTP2Connections(responder: { _, _, _ in }, isStopping: { false })
-        )
-        let channel = EmbeddedChannel()
-        _ = connections.setup(channel: channel, logger: Logger(label: "test"))
-        try channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1)).wait()
-        channel.embeddedEventLoop.advanceTime(by: .seconds(9))
-        #expect(channel.isActive)
-        channel.embeddedEventLoop.advanceTime(by: .seconds(1))
-        #expect(!channel.isActive)
     }
 }

@@ -1,0 +1,58 @@
+import TestSupport
+import Testing
+
+@testable import NetworkFixtures
+@testable import QueryClient
+
+/// Requests to servers that stall, or that have a private authority.
+@Suite(.timeLimit(.minutes(3)))
+struct OutgoingConnectionTests {
+    @Test func `a query ends after its timeout if the server does not answer`() async throws {
+        // The request may arrive in several parts.
+        try await ScriptedPeer().run(Array(repeating: "", count: 9)) { port in
+            var query = Query("1", server: try #require(ServerURL("http://127.0.0.1:\(port)")))
+            query.timeout = 0.2
+            await #expect(
+                throws: QueryFailure("127.0.0.1:\(port) did not answer within 0.2 seconds")
+            ) { try await query.run() }
+        }
+    }
+
+    @Test func `a body that never comes is a failure`() async throws {
+        let server = try StallingServer()
+        await #expect(throws: OutgoingRequests.Failure("the server was silent for 2.0 seconds")) {
+            try await OutgoingRequests.get(
+                "http://127.0.0.1:\(server.port)/",
+                silenceLimit: .seconds(2)
+            )
+        }
+    }
+
+    @Test func `a body that comes a byte at a time is a failure`() async throws {
+        let server = try StallingServer(drips: true)
+        let failure = OutgoingRequests.Failure("the response did not end within 1.0 seconds")
+        await #expect(throws: failure) {
+            try await OutgoingRequests.get(
+                "http://127.0.0.1:\(server.port)/",
+                timeLimit: .seconds(1)
+            )
+        }
+    }
+
+    @Test(.enabled(if: TestAuthority.unavailableReason == nil, "openssl is not installed"))
+    func `SSL_CERT_FILE names a private authority`() async throws {
+        let server = try await HTTPSFileServer("keys")
+        let trusting = ["SSL_CERT_FILE": server.authority.trustRoots]
+        #expect(try await OutgoingRequests.get(server.url, environment: trusting) == "200 keys")
+        let missing = server.authority.file("missing")
+        for (environment, advice) in [
+            ([:], "SSL_CERT_FILE can name its authority"),
+            (["SSL_CERT_FILE": missing], "SSL_CERT_FILE names \(missing), which cannot be read"),
+        ] {
+            let error = await #expect(throws: OutgoingRequests.Failure.self) {
+                try await OutgoingRequests.get(server.url, environment: environment)
+            }
+            #expect(error?.description.hasSuffix(advice) == true)
+        }
+    }
+}
