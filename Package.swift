@@ -561,6 +561,14 @@ let crossLayer = layer("CrossLayer") {
 /// The tests of `make test-system`.
 let system = layer("System") {
     tests(
+        "StorageSystemTests",
+        [
+            "ClusterInterface", "Compaction", "EmbeddedStorage", "Engram", "HashRing", "Importing",
+            "LocalFiles", "Machine", "MetricsModel", "PostgresStorage", "Querying",
+            "StorageFixtures", "StorageSchema", "TextFormats", "WriteAheadLog",
+        ]
+    )
+    tests(
         "NetworkSystemTests",
         [
             "AccessControl", "AlertSending", "ClusterInterface", "ClusterTransport",

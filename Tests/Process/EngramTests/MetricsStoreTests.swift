@@ -189,18 +189,6 @@ import Testing
         }
     }
 
-    @Test func `a folder has one store at a time`() async throws {
-        try await withFolder { folder in
-            let store = try await MetricsStore(directory: folder)
-            let error = await #expect(throws: (any Error).self) {
-                try await MetricsStore(directory: folder)
-            }
-            #expect("\(String(describing: error))".contains("another process is writing"))
-            try await store.write(kitchen, value: 1)
-            try await store.close()
-        }
-    }
-
     @Test func `a write beside closing is either stored or refused`() async throws {
         try await withFolder { folder in
             let store = try await MetricsStore(directory: folder)

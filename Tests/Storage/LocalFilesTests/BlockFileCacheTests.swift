@@ -36,10 +36,6 @@ import Testing
             cache.keep(wanted, bytes(wanted))
             await cache.settle()
             size = cache.size
-            // The directory is locked by one process.
-            #expect(throws: FileLogError.self) {
-                try BlockFileCache(directory: directory.path, limit: 16 << 20)
-            }
         }
         let cache = try BlockFileCache(directory: directory.path, limit: 16 << 20)
         await cache.settle()

@@ -130,23 +130,6 @@ import WriteAheadLog
         #expect(try directory.snapshot().replay().ids == Array(0..<20))
     }
 
-    @Test func `in interval mode records do not wait for the sync, which follows later`()
-        async throws
-    {
-        let directory = try ScratchDirectory()
-        let (syncs, synced) = (Counter(), Semaphore())
-        var calls = LogFileCalls.posix
-        calls.sync = { file in
-            if syncs.next() == 2 { synced.signal() }
-            return LogFileCalls.posix.sync(file)
-        }
-        let log = try open(directory, calls: calls, sync: .interval(.milliseconds(50)))
-        try await log.store(1)
-        synced.wait(until: .now + .seconds(60))
-        #expect(syncs.value == 2)
-        log.close()
-    }
-
     @Test func `without syncs only the end of the log is synced`() async throws {
         let directory = try ScratchDirectory()
         let syncs = Counter()

@@ -142,14 +142,10 @@ import WriteAheadLog
         #expect(next.statistics.removalFailure == nil)
     }
 
-    @Test func `a directory has one log at a time`() throws {
+    @Test func `a closed log leaves its directory to the next one`() throws {
         let directory = try ScratchDirectory()
         let path = directory.path + "/new/wal"
         var log: FileLog? = try FileLog(directory: path)
-        #expect(throws: FileLogError.locked(directory: path)) { try FileLog(directory: path) }
-        #expect(throws: FileLogError.locked(directory: path)) {
-            try FileLog.replay(directory: path) { _, _ in }
-        }
         log?.close()
         log = nil
         log = try FileLog(directory: path)

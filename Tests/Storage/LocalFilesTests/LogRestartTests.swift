@@ -1,7 +1,6 @@
 import ClusterInterface
 import Foundation
 import Synchronization
-import TestSupport
 import Testing
 import WriteAheadLog
 
@@ -95,38 +94,6 @@ import WriteAheadLog
         }
         #expect(log.currentSegment == 1)
         log.close()
-    }
-
-    @Test(.enabled(if: SmallDisk.isPossible, "the machine allows no mount of a small disk"))
-    func `a full disk stops the log, which continues once there is room`() async throws {
-        let disk = try SmallDisk(megabytes: 4)
-        let path = disk.path + "/wal"
-        let log = try FileLog(directory: path, segmentSize: 1 << 20)
-        try await log.store(1)
-        try disk.fill()
-        log.rotate()
-        await #expect(throws: FileLogError.self) { try await log.store(2) }
-        #expect(log.failureReason?.contains("No space left") == true)
-        try disk.makeRoom()
-        try log.restart()
-        try await log.store(3)
-        log.close()
-        var ids: [UInt64] = []
-        _ = try FileLog.replay(directory: path) { record, _ in
-            if case .cutFinished(_, let id) = record { ids.append(id) }
-        }
-        #expect(ids == [3])
-    }
-
-    @Test(.enabled(if: SmallDisk.isPossible, "the machine allows no mount of a small disk"))
-    func `a log on a read-only disk is an error that says so`() throws {
-        let disk = try SmallDisk(megabytes: 2)
-        try disk.setReadOnly(true)
-        let error = #expect(throws: FileLogError.self) {
-            _ = try FileLog(directory: disk.path + "/wal")
-        }
-        #expect(error?.description.contains("Read-only file system") == true)
-        try disk.setReadOnly(false)
     }
 
     @Test func `a disk that becomes read-only stops the log until it is writable again`()

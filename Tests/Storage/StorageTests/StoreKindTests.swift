@@ -7,14 +7,4 @@ import Testing
     func `the contract of stores is tested on PostgreSQL`() {
         #expect(StoreKind.available.contains(.postgres))
     }
-
-    @Test(
-        .enabled(
-            if: ThrowawayPgBouncer.unavailableReason == nil,
-            "pgbouncer or PostgreSQL is not installed"
-        )
-    )
-    func `the contract of stores is tested behind pgbouncer`() {
-        #expect(StoreKind.available.contains(.pgbouncer))
-    }
 }

@@ -26,12 +26,15 @@ enum StoreKind: String, Sendable, CustomTestStringConvertible {
     /// PostgreSQL behind a pooler in transaction mode, which gives each transaction any of two connections.
     case pgbouncer
 
-    /// The kinds that can run on this machine.
+    /// The kinds that this run tests.
     ///
-    /// For each of the others, ``StoreKindTests`` has a test that is skipped.
+    /// Without PostgreSQL, ``StoreKindTests`` has a test that is skipped. The system tier runs the contract again with
+    /// `ENGRAM_TEST_STORE=pgbouncer`.
     static let available: [StoreKind] =
-        [.sqlite] + (ThrowawayPostgres.unavailableReason == nil ? [.postgres] : [])
-        + (ThrowawayPgBouncer.unavailableReason == nil ? [.pgbouncer] : [])
+        ProcessInfo.processInfo.environment["ENGRAM_TEST_STORE"].flatMap(StoreKind.init).map {
+            [$0]
+        }
+        ?? (ThrowawayPostgres.unavailableReason == nil ? [.sqlite, .postgres] : [.sqlite])
 
     /// One pooler for all databases of the server that tests share.
     private static let bouncer = Result {

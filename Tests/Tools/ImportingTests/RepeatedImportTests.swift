@@ -112,21 +112,6 @@ struct RepeatedImportTests {
         }
     }
 
-    @Test func `an import waits for the lease of a compactor or of a killed import`() async throws {
-        try await ImportRig.with { rig throws in
-            let name = CompactionDay(tenant: .anonymous, containing: ImportRig.start).leaseName
-            let start = ContinuousClock.now
-            _ = try await rig.store.acquireLease(
-                name,
-                of: .anonymous,
-                holder: "x",
-                lasting: .seconds(1)
-            )
-            #expect(try await rig.run([ImportRig.hourly(up, 0..<2)]).counts.samples == 2)
-            #expect(.now - start > .milliseconds(900))
-        }
-    }
-
     @Test func `a pending deletion holds its days back`() async throws {
         try await ImportRig.with { rig throws in
             let range = TimeRange(start: .min, end: ImportRig.start + 1)

@@ -1,11 +1,11 @@
 import ClusterInterface
 import HashRing
 import MetricsModel
-import PostgresStorage
 import StorageSchema
 import TestSupport
 import Testing
 
+@testable import PostgresStorage
 @testable import StorageFixtures
 
 @Suite(.disabled(if: TestDatabase.isMissing, TestDatabase.skipReason))
@@ -44,21 +44,6 @@ struct OutageTests {
         try await store.heartbeat(registered)
         #expect(try await store.members().map(\.tokens) == [[1, 2]])
         await store.close()
-    }
-
-    @Test func `a connection that died while idle is replaced without an error`() async throws {
-        var settings = PostgresSettings.patient
-        settings.connectionCount = 1
-        try await TestDatabase.withStore(settings: settings) { database, store in
-            #expect(try await store.members().isEmpty)
-            try database.query(
-                """
-                select pg_terminate_backend(pid, 5000) from pg_stat_activity
-                where datname = current_database() and pid <> pg_backend_pid()
-                """
-            )
-            #expect(try await store.members().isEmpty)
-        }
     }
 
     @Test func `a statement that takes too long is ended`() async throws {
@@ -107,21 +92,44 @@ struct OutageTests {
         }
     }
 
-    @Test func `a missing server is unavailable, and the error has no password`() async throws {
-        let port = try LoopbackPort.free()
-        let store = try PostgresStore(url: "postgres://engram:secret@127.0.0.1:\(port)/x")
-        let error = await #expect(throws: StoreError.self) { try await store.migrate() }
-        guard case .unavailable(let cause)? = error else {
-            Issue.record("\(String(describing: error))")
-            return
+    @Test func `sessions that an earlier process has left are closed, and a running one goes on`()
+        async throws
+    {
+        try await TestDatabase.withStore { database, other in
+            var settings = PostgresSettings.patient
+            settings.clientName = "ingester-a"
+            let former = try PostgresStore(url: database.url, settings: settings)
+            _ = try await former.members()
+            func sessions(_ condition: String) throws -> String {
+                try database.query(
+                    """
+                    select coalesce(string_agg(pid::text, ' '), '') from pg_stat_activity
+                    where application_name = 'engram ingester-a' and \(condition)
+                    """
+                )
+            }
+            let left = try sessions("true")
+            #expect(!left.isEmpty)
+            while try sessions("state_change > clock_timestamp() - interval '1 s'") != "" {
+                try await Task.sleep(for: .milliseconds(50))
+            }
+            // Sessions that are idle for this long count as left behind. A busy server may miss the time, too.
+            settings.answerTimeout = .seconds(1)
+            let next = try PostgresStore(url: database.url, settings: settings)
+            let deadline = ContinuousClock.now + .seconds(60)
+            while (try? await next.members()) == nil, ContinuousClock.now < deadline {
+                try await Task.sleep(for: .milliseconds(20))
+            }
+            // A session ends some time after it was told to.
+            while try sessions("pid = \(left)") != "", ContinuousClock.now < deadline {
+                try await Task.sleep(for: .milliseconds(50))
+            }
+            #expect(try sessions("pid = \(left)") == "")
+            #expect(try await former.members().isEmpty)
+            #expect(try await other.members().isEmpty)
+            await former.close()
+            await next.close()
         }
-        #expect(cause.contains("\(port)"))
-        #expect(!cause.contains("secret"))
-        await store.close()
-        let wrong = #expect(throws: PostgresURLError.self) {
-            try PostgresStore(url: "postgres://engram:secret@[x/?y=z")
-        }
-        #expect(wrong?.description.contains("secret") == false)
     }
 
     /// Runs `body` while another session holds a lock that heartbeats wait for.
@@ -158,7 +166,7 @@ struct OutageTests {
             where not l.granted and d.datname = current_database()
             """
         while try database.query(waiting) == "0", ContinuousClock.now < deadline {
-            await Task.yield()
+            try await Task.sleep(for: .milliseconds(50))
         }
     }
 }

@@ -1,0 +1,30 @@
+import ClusterInterface
+import Compaction
+import EmbeddedStorage
+import Importing
+import MetricsModel
+import StorageSchema
+import Testing
+
+@testable import StorageFixtures
+
+/// An import beside a lease that ends by the clock of the store.
+@Suite(.timeLimit(.minutes(3)))
+struct ImportLeaseTests {
+    private let up: Labels = ["__name__": "up"]
+
+    @Test func `an import waits for the lease of a compactor or of a killed import`() async throws {
+        try await ImportRig.with { rig throws in
+            let name = CompactionDay(tenant: .anonymous, containing: ImportRig.start).leaseName
+            let start = ContinuousClock.now
+            _ = try await rig.store.acquireLease(
+                name,
+                of: .anonymous,
+                holder: "x",
+                lasting: .seconds(1)
+            )
+            #expect(try await rig.run([ImportRig.hourly(up, 0..<2)]).counts.samples == 2)
+            #expect(.now - start > .milliseconds(900))
+        }
+    }
+}
