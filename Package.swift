@@ -120,7 +120,7 @@ let runtime = layer("Runtime") {
     tests("TelemetryTests", ["Machine", "Telemetry", logging, metrics, tracing])
     tests(
         "SchedulingTests",
-        ["ClusterInterface", "MetricsModel", "PromQL", "Querying", "Scheduling"]
+        ["ClusterInterface", "Machine", "MetricsModel", "PromQL", "Querying", "Scheduling"]
     )
     tests("ConfigurationTextTests", ["ConfigurationText", "Machine"])
     tests(

@@ -45,7 +45,7 @@ import Testing
             switch (way, read.content) {
             case (.plain, _): return .unsupported
             case (.hanging, .samples(let detail)) where detail != .digestsOnly:
-                try await Task.sleep(for: .seconds(3600))
+                try await hangUntilCancelled()
             case (.failingLater, .samples(.only)):
                 throw IngesterError.notAcceptingReads(state: "gone")
             default: break

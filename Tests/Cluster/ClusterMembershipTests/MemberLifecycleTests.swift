@@ -2,6 +2,7 @@ import ClusterInterface
 import ClusterMembership
 import HashRing
 import Synchronization
+import TestSupport
 import Testing
 
 @Suite(.timeLimit(.minutes(1))) struct MemberLifecycleTests {
@@ -118,9 +119,7 @@ import Testing
         let lifecycle = lifecycle(participant)
         async let running = lifecycle.run()
         // An ingester that is told to leave earlier need not register again.
-        while store.calls.count(where: { $0.hasPrefix("register") }) < 2, !Task.isCancelled {
-            await Task.yield()
-        }
+        try await eventually { store.calls.count { $0.hasPrefix("register") } >= 2 }
         lifecycle.stop()
         let reason = try await running
         #expect(reason == .left)

@@ -2,6 +2,7 @@ import ChunkCoding
 import ClusterInterface
 import ClusterTransport
 import MetricsModel
+import TestSupport
 import Testing
 
 @testable import NetworkFixtures
@@ -13,7 +14,7 @@ import Testing
         let ingester = FakeIngester(select: { _ in
             started.signal()
             do {
-                try await Task.sleep(for: .seconds(3600))
+                try await hangUntilCancelled()
             } catch {
                 cancelled.signal()
                 throw error
@@ -77,7 +78,7 @@ import Testing
         let ingester = FakeIngester(write: { _ in
             started.signal()
             do {
-                try await Task.sleep(for: .seconds(3600))
+                try await hangUntilCancelled()
             } catch {
                 cancelled.signal()
                 throw error

@@ -17,7 +17,7 @@ import Testing
         func compute(_ part: [UInt8], for tenant: TenantID) async throws -> [UInt8] {
             events.withLock { $0.append("began") }
             defer { events.withLock { $0.append("ended") } }
-            if part.isEmpty { try await Task.sleep(for: .seconds(3600)) }
+            if part.isEmpty { try await hangUntilCancelled() }
             return [UInt8](repeating: part[0], count: 1_000_000)
         }
     }
@@ -67,9 +67,9 @@ import Testing
     @Test func `cancelling a call ends the work at the other end`() async throws {
         try await withClient(key: "secret") { client, echo in
             let call = Task { try await client.compute([], for: .anonymous) }
-            await eventually { echo.events.withLock { $0 == ["began"] } }
+            try await eventually { echo.events.withLock { $0 == ["began"] } }
             call.cancel()
-            await eventually { echo.events.withLock { $0.count == 2 } }
+            try await eventually { echo.events.withLock { $0.count == 2 } }
             #expect(echo.events.withLock { $0 } == ["began", "ended"])
         }
     }

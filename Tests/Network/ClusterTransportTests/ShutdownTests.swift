@@ -1,6 +1,7 @@
 import ClusterInterface
 import ClusterTransport
 import MetricsModel
+import TestSupport
 import Testing
 
 @testable import NetworkFixtures
@@ -37,7 +38,7 @@ import Testing
                 await writing.wait()
                 await reading.wait()
                 server.beginGracefulShutdown()
-                while client.isReachable { try await Task.sleep(for: .milliseconds(1)) }
+                try await eventually { !client.isReachable }
                 await #expect(throws: IngesterError.notAcceptingWrites(state: "leaving")) {
                     try await client.write(batch)
                 }

@@ -59,12 +59,14 @@ import Testing
                 }
             }
             await first.wait()
-            // Until nothing has been made for a while.
-            var before = -1
-            while before != made.count {
-                before = made.count
-                try await Task.sleep(for: .milliseconds(300))
+            // Meanwhile, a client that does read gets twice as many pieces as this one may.
+            let other = StreamingIngester { take in
+                for _ in 0..<120 { try await take(piece) }
             }
+            try await Loopback.withPair(other) { client, _ in
+                try await client.streamSeries(Self.request) { _ in }
+            }
+            let before = made.count
             #expect(before < 60, "\(before) pieces were made that nobody took")
             gate.open()
             try await reading.value

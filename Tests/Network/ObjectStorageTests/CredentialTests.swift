@@ -288,7 +288,7 @@ import Testing
         issuer.reply(role("one", for: client))
         issuer.hold()
         let task = Task { try await client.read() }
-        await eventually { issuer.requests.count == 1 }
+        try await eventually { issuer.requests.count == 1 }
         task.cancel()
         await #expect(throws: CancellationError.self) { try await task.value }
         issuer.release()

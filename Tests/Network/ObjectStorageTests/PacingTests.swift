@@ -132,13 +132,13 @@ import Testing
             for _ in 0..<30 {
                 group.addTask { try await client.store.read("merge", range: 0..<4, for: nil) }
             }
-            await eventually { waiting() == 25 && server.requests.count == 5 }
+            try await eventually { waiting() == 25 && server.requests.count == 5 }
             for _ in 0..<30 { group.addTask { try await client.read("query") } }
-            await eventually { waiting() == 40 && server.requests.count == 20 }
+            try await eventually { waiting() == 40 && server.requests.count == 20 }
             #expect(server.requests.count { $0.line.hasSuffix("query") } == 15)
 
             let cancelled = Task { try await client.read("cancelled") }
-            await eventually { waiting() == 41 }
+            try await eventually { waiting() == 41 }
             cancelled.cancel()
             await #expect(throws: CancellationError.self) { try await cancelled.value }
             server.release()
@@ -151,7 +151,7 @@ import Testing
         let server = try ScriptedServer(.silence, .range)
         let client = try TestClient(endpoint: server.url) { $0.concurrency = 1 }
         let task = Task { try await client.read() }
-        await eventually { server.requests.count == 1 }
+        try await eventually { server.requests.count == 1 }
         task.cancel()
         await #expect(throws: CancellationError.self) { try await task.value }
         #expect(try await client.read() == Array("abcd".utf8))

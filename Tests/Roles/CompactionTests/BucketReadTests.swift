@@ -57,7 +57,7 @@ import Testing
             let (requests, arrival) = AsyncStream.makeStream(of: Void.self)
             bucket.beforeEachRequest { _ in
                 arrival.yield()
-                try await Task.sleep(for: .seconds(600))
+                try await hangUntilCancelled()
             }
             let querier = ServiceDays.querier(place)
             try await withThrowingTaskGroup(of: [[Double]].self) { group in

@@ -210,7 +210,7 @@ import Testing
         }
         cluster.ingesters[0].set { $0.isClosed = true }
         async let first = cluster.push(request)
-        while !cluster.ingesters[0].hasWaitingWrites { await Task.yield() }
+        try await eventually { cluster.ingesters[0].hasWaitingWrites }
         await #expect(
             throws: PushError.overloaded(
                 what: "bytes of requests in flight",
@@ -231,7 +231,7 @@ import Testing
         #expect(request.bytes.count < 80 * DistributorSettings.bytesPerSeries)
         cluster.ingesters[0].set { $0.isClosed = true }
         async let first = cluster.push(request)
-        while !cluster.ingesters[0].hasWaitingWrites { await Task.yield() }
+        try await eventually { cluster.ingesters[0].hasWaitingWrites }
         await #expect(throws: PushError.self) { try await cluster.push(request) }
         cluster.ingesters[0].open()
         #expect(try await first.samplesWritten == 100)

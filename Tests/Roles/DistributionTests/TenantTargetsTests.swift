@@ -60,7 +60,7 @@ import Testing
         let tenant = try TenantID("sharded")
         let outcome = try await cluster.push(TestCluster.request(series: 0..<200), tenant: tenant)
         #expect(outcome.samplesWritten == 200)
-        await eventually {
+        try await eventually {
             cluster.copies.count == 200 && cluster.copies.values.allSatisfy { $0 == 3 }
         }
         #expect(cluster.ingesters.count { !$0.samples.isEmpty } == 3)
@@ -72,7 +72,7 @@ import Testing
         let cluster = TestCluster(ingesters: 9, replicationFactor: 3, shardSize: 3, zones: 3)
         let tenant = try TenantID("sharded")
         _ = try await cluster.push(TestCluster.request(series: 0..<20), tenant: tenant)
-        await eventually { cluster.copies.values.allSatisfy { $0 == 3 } }
+        try await eventually { cluster.copies.values.allSatisfy { $0 == 3 } }
         let members = cluster.ingesters.indices.filter { !cluster.ingesters[$0].samples.isEmpty }
         cluster.setUnhealthy([members[0]])
         let outcome = try await cluster.push(TestCluster.request(series: 20..<40), tenant: tenant)

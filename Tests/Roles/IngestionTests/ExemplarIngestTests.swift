@@ -180,7 +180,7 @@ import WriteAheadLog
                 }
             }
             // The second one is a duplicate, and also waits for the record of the first one.
-            await eventually { fixture.log.waitingCount == 2 }
+            try await eventually { fixture.log.waitingCount == 2 }
             #expect(answered.count == 0)
             fixture.log.release()
             try await group.waitForAll()

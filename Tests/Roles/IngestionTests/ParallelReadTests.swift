@@ -1,5 +1,6 @@
 import ClusterInterface
 import MetricsModel
+import TestSupport
 import Testing
 
 @testable import Ingestion
@@ -84,7 +85,7 @@ import Testing
         let fixture = Fixture { $0.readConcurrency = 3 }
         _ = try await fixture.ingester.write(Self.batch(0..<Self.seriesCount, at: Fixture.start))
         let task = Task {
-            while !Task.isCancelled { await Task.yield() }
+            try? await hangUntilCancelled()
             return try await fixture.ingester.select(Self.all)
         }
         task.cancel()

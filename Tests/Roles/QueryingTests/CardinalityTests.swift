@@ -240,7 +240,7 @@ import Testing
             Issue.record("\(String(describing: error))")
             return
         }
-        await eventually { querier.memory.current == 0 }
+        try await eventually { querier.memory.current == 0 }
     }
 
     @Test func `a ranking has the first entries whatever the order of counting`() {

@@ -74,7 +74,7 @@ import Testing
         store.damage(byte: 3000)
         let querier = querier(cores: 4)
         await #expect(throws: QueryError.self) { _ = try await querier.query(request("m_total")) }
-        await eventually { querier.memory.current == 0 }
+        try await eventually { querier.memory.current == 0 }
     }
 
     @Test func `of the next day, only series with a sample at midnight are read`() async throws {

@@ -37,10 +37,10 @@ import Testing
         let door = Door()
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await limiter.run(for: a) { await door.pass() } }
-            await eventually { door.isWaitedAt }
+            try await eventually { door.isWaitedAt }
             for number in 0..<5 {
                 group.addTask { try await limiter.run(for: a) { scheduler.enter(number) } }
-                await eventually { limiter.waitingCount == number + 1 }
+                try await eventually { limiter.waitingCount == number + 1 }
             }
             door.open()
             try await group.waitForAll()
@@ -53,9 +53,9 @@ import Testing
         let door = Door()
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await limiter.run(for: a) { await door.pass() } }
-            await eventually { door.isWaitedAt }
+            try await eventually { door.isWaitedAt }
             group.addTask { try await limiter.run(for: a) {} }
-            await eventually { limiter.waitingCount == 1 }
+            try await eventually { limiter.waitingCount == 1 }
             #expect(try await limiter.run(for: b) { 7 } == 7)
             #expect(limiter.waitingCount == 1)
             door.open()
@@ -71,17 +71,17 @@ import Testing
         try await withThrowingTaskGroup(of: Void.self) { group in
             for (tenant, door) in zip([a, b], doors) {
                 group.addTask { try await limiter.run(for: tenant) { await door.pass() } }
-                await eventually { door.isWaitedAt }
+                try await eventually { door.isWaitedAt }
             }
             use.add(1000, to: a)
             for (number, tenant) in [a, a, b, b].enumerated() {
                 group.addTask {
                     try await limiter.run(for: tenant) { scheduler.enter(number) }
                 }
-                await eventually { limiter.waitingCount == number + 1 }
+                try await eventually { limiter.waitingCount == number + 1 }
             }
             doors[0].open()
-            await eventually { scheduler.order.count == 4 }
+            try await eventually { scheduler.order.count == 4 }
             doors[1].open()
             try await group.waitForAll()
         }
@@ -101,9 +101,9 @@ import Testing
         let door = Door()
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await limiter.run(for: a) { await door.pass() } }
-            await eventually { door.isWaitedAt }
+            try await eventually { door.isWaitedAt }
             for _ in 0..<limit { group.addTask { try await limiter.run(for: a) {} } }
-            await eventually { limiter.waitingCount == limit }
+            try await eventually { limiter.waitingCount == limit }
             await #expect(throws: SchedulingError.self) { try await limiter.run(for: a) {} }
             door.open()
             try await group.waitForAll()
@@ -123,9 +123,9 @@ import Testing
         let door = Door()
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await limiter.run(for: a) { await door.pass() } }
-            await eventually { door.isWaitedAt }
+            try await eventually { door.isWaitedAt }
             group.addTask { try await limiter.run(for: a) {} }
-            await eventually { limiter.waitingCount == 1 }
+            try await eventually { limiter.waitingCount == 1 }
             let error = await #expect(throws: SchedulingError.self) {
                 try await limiter.run(for: a) {}
             }
@@ -141,9 +141,9 @@ import Testing
         let door = Door()
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await limiter.run(for: a) { await door.pass() } }
-            await eventually { door.isWaitedAt }
+            try await eventually { door.isWaitedAt }
             group.addTask { try await limiter.run(for: a) {} }
-            await eventually { limiter.waitingCount == 1 }
+            try await eventually { limiter.waitingCount == 1 }
             let error = await #expect(throws: SchedulingError.self) {
                 try await limiter.run(for: a) { Issue.record("it ran") }
             }
@@ -160,9 +160,9 @@ import Testing
         let door = Door()
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await limiter.run(for: a) { await door.pass() } }
-            await eventually { door.isWaitedAt }
+            try await eventually { door.isWaitedAt }
             let impatient = Task { try await limiter.run(for: a) { Issue.record("it ran") } }
-            await eventually { limiter.waitingCount == 1 }
+            try await eventually { limiter.waitingCount == 1 }
             impatient.cancel()
             let result = await impatient.result
             guard case .failure(let error as SchedulingError) = result, case .cancelled = error

@@ -33,7 +33,7 @@ import Testing
                 let query = scheduler.query(of: a, helpers: SerialWorkers())
                 group.addTask { try await compute(query, until: done) }
             }
-            await eventually { scheduler.waitingCount == 2 }
+            try await eventually { scheduler.waitingCount == 2 }
             // Without a turn between those of the long queries, this never ends.
             for _ in 0..<20 {
                 let query = scheduler.query(of: tenant, helpers: SerialWorkers())
@@ -87,14 +87,14 @@ import Testing
                     while !done.isSet { first.giveWay() }
                 }
             }
-            await eventually { begun.isSet }
+            try await eventually { begun.isSet }
             for number in 0..<3 {
                 let query = scheduler.query(of: number == 0 ? b : a, helpers: SerialWorkers())
                 if number == 0 { query.slowDown() }
                 group.addTask {
                     try await query.run(on: threads, size: .max) { order.enter(number) }
                 }
-                await eventually { scheduler.waitingCount == number + 1 }
+                try await eventually { scheduler.waitingCount == number + 1 }
             }
             done.set()
             try await group.waitForAll()
@@ -113,12 +113,12 @@ import Testing
                     while !done.isSet { long.giveWay() }
                 }
             }
-            await eventually { begun.isSet }
+            try await eventually { begun.isSet }
             let second = scheduler.query(of: a, helpers: SerialWorkers())
             let impatient = Task {
                 try await second.run(on: threads, size: .max) { Issue.record("it ran") }
             }
-            await eventually { scheduler.waitingCount == 1 }
+            try await eventually { scheduler.waitingCount == 1 }
             impatient.cancel()
             await #expect(throws: SchedulingError.self) { try await impatient.value }
             done.set()

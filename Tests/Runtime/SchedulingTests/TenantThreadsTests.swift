@@ -1,7 +1,9 @@
 import ClusterInterface
 import Glibc
+import Machine
 import MetricsModel
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Scheduling
@@ -15,19 +17,21 @@ import Testing
         small = try TenantID("small")
     }
 
-    @Test func `a tenant does not wait for the long work of another one`() async {
+    @Test func `a tenant does not wait for the long work of another one`() async throws {
         let threads = TenantThreads(cores: 1, threads: OwnThreads(), use: TenantUse())
-        let (begun, isOver) = (Flag(), Flag())
-        await withTaskGroup(of: Void.self) { group in
+        let (begun, isOver) = (Flag(), Semaphore())
+        try await withThrowingTaskGroup(of: Void.self) { group in
             for _ in 0..<10 {
                 group.addTask(executorPreference: threads.executor(of: flood)) {
                     begun.set()
-                    while !isOver.isSet { usleep(1000) }
+                    isOver.wait()
                 }
             }
-            while !begun.isSet { await Task.yield() }
+            try await eventually { begun.isSet }
             // If this waited for the others, it would never end.
-            await withTaskExecutorPreference(threads.executor(of: small)) { isOver.set() }
+            await withTaskExecutorPreference(threads.executor(of: small)) {
+                for _ in 0..<10 { isOver.signal() }
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 import ClusterInterface
 import Foundation
+import TestSupport
 import Testing
 
 @testable import LocalFiles
@@ -72,8 +73,8 @@ import Testing
         log.rotate()
         log.removeSegments(below: 2)
         try await log.store(2)
-        while try !Self.checkpoints(in: directory).filter({ !$0.hasSuffix(".new") }).isEmpty {
-            try await Task.sleep(for: .milliseconds(5))
+        try await eventually {
+            try Self.checkpoints(in: directory).allSatisfy { $0.hasSuffix(".new") }
         }
         // Its segment was deleted while it was written.
         _ = try late.finish()

@@ -2,6 +2,7 @@ import ClusterInterface
 import Foundation
 import Machine
 import Synchronization
+import TestSupport
 import Testing
 import WriteAheadLog
 
@@ -81,9 +82,9 @@ import WriteAheadLog
         let syncs = Counter()
         var calls = LogFileCalls.posix
         calls.sync = { file in
-            _ = syncs.next()
-            // This is long enough for a call that does not wait.
-            usleep(20_000)
+            // A call that does not wait returns before the sync is counted.
+            defer { syncs.next() }
+            for _ in 0..<100 { sched_yield() }
             return LogFileCalls.posix.sync(file)
         }
         let log = try open(directory, calls: calls, sync: sync)
@@ -149,14 +150,11 @@ import WriteAheadLog
 
     @Test func `a slow disk is noticed before the queue is long`() async throws {
         let directory = try ScratchDirectory()
-        let (reached, gate) = (Semaphore(), Semaphore())
+        let gate = Semaphore()
         let syncs = Counter()
         var calls = LogFileCalls.posix
         calls.sync = { file in
-            if syncs.next() == 2 {
-                reached.signal()
-                gate.wait()
-            }
+            if syncs.next() == 2 { gate.wait() }
             return LogFileCalls.posix.sync(file)
         }
         let log = try FileLog(
@@ -169,7 +167,7 @@ import WriteAheadLog
         #expect(log.hasRoom)
         let first = log.append(0)
         // From here on the writer takes nothing from the queue.
-        reached.wait(until: .now + .seconds(60))
+        try await eventually { syncs.value >= 2 }
         var id: UInt64 = 1
         while log.hasRoom, id < 100_000 {
             _ = log.append(id)

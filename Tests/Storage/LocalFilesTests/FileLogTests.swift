@@ -2,6 +2,7 @@ import ClusterInterface
 import Foundation
 import Machine
 import MetricsModel
+import TestSupport
 import Testing
 import WriteAheadLog
 
@@ -31,15 +32,12 @@ import WriteAheadLog
 
     @Test func `a ticket waits for the sync`() async throws {
         let directory = try ScratchDirectory()
-        let (reached, gate) = (Semaphore(), Semaphore())
+        let gate = Semaphore()
         var calls = LogFileCalls.posix
         let syncs = Counter()
         calls.sync = { file in
             // The first sync is that of the new segment.
-            if syncs.next() > 1 {
-                reached.signal()
-                gate.wait()
-            }
+            if syncs.next() > 1 { gate.wait() }
             return LogFileCalls.posix.sync(file)
         }
         let log = try open(directory, calls: calls)
@@ -49,7 +47,7 @@ import WriteAheadLog
             try await log.waitUntilDurable(ticket)
             answered.next()
         }
-        reached.wait(until: .now + .seconds(60))
+        try await eventually { syncs.value >= 2 }
         #expect(syncs.value == 2)
         #expect(answered.value == 0)
         // The record is written but not acknowledged, so a crash may or may not lose it.

@@ -3,6 +3,7 @@ import Foundation
 import Machine
 import MetricsModel
 import Synchronization
+import TestSupport
 import Testing
 import WriteAheadLog
 
@@ -132,15 +133,12 @@ import WriteAheadLog
 
     @Test func `all records that wait share one sync`() async throws {
         let directory = try ScratchDirectory()
-        let (reached, gate) = (Semaphore(), Semaphore())
+        let gate = Semaphore()
         let syncs = Counter()
         var calls = LogFileCalls.posix
         calls.sync = { file in
             // The first sync is that of the new segment, the second the first record's.
-            if syncs.next() == 2 {
-                reached.signal()
-                gate.wait()
-            }
+            if syncs.next() == 2 { gate.wait() }
             return LogFileCalls.posix.sync(file)
         }
         let log = try FileLog(
@@ -151,7 +149,7 @@ import WriteAheadLog
             calls: calls
         )
         let first = log.append(0)
-        reached.wait(until: .now + .seconds(60))
+        try await eventually { syncs.value >= 2 }
         let waiting = (1...5000).map { log.append(UInt64($0)) }
         gate.signal()
         try await log.waitUntilDurable(first)

@@ -4,6 +4,7 @@ import Foundation
 import MetricsModel
 import SchemaMigrations
 import StorageSchema
+import TestSupport
 import Testing
 
 @Suite struct EmbeddedStoreTests {
@@ -110,7 +111,7 @@ import Testing
             let store = try EmbeddedStore(path: path)
             try await store.migrate()
             let call = Task {
-                while !Task.isCancelled { await Task.yield() }
+                try? await hangUntilCancelled()
                 try await store.publish(SampleBlocks.block(tenant: .anonymous))
             }
             call.cancel()

@@ -7,6 +7,7 @@ import NIOPosix
 import PromQL
 import Querying
 import ServiceLifecycle
+import TestSupport
 import Testing
 
 @testable import PrometheusAPI
@@ -123,9 +124,12 @@ struct LoopbackServer {
                 )
             )
         )
+        // Only its client can end a slow query within the time limit of a test.
+        var settings = QueryingSettings()
+        settings.timeout = 3_600_000
         parts.query = QueryAPI(
             querier: Querier(
-                settings: QueryingSettings(),
+                settings: settings,
                 directory: ingester,
                 store: MemoryStore(),
                 workers: InlineWorkers()
@@ -224,10 +228,7 @@ struct SlowIngester: IngesterClient, IngesterDirectory {
     private func hold(_ request: SelectRequest) async {
         guard request.matchers.contains(where: { $0.value == "slow" }) else { return }
         events.yield(.asked)
-        // Nothing is ever sent, so only the cancellation of the task ends the stream.
-        let (silence, source) = AsyncStream.makeStream(of: Void.self)
-        for await _ in silence {}
-        source.finish()
+        try? await hangUntilCancelled()
         events.yield(.cancelled)
     }
 }

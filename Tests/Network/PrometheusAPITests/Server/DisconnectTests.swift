@@ -1,12 +1,10 @@
+import TestSupport
 import Testing
 
 @testable import NetworkFixtures
 @testable import PrometheusAPI
 
 @Suite(.timeLimit(.minutes(5))) struct DisconnectTests {
-    /// Much longer than a cancellation takes, and much shorter than the timeout of a query.
-    private static let bound = Duration.seconds(20)
-
     private static func get(_ route: String) -> String {
         "GET /api/v1/\(route) HTTP/1.1\r\nHost: x\r\n\r\n"
     }
@@ -22,16 +20,13 @@ import Testing
     ])
     func `a client that goes away ends its request`(request: String) async throws {
         try await LoopbackServer.run { server in
-            var end = ContinuousClock.now
             var first: LoopbackServer.Event?
             try await server.connect { connection in
                 try await connection.send(request)
                 first = await server.nextEvent()
-                end = .now
             }
             #expect(first == .asked)
             #expect(await server.nextEvent() == .cancelled)
-            #expect(ContinuousClock.now - end < Self.bound)
         }
     }
 
@@ -117,7 +112,7 @@ import Testing
         client.leave()
         await #expect(throws: CancellationError.self) {
             try await client.whilePresent {
-                try await Task.sleep(for: .seconds(3600))
+                try await hangUntilCancelled()
             }
         }
     }

@@ -5,11 +5,11 @@ import Testing
 @testable import Ingestion
 
 @Suite(.timeLimit(.minutes(1))) struct FlushGateTests {
-    @Test func `one flush runs at a time, and the others follow in order`() async {
+    @Test func `one flush runs at a time, and the others follow in order`() async throws {
         let gate = FlushGate()
         let turns = Turns()
         let (stream, feed) = AsyncStream.makeStream(of: Void.self)
-        await withTaskGroup(of: Void.self) { group in
+        try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask {
                 await gate.exclusively {
                     turns.enter(0)
@@ -17,7 +17,7 @@ import Testing
                     turns.leave()
                 }
             }
-            await eventually { turns.order == [0] }
+            try await eventually { turns.order == [0] }
             for number in 1...3 {
                 group.addTask {
                     await gate.exclusively {
@@ -26,7 +26,7 @@ import Testing
                         turns.leave()
                     }
                 }
-                await eventually { gate.waitingCount == number }
+                try await eventually { gate.waitingCount == number }
             }
             feed.yield()
         }

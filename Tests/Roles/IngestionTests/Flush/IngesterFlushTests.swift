@@ -248,7 +248,7 @@ import Testing
         fixture.store.close()
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { _ = await fixture.ingester.flushAll() }
-            await eventually { fixture.store.waitingCount == 1 }
+            try await eventually { fixture.store.waitingCount == 1 }
             try await write(fixture, [start + 1])
             #expect(try await memory(fixture).count == 2)
             fixture.store.open()
@@ -261,9 +261,9 @@ import Testing
         let fixture = Fixture()
         try await write(fixture, [start, start + Fixture.window], series: 3)
         fixture.store.close()
-        await withTaskGroup(of: Void.self) { group in
+        try await withThrowingTaskGroup(of: Void.self) { group in
             for _ in 0..<4 { group.addTask { _ = await fixture.ingester.flushAll() } }
-            await eventually { fixture.store.waitingCount == 1 }
+            try await eventually { fixture.store.waitingCount == 1 }
             fixture.store.open()
         }
         #expect(fixture.store.maximumRunning == 1)
@@ -275,7 +275,7 @@ import Testing
         try await write(fixture, [start])
         fixture.log.hold()
         async let flush = fixture.ingester.flushAll()
-        await eventually { fixture.log.waitingCount == 1 }
+        try await eventually { fixture.log.waitingCount == 1 }
         fixture.log.fail()
         let failed = await flush
         #expect(failed.failures.count == 1)

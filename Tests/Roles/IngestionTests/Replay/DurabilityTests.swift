@@ -20,7 +20,7 @@ import WriteAheadLog
                 )
                 answered.increment()
             }
-            await eventually { fixture.log.waitingCount == 1 }
+            try await eventually { fixture.log.waitingCount == 1 }
             #expect(fixture.log.records.count == 1)
             #expect(answered.count == 0)
             fixture.log.release()
@@ -44,7 +44,7 @@ import WriteAheadLog
                     #expect(answer == WriteAnswer())
                     answered.increment()
                 }
-                await eventually { fixture.log.waitingCount == turn }
+                try await eventually { fixture.log.waitingCount == turn }
             }
             #expect(answered.count == 0)
             fixture.log.release()
@@ -90,7 +90,7 @@ import WriteAheadLog
     @Test func `a waiting write fails if the log fails`() async throws {
         let fixture = Fixture()
         fixture.log.hold()
-        await withTaskGroup(of: Void.self) { group in
+        try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask {
                 await #expect(throws: IngesterError.self) {
                     try await fixture.ingester.write(
@@ -98,7 +98,7 @@ import WriteAheadLog
                     )
                 }
             }
-            await eventually { fixture.log.waitingCount == 1 }
+            try await eventually { fixture.log.waitingCount == 1 }
             fixture.log.fail()
         }
     }

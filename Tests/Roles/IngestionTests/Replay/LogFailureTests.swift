@@ -35,7 +35,7 @@ import WriteAheadLog
         // This sample is in memory but not in the log, and was not acknowledged.
         fixture.log.hold()
         let lost = Task { try await fixture.ingester.write(batch(start + 1)) }
-        await eventually { fixture.log.waitingCount == 1 }
+        try await eventually { fixture.log.waitingCount == 1 }
         fixture.log.fail()
         fixture.log.release()
         await #expect(throws: IngesterError.self) { try await lost.value }

@@ -54,7 +54,7 @@ import Testing
         let workers = CountingWorkers()
         let reader = BlockReader(store: store, cacheSize: 0, workers: workers)
         let task = Task {
-            while !Task.isCancelled { await Task.yield() }
+            try? await hangUntilCancelled()
             return try await reader.series(Self.all)
         }
         task.cancel()

@@ -292,7 +292,7 @@ import Testing
         ingesters[1].waitsFor = "released"
         let fetcher = fetcher(FixedDirectory(ingesters: ingesters, tolerated: 1))
         let found = Task { try await fetcher.series(all).count }
-        await eventually { calls.all.count == 3 }
+        try await eventually { calls.all.count == 3 }
         calls.add("released")
         #expect(try await found.value == 1)
     }

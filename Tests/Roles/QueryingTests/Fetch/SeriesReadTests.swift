@@ -59,7 +59,7 @@ import Testing
         }
         #expect(taken.withLock { $0.series } == count)
         #expect(taken.withLock { $0.samples } == 4 * count)
-        await eventually { querier.memory.current == 0 }
+        try await eventually { querier.memory.current == 0 }
         // The labels alone have 20 MB, and three ingesters send them.
         #expect(querier.memory.peak < 15_000_000)
     }

@@ -80,7 +80,7 @@ import Testing
         let slow = StreamingIngester("b", pieces, waitsAfter: 2, gate: gate)
         let fetcher = fetcher([.init("a", pieces), slow], tolerated: 0)
         let found = Task { try await fetcher.samples(request) }
-        await eventually { gate.all.contains("waits") }
+        try await eventually { gate.all.contains("waits") }
         gate.add("open")
         #expect(try await found.value.count == 2000)
     }
@@ -100,7 +100,7 @@ import Testing
             let fast = StreamingIngester("a", pieces, log: log)
             group.addTask { try await streams.read(0, fast, self.request) }
             let held = pieces.prefix(SeriesMerge.maximumPieces).reduce(0) { $0 + $1.size }
-            await eventually { memory.current >= held }
+            try await eventually { memory.current >= held }
             // Other tasks run many times, and nothing changes.
             for _ in 0..<1000 { await Task.yield() }
             #expect(log.all.count == SeriesMerge.maximumPieces)
@@ -154,7 +154,7 @@ import Testing
         )
         let fast = StreamingIngester("a", pieces, log: log)
         let reading = Task { try await streams.read(0, fast, request) }
-        await eventually { log.all.count == SeriesMerge.maximumPieces }
+        try await eventually { log.all.count == SeriesMerge.maximumPieces }
         reading.cancel()
         await #expect(throws: CancellationError.self) { try await reading.value }
     }
@@ -329,7 +329,7 @@ struct StreamingIngester: IngesterClient {
         for (index, piece) in pieces.enumerated() {
             if index == waitsAfter {
                 gate.add("waits")
-                await eventually { gate.all.contains("open") }
+                try await eventually { gate.all.contains("open") }
             }
             log.add(name)
             try await take(piece)
@@ -337,7 +337,7 @@ struct StreamingIngester: IngesterClient {
         switch end {
         case .complete: break
         case .broken: throw IngesterError.notAcceptingReads(state: "broken")
-        case .hanging: try await Task.sleep(for: .seconds(3600))
+        case .hanging: try await hangUntilCancelled()
         }
     }
 

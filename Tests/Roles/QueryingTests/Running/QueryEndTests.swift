@@ -20,7 +20,7 @@ import Testing
         for _ in 0..<20 {
             let before = calls.all.count
             let task = Task { _ = try await querier.query(QueryRequest("up", at: 0)) }
-            await eventually { calls.all.count > before }
+            try await eventually { calls.all.count > before }
             task.cancel()
             await expect(.cancelled, of: task)
         }
@@ -29,7 +29,7 @@ import Testing
     @Test func `a query that is cancelled before it begins ends as cancelled`() async throws {
         let querier = Querier(hanging)
         let task = Task {
-            while !Task.isCancelled { await Task.yield() }
+            try? await hangUntilCancelled()
             _ = try await querier.query(QueryRequest("up", at: 0))
         }
         task.cancel()
@@ -42,7 +42,7 @@ import Testing
             $0.maximumWaiting = 0
         }
         let first = Task { _ = try await querier.query(QueryRequest("up", at: 0)) }
-        await eventually { !calls.all.isEmpty }
+        try await eventually { !calls.all.isEmpty }
         await expect(
             .tooManyWaiting,
             of: Task { _ = try await querier.query(QueryRequest("up", at: 0)) }
@@ -57,13 +57,13 @@ import Testing
             $0.maximumWaiting = 0
         }
         let client = Task { _ = try await querier.query(QueryRequest("up", at: 0)) }
-        await eventually { !calls.all.isEmpty }
+        try await eventually { !calls.all.isEmpty }
         let rule = Task {
             var request = QueryRequest("up", at: 0)
             request.isForRule = true
             _ = try await querier.query(request)
         }
-        await eventually { calls.all.count == 2 }
+        try await eventually { calls.all.count == 2 }
         for task in [client, rule] {
             task.cancel()
             await expect(.cancelled, of: task)
@@ -73,9 +73,9 @@ import Testing
     @Test func `a query in the list can be cancelled by those who may`() async throws {
         let querier = Querier(hanging) { $0.maximumConcurrent = 1 }
         let first = Task { _ = try await querier.query(QueryRequest("up", at: 7)) }
-        await eventually { !calls.all.isEmpty && querier.activeQueries.count == 1 }
+        try await eventually { !calls.all.isEmpty && querier.activeQueries.count == 1 }
         let second = Task { _ = try await querier.query(QueryRequest("down", at: 7)) }
-        await eventually { querier.activeQueries.count == 2 }
+        try await eventually { querier.activeQueries.count == 2 }
         let active = querier.activeQueries
         #expect(active.map(\.subject.text) == ["up", "down"])
         #expect(active[0].queued != nil && active[1].queued == nil)

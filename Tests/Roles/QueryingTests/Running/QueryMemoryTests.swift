@@ -34,7 +34,7 @@ import Testing
         #expect(error.limit == limit)
         #expect(error.needed > limit)
         #expect("\(QueryError.evaluation(.outOfMemory(error)))".contains("\(error.needed) bytes"))
-        await eventually { querier.memory.current == 0 }
+        try await eventually { querier.memory.current == 0 }
     }
 
     @Test func `a query releases all memory when it succeeds`() async throws {
@@ -42,7 +42,7 @@ import Testing
         for _ in 0..<5 {
             let result = try await querier.query(request)
             #expect(!result.text.isEmpty)
-            await eventually { querier.memory.current == 0 }
+            try await eventually { querier.memory.current == 0 }
         }
         #expect(querier.memory.peak > 10_000)
     }
@@ -51,11 +51,11 @@ import Testing
         let querier = Querier(ingesters, store)
         let duplicates = QueryRequest("label_replace(m_total, \"n\", \"\", \"\", \"\")", at: 0)
         await #expect(throws: QueryError.self) { _ = try await querier.query(duplicates) }
-        await eventually { querier.memory.current == 0 }
+        try await eventually { querier.memory.current == 0 }
         #expect(querier.memory.peak > 0)
         store.fail(with: .unavailable("gone"))
         await #expect(throws: QueryError.self) { _ = try await querier.query(request) }
-        await eventually { querier.memory.current == 0 }
+        try await eventually { querier.memory.current == 0 }
     }
 
     @Test func `a query releases all memory when it is cancelled`() async throws {
@@ -67,7 +67,7 @@ import Testing
             workers: workers
         )
         let task = Task { _ = try await querier.query(request) }
-        await eventually { workers.waitingCount == 1 }
+        try await eventually { workers.waitingCount == 1 }
         #expect(querier.memory.current > 0)
         task.cancel()
         workers.begin()
@@ -75,7 +75,7 @@ import Testing
             Issue.record("\(await task.result)")
             return
         }
-        await eventually { querier.memory.current == 0 }
+        try await eventually { querier.memory.current == 0 }
     }
 
     @Test func `all queries together have a limit too`() async throws {
@@ -86,10 +86,10 @@ import Testing
             let error = try #require(await exceeded(querier))
             #expect(error.name == "querier.maxMemory")
             #expect(error.limit == 1 << 20)
-            await eventually { querier.memory.current == (1 << 20) - 1000 }
+            try await eventually { querier.memory.current == (1 << 20) - 1000 }
         }
         #expect(try await !querier.query(request).text.isEmpty)
-        await eventually { querier.memory.current == 0 }
+        try await eventually { querier.memory.current == 0 }
     }
 
     @Test func `a tenant below its share of the memory gets it from one that has more`()
@@ -117,7 +117,7 @@ import Testing
         func start(
             _ tenants: [TenantID],
             limit: Int
-        ) async -> (Querier, [Task<Void, any Error>], PatientWorkers) {
+        ) async throws -> (Querier, [Task<Void, any Error>], PatientWorkers) {
             let workers = PatientWorkers()
             var settings = QueryingSettings()
             settings.maximumMemory = limit
@@ -132,16 +132,16 @@ import Testing
                 // Of this tenant alone: its query may end one of the other tenant.
                 let before = querier.readyCount(of: tenant)
                 tasks.append(Task { _ = try await querier.query(ask(tenant)) })
-                await eventually { querier.readyCount(of: tenant) > before }
+                try await eventually { querier.readyCount(of: tenant) > before }
             }
             return (querier, tasks, workers)
         }
-        let (alone, single, patience) = await start([a], limit: .max)
+        let (alone, single, patience) = try await start([a], limit: .max)
         let size = alone.memory.current
         patience.begin()
         try await single[0].value
 
-        let (querier, tasks, workers) = await start([a, a, b], limit: size * 29 / 10)
+        let (querier, tasks, workers) = try await start([a, a, b], limit: size * 29 / 10)
         workers.begin()
         var failures = 0
         for task in tasks.prefix(2) {
@@ -151,7 +151,7 @@ import Testing
         }
         #expect(failures > 0)
         try await tasks[2].value
-        await eventually { querier.memory.current == 0 }
+        try await eventually { querier.memory.current == 0 }
     }
 
     private func exceeded(_ querier: Querier) async -> MemoryLimitExceeded? {

@@ -33,7 +33,7 @@ import Testing
             if mood == .hanging {
                 isHanging.store(true, ordering: .relaxed)
                 defer { isHanging.store(false, ordering: .relaxed) }
-                try await Task.sleep(for: .seconds(3600))
+                try await hangUntilCancelled()
             }
             let result = try await querier.partTaker.compute(part, for: tenant)
             results.withLock { $0.append(result) }
@@ -330,7 +330,7 @@ import Testing
     @Test func `cancelling a query cancels its parts`() async throws {
         let team = Team(try Self.counters(), [.hanging])
         let query = Task { try await team.first.query(Self.sum) }
-        await eventually { team.partCounts == [1] }
+        try await eventually { team.partCounts == [1] }
         query.cancel()
         _ = await query.result
         let isHanging = team.peers[0].isHanging.load(ordering: .relaxed)

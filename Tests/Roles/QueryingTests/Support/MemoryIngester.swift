@@ -101,11 +101,11 @@ struct MemoryIngester: IngesterClient {
     /// Answers, fails or waits as configured.
     private func answer() async throws {
         calls.add(name)
-        if let waitsFor { await eventually { calls.all.contains(waitsFor) } }
+        if let waitsFor { try await eventually { calls.all.contains(waitsFor) } }
         switch mood {
         case .well: break
         case .failing: throw IngesterError.notAcceptingReads(state: "broken")
-        case .hanging: try await Task.sleep(for: .seconds(3600))
+        case .hanging: try await hangUntilCancelled()
         }
     }
 }

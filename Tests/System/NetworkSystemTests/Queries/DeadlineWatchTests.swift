@@ -7,7 +7,9 @@ import Testing
 @Suite(.timeLimit(.minutes(1))) struct DeadlineWatchTests {
     private let watch = DeadlineWatch()
 
-    @Test func `a query is ended when its deadline passes, whichever is watched first`() async {
+    @Test func `a query is ended when its deadline passes, whichever is watched first`()
+        async throws
+    {
         let ended = CallList()
         let late = QueryDeadline(timeout: .seconds(3600))
         let lateID = watch.add(late) { ended.add("late") }
@@ -15,7 +17,7 @@ import Testing
         for (index, deadline) in deadlines.enumerated() {
             _ = watch.add(deadline) { ended.add("\(index)") }
         }
-        await eventually { ended.all.count == 3 }
+        try await eventually { ended.all.count == 3 }
         #expect(Set(ended.all) == ["0", "1", "2"])
         #expect(deadlines.allSatisfy { $0.hasExpired && !$0.wasCancelled })
         #expect(!late.hasExpired)
@@ -24,7 +26,7 @@ import Testing
         #expect(watch.count == 0)
     }
 
-    @Test func `a query that was removed is never ended`() async {
+    @Test func `a query that was removed is never ended`() async throws {
         /// A deadline that has passed before its removal proves nothing, so another one is taken.
         func removedInTime() -> (QueryDeadline, CallList) {
             while true {
@@ -36,16 +38,16 @@ import Testing
         }
         let (short, ended) = removedInTime()
         _ = watch.add(QueryDeadline(timeout: .milliseconds(10))) { ended.add("kept") }
-        await eventually { !ended.all.isEmpty }
+        try await eventually { !ended.all.isEmpty }
         #expect(ended.all == ["kept"])
         #expect(!short.hasExpired)
     }
 
-    @Test func `deadlines that have passed already end queries too`() async {
+    @Test func `deadlines that have passed already end queries too`() async throws {
         let ended = CallList()
         _ = watch.add(QueryDeadline(timeout: .seconds(-1))) { ended.add("over") }
-        await eventually { ended.all == ["over"] }
+        try await eventually { ended.all == ["over"] }
         _ = watch.add(QueryDeadline(timeout: .zero)) { ended.add("again") }
-        await eventually { ended.all == ["over", "again"] }
+        try await eventually { ended.all == ["over", "again"] }
     }
 }
