@@ -529,7 +529,7 @@ let fixtures = layer("Fixtures") {
 }
 
 let support = layer("Support", in: "Tests") {
-    plain("TestSupport", ["CSnappy"])
+    plain("TestSupport", ["CSnappy", "ClusterInterface"])
     plain("QueryFuzzing", ["MetricsModel", "PromQL"])
     plain(
         "ClusterSimulation",

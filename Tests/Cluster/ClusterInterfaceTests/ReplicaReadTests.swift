@@ -80,7 +80,7 @@ import Testing
     private static func querier(
         _ clients: [any IngesterClient],
         _ store: any BlockStore,
-        clock: any Clock<Duration> = StoppedClock(),
+        clock: any Clock<Duration> = ManualClock(),
         _ change: (inout QueryingSettings) -> Void = { _ in }
     ) -> Querier {
         var settings = QueryingSettings()
@@ -274,7 +274,7 @@ import Testing
                 "sum(m)"
             )
             let clients = [Watched(cluster.clients[0], .hanging)] + cluster.clients.dropFirst()
-            let querier = Self.querier(clients, cluster.store, clock: ContinuousClock())
+            let querier = Self.querier(clients, cluster.store, clock: ManualClock(sleep: .skips))
             for _ in 0..<4 { #expect(try await Self.answer(querier, "sum(m)") == expected) }
         }
     }

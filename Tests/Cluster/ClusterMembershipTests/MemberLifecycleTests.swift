@@ -58,9 +58,9 @@ import Testing
             RingMembership(member: member, tokenCount: 4, tokenSeed: 1),
             of: participant,
             control: control,
-            gaps: .forTests(clock: TestClock(), isLogComplete: isLogComplete),
+            gaps: .forTests(clock: ManualClock(sleep: .skips), isLogComplete: isLogComplete),
             store: store,
-            clock: TestClock()
+            clock: ManualClock(sleep: .skips)
         )
     }
 

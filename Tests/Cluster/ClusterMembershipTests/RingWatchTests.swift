@@ -2,12 +2,13 @@ import ClusterInterface
 import HashRing
 import MetricsModel
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import ClusterMembership
 
 @Suite(.timeLimit(.minutes(1))) struct RingWatchTests {
-    private let clock = TestClock(endsSleepers: true)
+    private let clock = ManualClock(sleep: .cancels)
     private let limits = LimitsTable()
     private let store = MemoryRing((0..<6).map { Self.member($0) })
 
@@ -86,7 +87,7 @@ import Testing
     @Test func `after an outage members get writes before their next heartbeat`() async throws {
         let watch = watch()
         await watch.run()
-        clock.advance(by: 600)
+        clock.advance(by: .seconds(600))
         for number in 0..<6 {
             var member = Self.member(number)
             member.heartbeatAge = 600_000
@@ -97,7 +98,7 @@ import Testing
         // One of them was lost in the outage.
         for number in 1..<6 { store.set(Self.member(number)) }
         for _ in 0..<6 {
-            clock.advance(by: 10)
+            clock.advance(by: .seconds(10))
             await watch.run()
         }
         #expect(watch.ring.healthyCount == 5)
@@ -106,14 +107,14 @@ import Testing
     @Test func `a query reads the ring itself before a newcomer can take writes`() async throws {
         let watch = watch()
         await watch.run()
-        clock.advance(by: 7)
+        clock.advance(by: .seconds(7))
         try await watch.refresh()
         #expect(store.calls == ["members"])
-        clock.advance(by: 2)
+        clock.advance(by: .seconds(2))
         store.remove("ingester-0")
         try await watch.refresh()
         #expect(watch.readers().members.count == 5)
-        clock.advance(by: 16)
+        clock.advance(by: .seconds(16))
         store.setAway(true)
         await #expect(throws: StoreError.self) { try await watch.refresh() }
     }
@@ -130,7 +131,7 @@ import Testing
         store.set(member)
         await watch.run()
         for _ in 0..<7 {
-            clock.advance(by: 10)
+            clock.advance(by: .seconds(10))
             member.heartbeatAge += 10_000
             store.set(member)
             await watch.run()
@@ -151,7 +152,7 @@ import Testing
         store.set(dead)
         await watch.run()
         #expect(store.rows.count == 6)
-        clock.advance(by: 61)
+        clock.advance(by: .seconds(61))
         await watch.run()
         #expect(store.rows.count == 5)
     }
@@ -162,7 +163,7 @@ import Testing
         await watch.run()
         #expect(watch.readers(of: .anonymous).members.count == 6)
         // Twice twelve reloads of 10 s, and twelve polls of 5 s.
-        clock.advance(by: 301)
+        clock.advance(by: .seconds(301))
         await watch.run()
         #expect(watch.readers(of: .anonymous).members.count == 3)
         #expect(watch.readers().members.count == 6)

@@ -1,12 +1,13 @@
 import ClusterInterface
 import MetricsModel
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import ClusterMembership
 
 @Suite struct TenantShardsTests {
-    private let clock = TestClock()
+    private let clock = ManualClock(sleep: .skips)
     private let limits = LimitsTable()
 
     @Test func `writes use a new size once all queries must know it`() {
@@ -14,9 +15,9 @@ import Testing
         let shards = TenantShards(limits, settings: MembershipSettings(), clock: clock)
         #expect(shards.writtenSize(of: .anonymous) == 3)
         limits.replace(overrides: [.anonymous: RingWatchTests.shard(of: 6)])
-        clock.advance(by: 119)
+        clock.advance(by: .seconds(119))
         #expect(shards.writtenSize(of: .anonymous) == 3)
-        clock.advance(by: 2)
+        clock.advance(by: .seconds(2))
         #expect(shards.writtenSize(of: .anonymous) == 6)
     }
 

@@ -193,13 +193,13 @@ import Testing
         try write("id", "two")
         try write("file", profile("two"))
         for client in clients {
-            client.clock.skip(.seconds(10))
+            client.clock.advance(by: .seconds(10))
             try await waitFor("two", client)
         }
         try write("id", "")
         try write("file", "")
         for client in clients {
-            client.clock.skip(.seconds(10))
+            client.clock.advance(by: .seconds(10))
             while !client.log.text.contains("it is empty") { try await client.read() }
             #expect(try await key(of: client) == "two")
         }
@@ -210,10 +210,10 @@ import Testing
         let client = try client(webIdentity())
         issuer.reply(role("one", for: client), role("two", for: client), role("three", for: client))
         try await client.read()
-        client.clock.skip(.seconds(1))
+        client.clock.advance(by: .seconds(1))
         bucket.reply(.error(400, code), .range)
         #expect(try await key(of: client) == "two")
-        client.clock.skip(.seconds(1))
+        client.clock.advance(by: .seconds(1))
         bucket.reply(.error(400, code, "session-of-three"))
         await expectError(.refused, saying: "\(code): ***") { try await client.read() }
         #expect(issuer.requests.count == 3)
@@ -241,7 +241,7 @@ import Testing
         )
 
         try write("token", "second.jwt")
-        client.clock.skip(.seconds(46 * 60))
+        client.clock.advance(by: .seconds(46 * 60))
         issuer.reply(role("two", for: client))
         issuer.hold()
         // No request waits for the renewal.
@@ -260,23 +260,23 @@ import Testing
             .answer(400, "<ErrorResponse>\(refusal)</ErrorResponse>")
         )
         try await client.read()
-        client.clock.skip(.seconds(50 * 60))
+        client.clock.advance(by: .seconds(50 * 60))
         while !client.log.text.contains("not renewed") { try await client.read() }
         #expect(try await key(of: client) == "one")
 
-        client.clock.skip(.seconds(10 * 60))
+        client.clock.advance(by: .seconds(10 * 60))
         await expectError(.refused, saying: "InvalidIdentityToken: ***") { try await client.read() }
         issuer.reply(.answer(500))
-        client.clock.skip(.seconds(1))
+        client.clock.advance(by: .seconds(1))
         await expectError(.unavailable, saying: "no credentials: STS at") {
             try await client.read()
         }
         issuer.reply(.answer(200, "<html/>"))
-        client.clock.skip(.seconds(1))
+        client.clock.advance(by: .seconds(1))
         await expectError(.refused, saying: "the response of STS") { try await client.read() }
 
         issuer.reply(role("two", for: client))
-        client.clock.skip(.seconds(1))
+        client.clock.advance(by: .seconds(1))
         #expect(try await key(of: client) == "two")
         #expect(!client.log.text.contains(/hidden|jwt|session-of/))
     }
@@ -305,13 +305,13 @@ import Testing
         issuer.reply(agent("one", for: client))
         #expect(try await key(of: client) == "one")
         try write("token", "second")
-        client.clock.skip(.seconds(86_400))
+        client.clock.advance(by: .seconds(86_400))
         issuer.reply(agent("two", for: client))
         #expect(try await key(of: client) == "two")
         #expect(issuer.requests.map { $0.headers["authorization"] } == ["first", "second"])
         #expect(issuer.requests[0].line == "GET /v1/credentials?a=b")
 
-        client.clock.skip(.seconds(86_400))
+        client.clock.advance(by: .seconds(86_400))
         issuer.reply(.answer(400, "the token second has expired"))
         await expectError(.refused, saying: "400: the token *** has expired") {
             try await client.read()

@@ -1,4 +1,5 @@
 import Telemetry
+import TestSupport
 import Testing
 
 @testable import Assembly
@@ -6,7 +7,7 @@ import Testing
 @Suite struct WarningTests {
     @Test func `a warning is repeated at its interval for as long as its reason lasts`() {
         var reminder = Reminder(every: .seconds(60))
-        let start = ContinuousClock.now
+        let start = ContinuousClock.Instant.fixed
         func isDue(_ lasts: Bool, after seconds: Int) -> Bool {
             reminder.isDue(while: lasts, at: start + .seconds(seconds))
         }

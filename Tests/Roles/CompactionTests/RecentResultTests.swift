@@ -198,7 +198,7 @@ import Testing
             store: place.store,
             deletions: place.store,
             workers: InlineWorkers(),
-            clock: StoppedClock()
+            clock: ManualClock()
         )
     }
 

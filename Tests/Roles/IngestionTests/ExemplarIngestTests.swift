@@ -222,7 +222,7 @@ import WriteAheadLog
                 ]
             )
         )
-        fixture.clock.set(next + Fixture.flushDelay)
+        fixture.clock.setWallClock(next + Fixture.flushDelay)
         _ = await fixture.ingester.flushDue()
         let first = [Self.exemplar(start + 10), Self.exemplar(next - 1, "b")]
         #expect(
@@ -252,7 +252,7 @@ import WriteAheadLog
             )
         }
         fixture.log.rotate()
-        fixture.clock.set(next + Fixture.flushDelay)
+        fixture.clock.setWallClock(next + Fixture.flushDelay)
         _ = await fixture.ingester.flushDue()
         #expect(try stored(fixture.store).isEmpty)
         // Waiting exemplars are in the log.
@@ -260,7 +260,7 @@ import WriteAheadLog
         _ = try await fixture.ingester.write(
             batch(0..<3, samples: [next + 60_000], exemplars: [])
         )
-        fixture.clock.set(next + Fixture.window + Fixture.flushDelay)
+        fixture.clock.setWallClock(next + Fixture.window + Fixture.flushDelay)
         _ = await fixture.ingester.flushDue()
         #expect(try stored(fixture.store) == [Fixture.labels(0): [Self.exemplar(next - 5)]])
         #expect(fixture.log.records.isEmpty || fixture.log.records.map(\.segment).min() ?? 0 > 1)
@@ -345,7 +345,7 @@ import WriteAheadLog
     @Test func `metadata that no client repeats for a day is removed`() async throws {
         let fixture = fixture()
         _ = try await fixture.ingester.write(metadata("old"))
-        fixture.clock.advance(by: 86_400_001)
+        fixture.clock.advance(by: .milliseconds(86_400_001))
         _ = try await fixture.ingester.write(metadata("new"))
         _ = await fixture.ingester.flushDue()
         let found = try await fixture.ingester.metadata(MetadataRequest(tenant: tenant))

@@ -1,6 +1,7 @@
 import ClusterInterface
 import HeadStorage
 import MetricsModel
+import TestSupport
 import Testing
 
 @testable import Ingestion
@@ -87,7 +88,7 @@ import Testing
             #expect(answer.refusals.map(\.reason) == reasons)
         }
         #expect(Set(try await kept(fixture)) == ["a0", "a1", "a2"])
-        fixture.clock.advance(by: MetadataTable.silence + 1)
+        fixture.clock.advance(by: .milliseconds(MetadataTable.silence + 1))
         _ = try await write(["a"], help: "7", to: fixture)
         let later = Set(try await kept(fixture))
         #expect(later.count == 3 && later.contains("a7"))

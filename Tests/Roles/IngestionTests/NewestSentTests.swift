@@ -1,5 +1,6 @@
 import ClusterInterface
 import MetricsModel
+import TestSupport
 import Testing
 
 @testable import Ingestion
@@ -7,7 +8,7 @@ import Testing
 @Suite(.timeLimit(.minutes(1))) struct NewestSentTests {
     @Test func `only samples of clients count, and none for later than its arrival`() async throws {
         let (fixture, start) = (Fixture(), Fixture.start)
-        fixture.clock.advance(by: 9000)
+        fixture.clock.advance(by: .milliseconds(9000))
         var found: [Int64?] = []
         let writes: [(time: Int64, isFromClient: Bool)] = [
             (1000, false), (2000, true), (3000, false), (1500, true), (60_000, true),

@@ -1,5 +1,6 @@
 import ClusterInterface
 import MetricsModel
+import TestSupport
 import Testing
 
 @testable import Ingestion
@@ -22,7 +23,7 @@ import Testing
                 WriteBatch(tenant, Fixture.labels(1), samples)
             )
         }
-        fixture.clock.advance(by: 10 * slot)
+        fixture.clock.advance(by: .milliseconds(10 * slot))
         let first = try await numbers(0)
         #expect(first != nil)
         try await write([(start, 1), (start + 3 * slot, 1)])

@@ -1,5 +1,6 @@
 import ClusterInterface
 import MetricsModel
+import TestSupport
 import Testing
 import WriteAheadLog
 
@@ -55,7 +56,7 @@ import WriteAheadLog
         let fixture = fixture { $0.maxSeries = 2 }
         _ = try await write(series(0..<2), to: fixture)
         #expect(try await write(series(2..<3), to: fixture).refusals.count == 1)
-        fixture.clock.advance(by: 3 * Fixture.window)
+        fixture.clock.advance(by: .milliseconds(3 * Fixture.window))
         _ = await fixture.ingester.flushDue()
         #expect(
             try await write(series(2..<4), to: fixture, at: 3 * Fixture.window) == WriteAnswer()

@@ -1,5 +1,6 @@
 import ClusterInterface
 import MetricsModel
+import TestSupport
 import Testing
 
 @testable import Ingestion
@@ -38,17 +39,17 @@ import Testing
         let fixture = Fixture()
         let ingester = fixture.ingester
         #expect(ingester.unstoredSince == nil)
-        fixture.clock.set(start + 1000)
+        fixture.clock.setWallClock(start + 1000)
         _ = try await ingester.write(WriteBatch(.anonymous, Fixture.labels(1), [(start, 1)]))
         #expect(ingester.unstoredSince == start + 1000)
         let next = start + Fixture.window
-        fixture.clock.set(next + Fixture.flushDelay)
+        fixture.clock.setWallClock(next + Fixture.flushDelay)
         _ = try await ingester.write(WriteBatch(.anonymous, Fixture.labels(1), [(next, 1)]))
         fixture.store.fail(for: nil)
         _ = await ingester.flushDue()
         #expect(ingester.unstoredSince == start + 1000)
         fixture.store.fail(for: [])
-        fixture.clock.advance(by: FlushBackoff.longest)
+        fixture.clock.advance(by: .milliseconds(FlushBackoff.longest))
         _ = await ingester.flushDue()
         #expect(ingester.unstoredSince == next)
         // A sample that comes late does not look as if it had waited since then.

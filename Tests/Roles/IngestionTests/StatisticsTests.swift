@@ -1,5 +1,6 @@
 import ClusterInterface
 import MetricsModel
+import TestSupport
 import Testing
 
 @testable import Ingestion
@@ -12,12 +13,12 @@ import Testing
         let team = try Fixture.tenant("team")
         for number in 0..<5 {
             let time = start + Int64(number) * 60_000
-            fixture.clock.set(time)
+            fixture.clock.setWallClock(time)
             _ = try await fixture.ingester.write(
                 WriteBatch(team, Fixture.labels(number), [(time, 1)])
             )
         }
-        fixture.clock.set(start + TenantStatistics.activeTime + 120_000)
+        fixture.clock.setWallClock(start + TenantStatistics.activeTime + 120_000)
         let all = try await fixture.ingester.statistics(of: nil)
         #expect(all.map(\.tenant) == [team])
         #expect(all.map(\.seriesCount) == [5])

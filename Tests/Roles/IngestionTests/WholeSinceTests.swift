@@ -1,5 +1,6 @@
 import ClusterInterface
 import MetricsModel
+import TestSupport
 import Testing
 
 @testable import Ingestion
@@ -13,7 +14,7 @@ import Testing
 
     @Test func `samples from before the start may be in blocks`() async throws {
         let fixture = Fixture()
-        fixture.clock.advance(by: 3 * window)
+        fixture.clock.advance(by: .milliseconds(3 * window))
         #expect(try await since(fixture) == start + ahead + 1)
     }
 
@@ -21,7 +22,7 @@ import Testing
         let fixture = Fixture()
         let last = start + 2 * window - 1
         try await write(fixture, [start + window, last, start + 2 * window])
-        fixture.clock.set(start + 2 * window + Fixture.flushDelay)
+        fixture.clock.setWallClock(start + 2 * window + Fixture.flushDelay)
         let before = try await since(fixture)
         #expect(before == start + ahead + 1)
         #expect(await fixture.ingester.flushDue().samples == 2)
@@ -33,7 +34,7 @@ import Testing
         let fixture = Fixture()
         try await write(fixture, [start + window])
         fixture.store.fail(for: nil)
-        fixture.clock.set(start + 2 * window + Fixture.flushDelay)
+        fixture.clock.setWallClock(start + 2 * window + Fixture.flushDelay)
         #expect(await fixture.ingester.flushDue().failures.count == 1)
         #expect(try await since(fixture) == start + ahead + 1)
         #expect(try await memory(fixture) == 1)
@@ -53,8 +54,8 @@ import Testing
         let fixture = Fixture()
         try await write(fixture, [start + 2 * window])
         try await write(fixture, [start + 7])
-        fixture.clock.set(start + 2 * window)
-        fixture.clock.advance(by: Fixture.flushDelay)
+        fixture.clock.setWallClock(start + 2 * window)
+        fixture.clock.advance(by: .milliseconds(Fixture.flushDelay))
         #expect(await fixture.ingester.flushDue().samples == 1)
         #expect(try await since(fixture) == start + ahead + 1)
     }
@@ -62,10 +63,10 @@ import Testing
     @Test func `the time of a removed tenant is remembered`() async throws {
         let fixture = Fixture()
         try await write(fixture, [start + window])
-        fixture.clock.set(start + 2 * window + Fixture.flushDelay)
+        fixture.clock.setWallClock(start + 2 * window + Fixture.flushDelay)
         #expect(await fixture.ingester.flushDue().samples == 1)
         // Idle for two windows: the series leaves memory, and with it the head.
-        fixture.clock.advance(by: 4 * window)
+        fixture.clock.advance(by: .milliseconds(4 * window))
         _ = await fixture.ingester.flushDue()
         #expect(fixture.ingester.heads.existing(tenant) == nil)
         #expect(try await since(fixture) == start + window + 1)
@@ -92,13 +93,13 @@ import Testing
 
     @Test func `after a restart that flushed everything only stored samples count`() async throws {
         let first = Fixture()
-        first.clock.advance(by: window)
+        first.clock.advance(by: .milliseconds(window))
         try await write(first, [start + window])
         _ = await first.ingester.flushAll()
         let past = first.ingester.storedPast
         #expect(past == StoredPast(unknownBefore: start, newest: start + window))
         let second = Fixture(past: past)
-        second.clock.advance(by: window)
+        second.clock.advance(by: .milliseconds(window))
         #expect(try await since(second) == start + window + 1)
         // The next run knows it too, even if this one has stored nothing.
         #expect(second.ingester.storedPast == past)

@@ -3,6 +3,7 @@ import CoreMetrics
 import Foundation
 import Logging
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import ConfigurationText
@@ -76,22 +77,22 @@ import Testing
         let fixture = Fixture(path: folder.appending(path: "overrides.yaml").path)
         try fixture.write("overrides: {a: {lateWindow: 1h}}\n")
         try await fixture.run {
-            await fixture.clock.advance(by: .seconds(10))
+            try await fixture.clock.advanceLoop(by: .seconds(10))
             #expect(fixture.windows.isEmpty)
             #expect(fixture.metric(Self.failed) == 0)
             #expect(fixture.metric(Self.succeeded) == 1_700_000_000)
 
             // The same size, and perhaps the same modification time.
             try fixture.write("overrides: {a: {lateWindow: 2h}}\n")
-            await fixture.clock.advance(by: .seconds(9))
+            try await fixture.clock.advanceLoop(by: .seconds(9))
             #expect(fixture.windows.isEmpty, "not before the interval is over")
             fixture.wall.withLock { $0 += 60_000 }
-            await fixture.clock.advance(by: .seconds(1))
+            try await fixture.clock.advanceLoop(by: .seconds(1))
             #expect(fixture.windows == [7_200_000])
             #expect(fixture.metric(Self.succeeded) == 1_700_000_060)
 
             try fixture.write("overrides: {a: {lateWindow: 3 hours}}\n")
-            for _ in 0..<3 { await fixture.clock.advance(by: .seconds(10)) }
+            for _ in 0..<3 { try await fixture.clock.advanceLoop(by: .seconds(10)) }
             #expect(fixture.windows == [7_200_000])
             #expect(fixture.metric(Self.failed) == 1)
             #expect(fixture.metric(Self.succeeded) == 1_700_000_060)
@@ -100,12 +101,12 @@ import Testing
             #expect(told.contains("overrides.a.lateWindow: \"3 hours\" from file"))
 
             try FileManager.default.removeItem(atPath: fixture.path)
-            for _ in 0..<2 { await fixture.clock.advance(by: .seconds(10)) }
+            for _ in 0..<2 { try await fixture.clock.advanceLoop(by: .seconds(10)) }
             #expect(fixture.metric(Self.failed) == 1)
             #expect(fixture.errors.withLock { $0.count } == 2)
 
             try fixture.write("overrides: {a: {lateWindow: 3h}}\n")
-            await fixture.clock.advance(by: .seconds(10))
+            try await fixture.clock.advanceLoop(by: .seconds(10))
             #expect(fixture.windows == [7_200_000, 10_800_000])
             #expect(fixture.metric(Self.failed) == 0)
         }

@@ -37,7 +37,7 @@ import Testing
 
     @Test func `a tenant is alone until another one sends something, and some time later again`() {
         var active = ActiveTenants()
-        let start = ContinuousClock.now
+        let start = ContinuousClock.Instant.fixed
         let later = start + ActiveTenants.quietTime + .seconds(1)
         let requests = [
             (flood, start), (flood, start), (small, start), (flood, start),

@@ -1,9 +1,10 @@
+import TestSupport
 import Testing
 
 @testable import PostgresStorage
 
 @Suite struct DatabaseStateTests {
-    private let start = ContinuousClock.now
+    private let start = ContinuousClock.Instant.fixed
     private let fresh = DatabaseState(answerTimeout: .seconds(4))
 
     @Test func `an outage begins if the only connection cannot be opened`() {

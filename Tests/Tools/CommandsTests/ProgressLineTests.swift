@@ -1,9 +1,10 @@
+import TestSupport
 import Testing
 
 @testable import Commands
 
 struct ProgressLineTests {
-    private let start = ContinuousClock.now
+    private let start = ContinuousClock.Instant.fixed
 
     @Test func `a terminal gets one line with the time left, a few times a second`() {
         var line = ProgressLine(isTerminal: true, now: start)

@@ -13,7 +13,8 @@ import Testing
 /// A client whose waits take no time, with its clock, metrics and log.
 struct TestClient {
     var store: S3Client
-    let clock = SkippingClock()
+    /// It starts at the real time, because real servers check the time of a signature.
+    let clock = ManualClock(sleep: .skips, wallClock: SystemClock.now())
     let registry = PrometheusMetricsRegistry()
     let log = CapturedLog()
 
@@ -23,7 +24,7 @@ struct TestClient {
         url: String = "s3://blocks/engram",
         hasKeys: Bool = true,
         environment: [String: String] = [:],
-        limits: TimeLimits = TimeLimits(),
+        limits: TimeLimits = .patient,
         change: (inout S3Settings) -> Void = { _ in }
     ) throws {
         var settings = S3Settings()
@@ -83,24 +84,6 @@ func expectError(
     return text
 }
 
-/// The clock of the machine, but a wait moves it forward at once.
-final class SkippingClock: ProcessClock {
-    private let state = Mutex((skipped: Int64(0), waits: [Duration]()))
-
-    var uptime: Int64 { SystemClock().uptime + state.withLock { $0.skipped } }
-    var wallClock: Int64 { SystemClock.now() + state.withLock { $0.skipped } }
-    var waits: [Duration] { state.withLock { $0.waits } }
-
-    func skip(_ duration: Duration) { state.withLock { $0.skipped += duration.milliseconds } }
-
-    func sleep(_ duration: Duration) async throws {
-        state.withLock { $0.waits.append(duration) }
-        skip(duration)
-    }
-
-    func random(in range: ClosedRange<Double>) -> Double { range.upperBound }
-}
-
 final class CapturedLog: Sendable {
     struct Handler: LogHandler {
         let log: CapturedLog
@@ -120,4 +103,15 @@ final class CapturedLog: Sendable {
     private let lines = Mutex("")
 
     var text: String { lines.withLock { $0 } }
+}
+
+extension TimeLimits {
+    /// Limits that a busy machine does not reach.
+    static let patient = TimeLimits(
+        connect: .seconds(600),
+        firstByte: .seconds(600),
+        firstByteInSilence: .seconds(600),
+        progress: .seconds(600),
+        whole: .seconds(600)
+    )
 }

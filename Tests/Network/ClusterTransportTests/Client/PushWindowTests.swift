@@ -1,10 +1,11 @@
 import ClusterInterface
+import TestSupport
 import Testing
 
 @testable import ClusterTransport
 
 @Suite struct PushWindowTests {
-    private let start = ContinuousClock.now
+    private let start = ContinuousClock.Instant.fixed
     private let payload = Payload(PushReply.goodbye)
 
     private func window(

@@ -1,5 +1,6 @@
 import ClusterInterface
 import MetricsModel
+import TestSupport
 import Testing
 import WriteAheadLog
 
@@ -31,9 +32,9 @@ import WriteAheadLog
         let due =
             start + Fixture.window + Fixture.flushDelay
             + FlushSchedule.offset(of: tenant, within: 300_000)
-        fixture.clock.set(due - 1)
+        fixture.clock.setWallClock(due - 1)
         #expect(await fixture.ingester.flushDue().blocks == 0)
-        fixture.clock.set(due)
+        fixture.clock.setWallClock(due)
         #expect(await fixture.ingester.flushDue().blocks == 1)
     }
 
@@ -46,7 +47,7 @@ import WriteAheadLog
             )
         }
         _ = try await fixture.ingester.write(WriteBatch(small, Fixture.labels(1), [(start, 1)]))
-        fixture.clock.set(start + Fixture.window + Fixture.flushDelay)
+        fixture.clock.setWallClock(start + Fixture.window + Fixture.flushDelay)
         #expect(await fixture.ingester.flushDue().blocks == 2)
         let tenants = fixture.store.calls.compactMap { call in
             fixture.store.blocks.first { $0.record.id == call }?.record.tenant
@@ -60,21 +61,21 @@ import WriteAheadLog
         let fixture = Fixture()
         let ingester = fixture.ingester
         #expect(ingester.unstoredAge == 0)
-        fixture.clock.set(start + 1000)
+        fixture.clock.setWallClock(start + 1000)
         _ = try await ingester.write(WriteBatch(tenant, Fixture.labels(1), [(start, 1)]))
-        fixture.clock.set(start + 61_000)
+        fixture.clock.setWallClock(start + 61_000)
         // The head has accepted no samples before it was created.
         #expect(ingester.unstoredAge == 60_000)
         let due = start + Fixture.window + Fixture.flushDelay
-        fixture.clock.set(due)
+        fixture.clock.setWallClock(due)
         fixture.store.fail(for: nil)
         _ = await ingester.flushDue()
         #expect(ingester.unstoredAge == due - start - 1000)
         fixture.store.fail(for: [])
         _ = try await ingester.write(WriteBatch(tenant, Fixture.labels(1), [(due, 1)]))
-        fixture.clock.advance(by: FlushBackoff.longest)
+        fixture.clock.advance(by: .milliseconds(FlushBackoff.longest))
         _ = await ingester.flushDue()
-        #expect(ingester.unstoredAge == fixture.clock.now - due)
+        #expect(ingester.unstoredAge == fixture.clock.wallClock - due)
         _ = await ingester.flushAll()
         #expect(ingester.unstoredAge == 0)
     }
@@ -82,14 +83,14 @@ import WriteAheadLog
     @Test func `a sample that is ahead of the clock counts from before it arrived`() async throws {
         let fixture = Fixture()
         let (ingester, end) = (fixture.ingester, start + Fixture.window)
-        fixture.clock.set(start + 1000)
+        fixture.clock.setWallClock(start + 1000)
         _ = try await ingester.write(WriteBatch(tenant, Fixture.labels(1), [(start, 1)]))
-        fixture.clock.set(end - 20_000)
+        fixture.clock.setWallClock(end - 20_000)
         _ = await ingester.flushDue()
-        fixture.clock.set(end - 10_000)
+        fixture.clock.setWallClock(end - 10_000)
         _ = try await ingester.write(WriteBatch(tenant, Fixture.labels(1), [(end, 1)]))
         for time in [end - 5000, end + Fixture.flushDelay] {
-            fixture.clock.set(time)
+            fixture.clock.setWallClock(time)
             _ = await ingester.flushDue()
         }
         #expect(ingester.unstoredAge == Fixture.flushDelay + 20_000)
@@ -108,7 +109,7 @@ import WriteAheadLog
         let small = Fixture { $0.maximumMemory = size * 20 / 17 }
         try await write(small, tenant, series: 20, samples: 1)
         try await write(small, large, series: 200, samples: 400)
-        small.clock.set(start + Fixture.window / 2)
+        small.clock.setWallClock(start + Fixture.window / 2)
         let before = try await SampleSet.memory(of: small.ingester, [tenant, large])
         let report = try #require(await small.ingester.watchMemory())
         #expect(report.samples > 0 && report.failures.isEmpty)
@@ -118,7 +119,7 @@ import WriteAheadLog
         after.formUnion(try SampleSet.stored(in: small.store.blocks))
         #expect(after == before)
         // The rest of the window is flushed at its end, and writes continue.
-        small.clock.set(start + Fixture.window + Fixture.flushDelay)
+        small.clock.setWallClock(start + Fixture.window + Fixture.flushDelay)
         #expect(await small.ingester.flushDue().failures.isEmpty)
         #expect(try SampleSet.stored(in: small.store.blocks) == before)
     }
@@ -135,17 +136,17 @@ import WriteAheadLog
         fixture.store.fail(for: nil)
         while fixture.ingester.memorySize < 1_000_000 {
             try await write(fixture, tenant, series: 20, samples: 50)
-            fixture.clock.advance(by: 50 * 15_000)
+            fixture.clock.advance(by: .milliseconds(50 * 15_000))
         }
         let report = try #require(await fixture.ingester.watchMemory())
         #expect(report.failures.count == 1)
         let refusal = IngesterError.overloaded(what: "bytes of samples in memory", limit: 1_000_000)
-        let batch = WriteBatch(tenant, Fixture.labels(1), [(fixture.clock.now + 1, 1)])
+        let batch = WriteBatch(tenant, Fixture.labels(1), [(fixture.clock.wallClock + 1, 1)])
         await #expect(throws: refusal) { try await fixture.ingester.write(batch) }
         // A flush that frees no memory is not repeated every second.
         #expect(await fixture.ingester.watchMemory() == nil)
         fixture.store.fail(for: [])
-        fixture.clock.advance(by: FlushBackoff.first)
+        fixture.clock.advance(by: .milliseconds(FlushBackoff.first))
         #expect(await fixture.ingester.watchMemory()?.failures.isEmpty == true)
         #expect(try await fixture.ingester.write(batch) == WriteAnswer())
     }
@@ -158,10 +159,14 @@ import WriteAheadLog
         fixture.store.fail(for: nil)
         var failures = 0
         for minute in 0..<8 * 60 as Range<Int64> {
-            fixture.clock.set(start + minute * 60_000)
+            fixture.clock.setWallClock(start + minute * 60_000)
             for tenant in tenants {
                 _ = try await fixture.ingester.write(
-                    WriteBatch(tenant, Fixture.labels(1), [(fixture.clock.now, Double(minute))])
+                    WriteBatch(
+                        tenant,
+                        Fixture.labels(1),
+                        [(fixture.clock.wallClock, Double(minute))]
+                    )
                 )
             }
             failures += await fixture.ingester.flushDue().failures.count
@@ -172,7 +177,7 @@ import WriteAheadLog
         let before = try await SampleSet.memory(of: fixture.ingester, tenants)
         #expect(before.count == 5 * 8 * 60)
         fixture.store.fail(for: [])
-        fixture.clock.advance(by: FlushBackoff.longest)
+        fixture.clock.advance(by: .milliseconds(FlushBackoff.longest))
         #expect(await fixture.ingester.flushDue().failures.isEmpty)
         #expect(await fixture.ingester.flushAll().failures.isEmpty)
         #expect(try SampleSet.stored(in: fixture.store.blocks) == before)
@@ -201,7 +206,7 @@ import WriteAheadLog
         series: Int,
         samples: Int64
     ) async throws {
-        let now = fixture.clock.now
+        let now = fixture.clock.wallClock
         let rows = (0..<series).map { number in
             WriteBatch.Row(
                 labels: Fixture.labels(number),

@@ -12,9 +12,9 @@ import Testing
     @Test func `a window is flushed a delay after its end, and an open one is not`() async throws {
         let fixture = Fixture()
         try await write(fixture, [start, start + Fixture.window - 1, start + Fixture.window])
-        fixture.clock.set(start + Fixture.window + Fixture.flushDelay - 1)
+        fixture.clock.setWallClock(start + Fixture.window + Fixture.flushDelay - 1)
         #expect(await fixture.ingester.flushDue() == FlushReport())
-        fixture.clock.advance(by: 1)
+        fixture.clock.advance(by: .milliseconds(1))
         let report = await fixture.ingester.flushDue()
         #expect((report.blocks, report.samples) == (1, 2))
         #expect(report.failures.isEmpty)
@@ -129,11 +129,11 @@ import Testing
     {
         let fixture = Fixture()
         try await write(fixture, [start])
-        fixture.clock.set(start + Fixture.window + Fixture.flushDelay)
+        fixture.clock.setWallClock(start + Fixture.window + Fixture.flushDelay)
         fixture.store.fail(for: nil)
         #expect(await fixture.ingester.flushDue().failures.count == 1)
         fixture.store.fail(for: [])
-        fixture.clock.advance(by: FlushBackoff.first)
+        fixture.clock.advance(by: .milliseconds(FlushBackoff.first))
         let report = await fixture.ingester.flushDue()
         #expect((report.blocks, report.samples) == (1, 1))
     }
@@ -178,7 +178,7 @@ import Testing
         fixture.log.rotate()
         try await write(fixture, [start + Fixture.window])
         fixture.log.rotate()
-        fixture.clock.set(start + Fixture.window + Fixture.flushDelay)
+        fixture.clock.setWallClock(start + Fixture.window + Fixture.flushDelay)
         _ = await fixture.ingester.flushDue()
         #expect(fixture.log.records.map(\.segment).min() == 2)
     }
@@ -186,11 +186,11 @@ import Testing
     @Test func `late samples after a flush go to another block`() async throws {
         let fixture = Fixture()
         try await write(fixture, [start, start + 2, start + Fixture.window])
-        fixture.clock.set(start + Fixture.window + Fixture.flushDelay)
+        fixture.clock.setWallClock(start + Fixture.window + Fixture.flushDelay)
         _ = await fixture.ingester.flushDue()
         try await write(fixture, [start + 1])
         #expect(try await memory(fixture).count == 2)
-        fixture.clock.advance(by: Fixture.window)
+        fixture.clock.advance(by: .milliseconds(Fixture.window))
         let report = await fixture.ingester.flushDue()
         #expect((report.blocks, report.samples) == (2, 2))
         let stored = try SampleSet.stored(in: fixture.store.blocks)
@@ -204,7 +204,7 @@ import Testing
     @Test func `series without samples for two windows leave memory with a flush`() async throws {
         let fixture = Fixture()
         try await write(fixture, [start], series: 5)
-        fixture.clock.set(start + 2 * Fixture.window)
+        fixture.clock.setWallClock(start + 2 * Fixture.window)
         _ = await fixture.ingester.flushAll()
         // One millisecond too new to be removed: the series is still known without its key.
         let batch = WriteBatch(
@@ -212,7 +212,7 @@ import Testing
             [.init(labels: Fixture.labels(1), samples: [(start + 1, 1)], hasKey: false)]
         )
         #expect(try await fixture.ingester.write(batch) == WriteAnswer())
-        fixture.clock.advance(by: 2)
+        fixture.clock.advance(by: .milliseconds(2))
         _ = await fixture.ingester.flushAll()
         #expect(try await fixture.ingester.write(batch) == WriteAnswer(unknownRows: [0]))
     }

@@ -59,10 +59,10 @@ import WriteAheadLog
         let report = await first.ingester.flushDue()
         #expect((10...25).contains(report.samples), "\(report)")
         #expect(try await SampleSet.memory(of: first.ingester, [Self.tenant]).count == 50)
-        cluster.setClocks(first.clock.now + 60_000)
+        cluster.setClocks(first.clock.wallClock + 60_000)
         #expect(await first.ingester.flushDue() == FlushReport())
         // No other ingester has stored anything in time.
-        cluster.setClocks(first.clock.now + 60_000)
+        cluster.setClocks(first.clock.wallClock + 60_000)
         #expect(await first.ingester.flushDue().samples == 50 - report.samples)
         #expect(try await SampleSet.memory(of: first.ingester, [Self.tenant]).count == 0)
     }
@@ -124,7 +124,7 @@ import WriteAheadLog
                     default: _ = await cluster.members[index].ingester.flushDue()
                     }
                 }
-                cluster.setClocks(cluster.members[0].clock.now + 130_000)
+                cluster.setClocks(cluster.members[0].clock.wallClock + 130_000)
             }
         }
         for member in cluster.members {
@@ -208,7 +208,7 @@ private final class Cluster {
     }
 
     func setClocks(_ time: Int64) {
-        for member in members { member.clock.set(time) }
+        for member in members { member.clock.setWallClock(time) }
     }
 
     /// Flushes as ingesters do: first the share of each, and later the rest.
@@ -216,7 +216,7 @@ private final class Cluster {
         setClocks(ReplicaFlushTests.start + Fixture.window + Fixture.flushDelay)
         for _ in 0..<2 {
             for member in members { #expect(await member.ingester.flushDue().failures.isEmpty) }
-            setClocks(members[0].clock.now + 120_000)
+            setClocks(members[0].clock.wallClock + 120_000)
         }
     }
 
@@ -228,7 +228,7 @@ private final class Cluster {
             firstSegment: old.log.currentSegment + 1
         )
         let new = fixture(index, log, life: nil)
-        new.clock.set(old.clock.now)
+        new.clock.setWallClock(old.clock.wallClock)
         for (segment, bytes) in old.log.records {
             new.ingester.replay(
                 try bytes.withUnsafeBytes { try LogRecord(decoding: $0) },

@@ -2,6 +2,7 @@ import ClusterInterface
 import HeadStorage
 import MetricsModel
 import Synchronization
+import TestSupport
 import Testing
 import WriteAheadLog
 
@@ -31,7 +32,7 @@ import WriteAheadLog
         for next in stride(from: first, to: first + 100_000, by: 50) {
             do {
                 _ = try await fixture.ingester.write(
-                    Self.batch(flooding, next..<next + 50, at: fixture.clock.now)
+                    Self.batch(flooding, next..<next + 50, at: fixture.clock.wallClock)
                 )
             } catch IngesterError.overloaded {
                 return next
@@ -103,8 +104,8 @@ import WriteAheadLog
         let small = try Fixture.tenant("small")
         var end = 0
         for round in 0..<3 {
-            fixture.clock.advance(by: 1000)
-            let now = fixture.clock.now
+            fixture.clock.advance(by: .milliseconds(1000))
+            let now = fixture.clock.wallClock
             // Keeps all segments of the log.
             _ = try await fixture.ingester.write(Self.batch(small, 0..<5, at: now))
             end = try await flood(fixture, from: end)
@@ -123,7 +124,7 @@ import WriteAheadLog
         }
         // The newest sample of a series that has left memory is no duplicate.
         _ = try await fixture.ingester.write(
-            Self.batch(flooding, end - 30..<end - 29, at: fixture.clock.now)
+            Self.batch(flooding, end - 30..<end - 29, at: fixture.clock.wallClock)
         )
         let expected = try await SampleSet.memory(of: fixture.ingester, [flooding, small])
         #expect(expected.count == 20 + 1 + 20 + 1 + 5)

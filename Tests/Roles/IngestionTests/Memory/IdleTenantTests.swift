@@ -2,6 +2,7 @@ import ClusterInterface
 import HeadStorage
 import MetricsModel
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Ingestion
@@ -18,7 +19,7 @@ import Testing
             try await write(fixture, tenant, at: start)
         }
         for window in 1...3 as ClosedRange<Int64> {
-            fixture.clock.set(start + window * Fixture.window + Fixture.flushDelay)
+            fixture.clock.setWallClock(start + window * Fixture.window + Fixture.flushDelay)
             try await write(fixture, busy, at: start + window * Fixture.window)
             _ = await fixture.ingester.flushDue()
         }
@@ -56,7 +57,7 @@ import Testing
             let size = head.state.withLock { $0.head.statistics.approximateBytes }
             #expect(size <= 16 * 1024)
         }
-        fixture.clock.set(start + Fixture.window + Fixture.flushDelay)
+        fixture.clock.setWallClock(start + Fixture.window + Fixture.flushDelay)
         let report = await fixture.ingester.flushDue()
         #expect(report == FlushReport(blocks: 1000, samples: 1000 * 3 * 5))
         for tenant in tenants.prefix(10) {

@@ -1,6 +1,7 @@
 import ClusterInterface
 import Ingestion
 import MetricsModel
+import TestSupport
 import Testing
 import WriteAheadLog
 
@@ -31,7 +32,7 @@ import WriteAheadLog
         var run = RandomRun(seed: seed)
         let (left, crash, time) = try await Self.crash(&run)
         let second = try Self.recover(left, recordsPerSegment: 5)
-        second.clock.set(time)
+        second.clock.setWallClock(time)
         second.ingester.setLife(.active)
         try await run.go(on: second, steps: 25)
 
@@ -49,7 +50,7 @@ import WriteAheadLog
         var run = RandomRun(seed: seed)
         let (left, crash, time) = try await Self.crash(&run)
         let second = Self.restart(left, recordsPerSegment: 5)
-        second.clock.set(time)
+        second.clock.setWallClock(time)
 
         second.ingester.beginReplay()
         second.ingester.setLife(.replaying)
@@ -108,7 +109,7 @@ import WriteAheadLog
         try await run.go(on: fixture, steps: 25)
         let crash = run.pick(below: log.journal.count + 1)
         run.restart(at: crash)
-        return (log.journal.events.prefix(crash), crash, fixture.clock.now)
+        return (log.journal.events.prefix(crash), crash, fixture.clock.wallClock)
     }
 
     /// Starts an ingester with the log and store that these events have left, and replays its log.

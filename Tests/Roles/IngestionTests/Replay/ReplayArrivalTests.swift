@@ -1,5 +1,6 @@
 import ClusterInterface
 import MetricsModel
+import TestSupport
 import Testing
 import WriteAheadLog
 
@@ -31,7 +32,7 @@ import WriteAheadLog
             )
         }
         #expect(await fixture.ingester.flushAll() == FlushReport())
-        fixture.clock.advance(by: 10 * Fixture.window)
+        fixture.clock.advance(by: .milliseconds(10 * Fixture.window))
         #expect(await fixture.ingester.flushDue() == FlushReport())
         #expect(fixture.store.blocks.isEmpty)
 

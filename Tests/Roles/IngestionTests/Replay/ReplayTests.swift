@@ -108,7 +108,7 @@ import WriteAheadLog
         _ = await old.ingester.flushAll()
         let fixture = Fixture(life: nil)
         try replay(old.log, into: fixture)
-        fixture.clock.set(0)
+        fixture.clock.setWallClock(0)
         fixture.ingester.setLife(.active)
         _ = try await fixture.ingester.write(
             WriteBatch(tenant, Fixture.labels(1), [(start + 1, 1)])
@@ -121,7 +121,7 @@ import WriteAheadLog
         let old = Fixture()
         _ = try await old.ingester.write(WriteBatch(tenant, Fixture.labels(1), [(start, 1)]))
         let fixture = Fixture(log: MemoryLog(firstSegment: 2), life: nil)
-        fixture.clock.set(start + 3 * Fixture.window)
+        fixture.clock.setWallClock(start + 3 * Fixture.window)
         for (segment, bytes) in old.log.records {
             fixture.ingester.replay(
                 try bytes.withUnsafeBytes { try LogRecord(decoding: $0) },

@@ -2,6 +2,7 @@ import ClusterInterface
 import Ingestion
 import MetricsModel
 import Synchronization
+import TestSupport
 
 /// An ingester with a log, a store and a clock that tests control.
 struct Fixture {
@@ -12,7 +13,7 @@ struct Fixture {
 
     let log: MemoryLog
     let store: MemoryBlockStore
-    let clock = TestClock(start)
+    let clock = ManualClock(wallClock: start)
     let ingester: Ingester
 
     /// The settings of the ingester, and the limits of all tenants.
@@ -59,7 +60,7 @@ struct Fixture {
             log: log,
             store: store,
             workers: workers,
-            now: { [clock] in clock.now },
+            now: { [clock] in clock.wallClock },
             flushShare: { share }
         )
         if let past { ingester.setPast(past) }
@@ -71,19 +72,6 @@ struct Fixture {
     static func labels(_ number: Int) -> Labels {
         ["__name__": "requests_total", "pod": "pod-\(number)"]
     }
-}
-
-/// A wall clock that only a test moves.
-final class TestClock: Sendable {
-    private let time: Mutex<Int64>
-
-    init(_ start: Int64) { time = Mutex(start) }
-
-    var now: Int64 { time.withLock { $0 } }
-
-    func set(_ now: Int64) { time.withLock { $0 = now } }
-
-    func advance(by milliseconds: Int64) { time.withLock { $0 += milliseconds } }
 }
 
 /// A counter that several tasks can change.

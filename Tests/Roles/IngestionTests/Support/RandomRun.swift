@@ -37,7 +37,7 @@ struct RandomRun {
 
     mutating func go(on fixture: Fixture, steps: Int) async throws {
         for _ in 0..<steps {
-            fixture.clock.advance(by: Int64(pick(below: 3_000)))
+            fixture.clock.advance(by: .milliseconds(Int64(pick(below: 3_000))))
             switch pick(below: 12) {
             case 0: fixture.store.fail(for: [Self.tenants[pick(below: 2)]])
             case 1: fixture.store.fail(for: [])
@@ -78,7 +78,9 @@ struct RandomRun {
             let series = SampleSet.Series(tenant: tenant, labels: labels)
             var times: Set<Int64> = []
             for _ in 0...pick(below: 3) {
-                times.insert(fixture.clock.now + 500 - Int64(pick(below: 40_000) >> pick(below: 7)))
+                times.insert(
+                    fixture.clock.wallClock + 500 - Int64(pick(below: 40_000) >> pick(below: 7))
+                )
             }
             // The value depends on the time, so that a repeated sample is the same.
             let samples = times.sorted().map { ($0, Double($0 % 977) + Double(number)) }

@@ -280,6 +280,7 @@ import Testing
         var ingesters = ["a", "b", "c"].map { ingester($0, [series(0, [1])]) }
         ingesters[1].mood = .hanging
         var fetcher = fetcher(FixedDirectory(ingesters: ingesters, tolerated: 1))
+        fetcher.clock = ManualClock(sleep: .skips)
         fetcher.onGivenUp = { for name in $0 { givenUp.add(name) } }
         #expect(try await fetcher.samples(all).all.map(\.samples.timestamps) == [[1]])
         #expect(givenUp.all == ["b"])
@@ -428,7 +429,8 @@ import Testing
         Fetcher(
             directory: directory,
             blocks: BlockReader(store: store, cacheSize: 1 << 20, workers: SerialWorkers()),
-            deletions: deletions
+            deletions: deletions,
+            clock: ManualClock()
         )
     }
 

@@ -211,7 +211,7 @@ import Testing
             deletions: stored,
             deletionCopy: copy,
             notes: notes,
-            clock: StoppedClock()
+            clock: ManualClock()
         )
         return Setup(
             fetcher: fetcher,

@@ -27,10 +27,10 @@ import Testing
     }
 
     @Test func `the zone of the querier sends, and without one each zone in turn`() {
-        #expect(Self.choices(SenderChoice(zone: "b", clock: StoppedClock())) == [[2, 3]])
+        #expect(Self.choices(SenderChoice(zone: "b", clock: ManualClock())) == [[2, 3]])
         for zone in ["", "elsewhere"] {
             #expect(
-                Self.choices(SenderChoice(zone: zone, clock: StoppedClock())) == [
+                Self.choices(SenderChoice(zone: zone, clock: ManualClock())) == [
                     [0, 1], [2, 3], [4, 5],
                 ]
             )
@@ -38,7 +38,7 @@ import Testing
     }
 
     @Test func `a zone with an ingester that was slow or is missing does not send`() {
-        let choice = SenderChoice(zone: "b", clock: StoppedClock())
+        let choice = SenderChoice(zone: "b", clock: ManualClock())
         choice.avoid(["3"])
         var readers = Self.readers()
         #expect(Self.choices(choice, readers) == [[0, 1], [4, 5]])
@@ -47,7 +47,7 @@ import Testing
     }
 
     @Test func `with one copy of each series all ingesters send`() {
-        let choice = SenderChoice(zone: "b", clock: StoppedClock())
+        let choice = SenderChoice(zone: "b", clock: ManualClock())
         #expect(Self.choices(choice, Self.readers(tolerated: 0)) == [Set(0..<6)])
     }
 }

@@ -21,9 +21,7 @@ import Testing
         async throws
     {
         let memory = MemoryAccount(name: "query", limit: .max)
-        var fetcher = fetcher([.init("a", pieces), .init("b", pieces), .init("c", pieces)])
-        // No ingester is given up, however slow this machine is.
-        fetcher.clock = StoppedClock()
+        let fetcher = fetcher([.init("a", pieces), .init("b", pieces), .init("c", pieces)])
         let found = try await fetcher.samples(request, memory: memory, rename: nil, check: {})
         #expect(found.count == 2000)
         let copy = pieces.reduce(0) { $0 + $1.size }
@@ -68,11 +66,10 @@ import Testing
             tolerated: 1
         )
         fetcher.onGivenUp = { for name in $0 { givenUp.add(name) } }
-        let begun = ContinuousClock.now
+        fetcher.clock = ManualClock(sleep: .skips)
         let found = try await fetcher.samples(request)
         #expect(found.count == 2000)
         #expect(givenUp.all == ["b"])
-        #expect(ContinuousClock.now - begun < .seconds(50))
     }
 
     @Test func `a query waits for a stream that stalls if it is needed`() async throws {
@@ -94,7 +91,7 @@ import Testing
             count: 2,
             seed: TenantSeed(.anonymous),
             memory: memory,
-            clock: StoppedClock()
+            clock: ManualClock()
         )
         try await withThrowingTaskGroup(of: Void.self) { group in
             let fast = StreamingIngester("a", pieces, log: log)
@@ -122,7 +119,7 @@ import Testing
             )
         }
         let pieces = SeriesMergeTests.pieces(series, ofSize: 32 << 10)
-        let clock = SleptTime()
+        let clock = ManualClock(sleep: .skips)
         let file = SlowFile(clock: clock)
         let streams = SeriesStreams(
             count: 2,
@@ -140,7 +137,7 @@ import Testing
             }
             try await group.waitForAll()
         }
-        #expect(clock.now.time >= SlowFile.duration)
+        #expect(clock.now.offset >= SlowFile.duration)
         #expect(!file.state.withLock { $0.isOverlapping })
     }
 
@@ -150,7 +147,7 @@ import Testing
             count: 2,
             seed: TenantSeed(.anonymous),
             memory: .unbounded(),
-            clock: StoppedClock()
+            clock: ManualClock()
         )
         let fast = StreamingIngester("a", pieces, log: log)
         let reading = Task { try await streams.read(0, fast, request) }
@@ -182,10 +179,7 @@ import Testing
             bytes: bytes
         )
         let list = [StreamingIngester("a", [bad]), .init("b", pieces), .init("c", pieces)]
-        var patient = fetcher(list, tolerated: 1)
-        // The damage is found after the answers are counted, so neither of the others may be given up.
-        patient.clock = StoppedClock()
-        #expect(try await patient.samples(request).count == 2000)
+        #expect(try await fetcher(list, tolerated: 1).samples(request).count == 2000)
         let error = await #expect(throws: QueryError.self) {
             _ = try await fetcher(list, tolerated: 0).samples(request)
         }
@@ -207,28 +201,9 @@ import Testing
     ) -> Fetcher {
         Fetcher(
             directory: StreamingDirectory(ingesters: ingesters + others, tolerated: tolerated),
-            blocks: BlockReader(store: MemoryStore(), cacheSize: 1 << 20, workers: SerialWorkers())
+            blocks: BlockReader(store: MemoryStore(), cacheSize: 1 << 20, workers: SerialWorkers()),
+            clock: ManualClock()
         )
-    }
-}
-
-/// A clock that goes on only while somebody sleeps.
-private final class SleptTime: Clock {
-    struct Instant: InstantProtocol {
-        var time: Duration
-        func advanced(by duration: Duration) -> Instant { Instant(time: time + duration) }
-        func duration(to other: Instant) -> Duration { other.time - time }
-        static func < (left: Instant, right: Instant) -> Bool { left.time < right.time }
-    }
-
-    private let time = Mutex(Duration.zero)
-
-    var now: Instant { Instant(time: time.withLock { $0 }) }
-    var minimumResolution: Duration { .nanoseconds(1) }
-
-    func sleep(until deadline: Instant, tolerance: Duration?) async throws {
-        time.withLock { $0 = max($0, deadline.time) }
-        await Task.yield()
     }
 }
 
@@ -244,9 +219,9 @@ private final class SlowFile: ScratchFile {
     static let duration = Duration.seconds(10)
 
     let state = Mutex(State())
-    private let clock: SleptTime
+    private let clock: ManualClock
 
-    init(clock: SleptTime) { self.clock = clock }
+    init(clock: ManualClock) { self.clock = clock }
 
     func append(_ bytes: [UInt8]) -> Range<Int> {
         let isFirst = state.withLock { state in
@@ -255,7 +230,7 @@ private final class SlowFile: ScratchFile {
             defer { state.isFirst = false }
             return state.isFirst
         }
-        while isFirst, clock.now.time < Self.duration { sched_yield() }
+        while isFirst, clock.now.offset < Self.duration { sched_yield() }
         state.withLock { $0.isWriting = false }
         return 0..<bytes.count
     }

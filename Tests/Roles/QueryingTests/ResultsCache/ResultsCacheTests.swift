@@ -38,7 +38,7 @@ import Testing
         (other.name, other.mood, other.changes) = ("b", mood, changes)
         let reads = Mutex<[Int]>([])
         let directory = FixedDirectory(ingesters: [ingester, other], tolerated: 1)
-        let querier = Querier(directory, clock: StoppedClock()) { settings in
+        let querier = Querier(directory, clock: ManualClock()) { settings in
             settings.onFinished = { query in reads.withLock { $0.append(query.samples) } }
         }
         let request = QueryRequest("m", at: 0, to: 119 * Self.minute, step: Self.minute)

@@ -45,6 +45,8 @@ import Testing
         let alone: Querier
         let first: Querier
         let peers: [Peer]
+        /// The clock of the first querier; a peer is late only if the test advances it.
+        let clock = ManualClock()
 
         /// - Parameter moods: Of the other queriers.
         init(
@@ -55,12 +57,9 @@ import Testing
             change: (inout QueryingSettings) -> Void = { _ in }
         ) {
             let directory = FixedDirectory(ingesters: ingesters)
-            // A peer is late only if the test says so.
-            let clock: any Clock<Duration> =
-                moods.contains(.hanging) ? ContinuousClock() : StoppedClock()
             alone = Querier(directory, store, change: change)
             peers = moods.map { Peer(Querier(directory, store, change: change), $0) }
-            let known = QuerierPeers(clock: StoppedClock())
+            let known = QuerierPeers(clock: ManualClock())
             known.replace(
                 peers.enumerated().map { .init(name: "\(2 * $0)", client: $1) },
                 beside: "1"
@@ -281,7 +280,16 @@ import Testing
         mood: MemoryIngester.Mood
     ) async throws {
         let team = Team(try Self.counters(), [.well, mood])
-        for _ in 0..<2 { await team.compare(Self.sum) }
+        let first = Task { await team.compare(Self.sum) }
+        if mood == .hanging {
+            try await eventually { team.peers[0].results.withLock { !$0.isEmpty } }
+            try await eventually {
+                team.clock.advance(by: .seconds(1))
+                return team.first.activeQueries.isEmpty
+            }
+        }
+        _ = await first.value
+        await team.compare(Self.sum)
         #expect(team.partCounts[1] == 1)
         #expect(team.first.settings.peers?.team(for: .known("other")).count == 3)
     }

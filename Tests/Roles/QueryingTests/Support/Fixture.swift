@@ -1,6 +1,7 @@
 import ClusterInterface
 import MetricsModel
 import PromQL
+import TestSupport
 
 @testable import Querying
 
@@ -61,7 +62,7 @@ extension Querier {
     convenience init(
         _ directory: FixedDirectory,
         _ store: MemoryStore = MemoryStore(),
-        clock: any Clock<Duration> = ContinuousClock(),
+        clock: any Clock<Duration> = ManualClock(),
         change: (inout QueryingSettings) -> Void = { _ in }
     ) {
         var settings = QueryingSettings()

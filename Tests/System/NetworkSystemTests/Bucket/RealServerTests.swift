@@ -128,7 +128,7 @@ import Testing
     @Test(arguments: products)
     func `a wrong clock is corrected and reported`(product: ThrowawayS3.Product) async throws {
         let client = try client(of: server(product))
-        client.clock.skip(.seconds(7200))
+        client.clock.advance(by: .seconds(7200))
         try await client.store.put([1, 2, 3, 4], as: "key")
         #expect(try await client.read() == [1, 2, 3, 4])
         #expect(client.log.text.contains("the clock of the bucket differs"))
@@ -182,7 +182,7 @@ import Testing
             try await client.read()
         }
         try writeToken(audience: "engram")
-        client.clock.skip(.seconds(1))
+        client.clock.advance(by: .seconds(1))
         try await client.store.put([1, 2, 3, 4], as: "key")
         #expect(try await client.read() == [1, 2, 3, 4])
         withExtendedLifetime((server, keys, discovery, authority)) {}
@@ -206,11 +206,11 @@ import Testing
 
         try Data(contentsOf: URL(filePath: authority.trustRoots))
             .write(to: URL(filePath: other.trustRoots))
-        client.clock.skip(.seconds(10))
+        client.clock.advance(by: .seconds(10))
         try await client.store.put([1, 2, 3, 4], as: "key")
 
         try Data("damaged".utf8).write(to: URL(filePath: other.trustRoots))
-        client.clock.skip(.seconds(10))
+        client.clock.advance(by: .seconds(10))
         #expect(try await client.read() == [1, 2, 3, 4])
         #expect(client.log.text.contains("it has no certificate in PEM"))
 
