@@ -35,6 +35,7 @@ public final class BlockFileCache: BlockBytesCache {
     private let directory: BlockFileDirectory
     private let limit: Int
     private let calls: LogFileCalls
+    private let now: @Sendable () -> ContinuousClock.Instant
     private let metrics = BlockFileMetrics()
     private let state: Mutex<State>
     /// Reads block their thread; each query uses at most one.
@@ -54,10 +55,16 @@ public final class BlockFileCache: BlockBytesCache {
         try self.init(directory: directory, limit: limit, calls: .posix)
     }
 
-    init(directory path: String, limit: Int, calls: LogFileCalls) throws(FileLogError) {
+    init(
+        directory path: String,
+        limit: Int,
+        calls: LogFileCalls,
+        now: @escaping @Sendable () -> ContinuousClock.Instant = { .now }
+    ) throws(FileLogError) {
         directory = try BlockFileDirectory(path)
         self.limit = limit
         self.calls = calls
+        self.now = now
         state = Mutex(State(index: BlockFileIndex(limit: limit)))
         writer.async { self.load() }
     }
@@ -85,7 +92,7 @@ public final class BlockFileCache: BlockBytesCache {
         let size = bytes.joined().reduce(0) { $0 + $1.count }
         let isTaken = state.withLock { state in
             guard state.waitingSize + size <= Self.maximumWaitingSize,
-                state.notBefore.map({ ContinuousClock.now >= $0 }) ?? true
+                state.notBefore.map({ now() >= $0 }) ?? true
             else { return false }
             state.waitingSize += size
             return true
@@ -148,7 +155,7 @@ public final class BlockFileCache: BlockBytesCache {
     private func write(_ record: BlockFileRecord, _ content: [UInt8]) {
         let size = record.storedSize
         let (isWanted, needsFile, last) = state.withLock { state in
-            let isPaused = state.notBefore.map { ContinuousClock.now < $0 } ?? false
+            let isPaused = state.notBefore.map { now() < $0 } ?? false
             return (
                 !isPaused && state.index.accepts(size) && state.index.place(of: record.key) == nil,
                 state.isLastFileTorn || state.index.needsFile(for: size),
@@ -196,7 +203,7 @@ public final class BlockFileCache: BlockBytesCache {
         let isFull = code == ENOSPC || code == EDQUOT
         (isFull ? metrics.full : metrics.unwritable).increment()
         let leaving = state.withLock { state in
-            state.notBefore = .now + Self.pauseAfterFailure
+            state.notBefore = now() + Self.pauseAfterFailure
             // The file may end with a part of the record, so the next record goes to a new file.
             state.isLastFileTorn = true
             return isFull ? state.index.giveUpOldest() : nil

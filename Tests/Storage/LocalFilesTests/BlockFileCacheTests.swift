@@ -2,6 +2,7 @@ import ClusterInterface
 import Foundation
 import MetricsModel
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import LocalFiles
@@ -159,14 +160,16 @@ import Testing
             return offset % 2 == 0 && bytes.count > 60
                 ? LogFileCalls.posix.write(file, part, offset) : -Int(code)
         }
-        let cache = try BlockFileCache(directory: directory.path, limit: 1 << 20, calls: calls)
+        let clock = ManualClock()
+        let cache = try BlockFileCache(directory: directory.path, limit: 1 << 20, calls: calls) {
+            ContinuousClock.Instant.fixed + clock.now.offset
+        }
         let wanted = (0..<60).map { read(UInt64($0), [0..<10_000]) }
         cache.keep(wanted, bytes(wanted))
         await cache.settle()
         let before = await cache.find(wanted).count { $0 != [nil] }
         #expect(before == 60)
         isFull.withLock { $0 = true }
-        let failure = ContinuousClock.now
         let more = [read(100, [0..<10_000]), read(101, [0..<10_000])]
         cache.keep(more, bytes(more))
         await cache.settle()
@@ -178,10 +181,12 @@ import Testing
         isFull.withLock { $0 = false }
         cache.keep(more, bytes(more))
         await cache.settle()
-        // If the machine was paused for that long, the cache may already write again.
-        if ContinuousClock.now - failure < BlockFileCache.pauseAfterFailure {
-            #expect(writes.value == tried)
-        }
+        #expect(writes.value == tried)
+
+        clock.advance(by: BlockFileCache.pauseAfterFailure)
+        cache.keep(more, bytes(more))
+        await cache.settle()
+        #expect(await cache.find(more) == expected(more))
     }
 
     @Test func `several tasks can use the cache at the same time`() async throws {
