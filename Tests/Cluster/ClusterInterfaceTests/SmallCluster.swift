@@ -84,7 +84,8 @@ struct SmallCluster: Sendable {
                 settings: QueryingSettings(),
                 directory: ring,
                 store: store,
-                workers: CallersThread()
+                workers: CallersThread(),
+                clock: ManualClock()
             ),
             limits: LimitsTable()
         )
@@ -110,11 +111,13 @@ struct SmallCluster: Sendable {
                 key: issued.key,
                 trustRoots: authority.trustRoots
             ),
-            now: Int64(Date().timeIntervalSince1970 * 1000)
+            now: now
         )
         var settings = TransportSettings()
         settings.security = .mutual(identity)
         settings.writeTimeout = .seconds(60)
+        settings.slowAfter = .seconds(60)
+        settings.keepaliveTime = .seconds(60)
         let pool = IngesterClientPool(
             settings: settings,
             logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }

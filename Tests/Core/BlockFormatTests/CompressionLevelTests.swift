@@ -31,17 +31,12 @@ import Testing
                 )
             }
             for level in [1, 3, 6, 9, 19] as [Int32] {
-                let start = ContinuousClock.now
                 let sizes = opened.map { min($0.count, Self.compressedSize($0, level: level)) }
-                let seconds = (ContinuousClock.now - start) / .seconds(1)
                 let size = sizes.reduce(0, +)
                 totals[level, default: 0] += size
                 if Self.wantedCount != nil {
                     let plain = opened.reduce(0) { $0 + $1.count }
-                    print(
-                        "\(name) level \(level): \(pages.count) pages, \(plain) bytes to \(size),",
-                        "\(Int(Double(plain) / max(seconds, 1e-6) / 1e6)) MB/s"
-                    )
+                    print("\(name) level \(level): \(pages.count) pages, \(plain) bytes to \(size)")
                 }
             }
         }

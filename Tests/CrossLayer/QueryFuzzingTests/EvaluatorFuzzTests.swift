@@ -1,13 +1,14 @@
 import MetricsModel
 import PromQL
 import QueryFuzzing
+import Synchronization
 import TestSupport
 import Testing
 
 /// Evaluates random queries at random times: each must end with a result or an error.
 @Suite struct EvaluatorFuzzTests {
-    /// Far more time than any query of limited size needs, even without optimisation.
-    private static let patience = Duration.seconds(20)
+    /// Far more checks for cancellation than any query of limited size makes.
+    private static let maximumChecks = 1_000_000
 
     @Test func `random queries at extreme times end`() throws {
         let settings = FuzzSettings.current(seed: 2)
@@ -24,10 +25,7 @@ import Testing
             let parameters = Self.parameters(&random)
             let text = generator.query(isInstant: parameters.isInstant).text
             last.record("\(text)\n\(parameters)")
-            let start = ContinuousClock.now
             if Self.evaluate(text, parameters, data) { answers += 1 }
-            let elapsed = ContinuousClock.now - start
-            #expect(elapsed < Self.patience, "\(elapsed) for \(text), \(parameters)")
             return true
         }
         #expect(answers * 3 > total, "only \(answers) of \(total) queries have an answer")
@@ -39,10 +37,17 @@ import Testing
         _ parameters: QueryParameters,
         _ data: DataSet
     ) -> Bool {
-        let deadline = ContinuousClock.now + patience
+        let checks = Mutex(0)
         let control = EvaluationControl(stopReason: {
-            ContinuousClock.now < deadline ? nil : .timedOut
+            checks.withLock { count in
+                count += 1
+                return count < maximumChecks ? nil : .timedOut
+            }
         })
+        defer {
+            let count = checks.withLock { $0 }
+            #expect(count < maximumChecks, "\(text), \(parameters)")
+        }
         guard let expression = try? Parser.parse(text, features: .all),
             let plan = try? QueryPlan(expression: expression, text: text, parameters: parameters)
         else { return false }

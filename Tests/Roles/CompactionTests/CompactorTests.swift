@@ -62,9 +62,8 @@ import Testing
                 for block in fixture.blocks { try await place.store.publish(block) }
                 let faulty = FaultyStore(place.store, dyingAfter: steps, moment)
                 let change: (inout CompactionSettings) -> Void = { settings in
-                    // Small limits, so that a merge has several children and leases end soon.
+                    // Small limits, so that a merge has several children.
                     settings.maximumSeries = 4
-                    settings.leaseDuration = .milliseconds(100)
                 }
                 _ = try? await place.compactor(over: faulty, change: change).runPass()
                 isOver = !faulty.isDead
@@ -73,6 +72,7 @@ import Testing
 
                 // Another compactor completes the work, at the latest once the failed one's lease has ended.
                 let next = place.compactor(change: change)
+                try await place.expireLeases()
                 try await finish(next)
                 let blocks = try await place.store.blocks(of: .anonymous, overlapping: .all)
                 #expect(blocks.map(\.level) == [2, 2, 2], "after \(steps) calls")
@@ -85,13 +85,12 @@ import Testing
         #expect(steps > 15)
     }
 
+    /// Runs passes until all work is done or taken by others.
     private func finish(_ compactor: Compactor) async throws {
-        let deadline = ContinuousClock.now + .seconds(500)
-        while ContinuousClock.now < deadline {
+        for _ in 0..<100 {
             let pass = try await compactor.runPass()
             #expect(pass.failures.isEmpty)
-            if pass.merges == 0, pass.takenByOthers == 0 { return }
-            try await Task.sleep(for: .milliseconds(5))
+            if pass.merges == 0 { return }
         }
         Issue.record("there is work left")
     }
@@ -124,6 +123,8 @@ import Testing
                     for worker in workers { group.addTask { try await self.finish(worker) } }
                     try await group.waitForAll()
                 }
+                // Each may have stopped while another had the lease.
+                try await finish(workers[0])
                 isDone.set()
                 for try await faults in group { #expect(faults.isEmpty) }
             }

@@ -42,12 +42,10 @@ import Testing
     private static func compactor(
         _ store: any Compactor.Store,
         _ support: DeletionSupport = support(),
-        leaseDuration: Duration = .seconds(60),
         now: Int64 = StoreFixture.now
     ) -> Compactor {
         var settings = CompactionSettings()
         settings.grace = .zero
-        settings.leaseDuration = leaseDuration
         return Compactor(
             settings: settings,
             store: store,
@@ -204,10 +202,11 @@ import Testing
                 for block in fixture.blocks { try await place.store.publish(block) }
                 _ = try await place.store.order([Self.selector], of: .anonymous, in: Self.range)
                 let faulty = FaultyStore(place.store, dyingAfter: steps, moment)
-                _ = try? await Self.compactor(faulty, leaseDuration: .milliseconds(100)).runPass()
+                _ = try? await Self.compactor(faulty).runPass()
                 isOver = !faulty.isDead
                 #expect(try await place.faults(left, place.querier()).isEmpty, "step \(steps)")
                 // Another compactor completes the work, at the latest once the failed one's leases have ended.
+                try await place.expireLeases()
                 try await finish(place)
                 #expect(try await place.faults(left, place.querier()).isEmpty, "step \(steps)")
             }
@@ -217,14 +216,13 @@ import Testing
     }
 
     private func finish(_ place: StoreFixture) async throws {
-        let compactor = Self.compactor(place.store, leaseDuration: .milliseconds(100))
-        for _ in 0..<500 {
+        let compactor = Self.compactor(place.store)
+        for _ in 0..<10 {
             let pass = try await compactor.runPass()
             #expect(pass.failures.isEmpty)
             let isDone = try await place.store.deletions(of: .anonymous, limit: 1)
                 .allSatisfy { $0.phase == .done }
             if isDone, pass.merges == 0, pass.takenByOthers == 0 { return }
-            try await Task.sleep(for: .milliseconds(5))
         }
         Issue.record("there is work left")
     }

@@ -87,12 +87,10 @@ import Testing
             )
             await other.close()
         }
-        try await withStore(foreignChangesWithin: .milliseconds(1)) { store, path in
+        try await withStore(foreignChangesWithin: .nanoseconds(1)) { store, path in
             let other = try EmbeddedStore(path: path)
             #expect(try await numbers(store) == [])
             try await other.publish(block(1, TimeRange(start: 0, end: 1000)))
-            let end = ContinuousClock.now + .milliseconds(1)
-            while ContinuousClock.now <= end {}
             #expect(try await numbers(store) == [1])
             await other.close()
         }

@@ -1,5 +1,6 @@
 import ClusterInterface
 import MetricsModel
+import StorageSchema
 import Testing
 
 @Suite struct HATrackerStoreContractTests {
@@ -91,18 +92,15 @@ import Testing
     ) async throws {
         try await kind.withStore { store in
             let first = try #require(try await store.compareAndSet(change()).row)
-            // Long enough to differ from an election that has just taken place.
-            try await Task.sleep(for: .milliseconds(60))
+            try await backdateByAnHour(store)
             let heard = try #require(
                 try await store.compareAndSet(change(from: first.version)).row
             )
-            #expect(heard.electedAge >= 50)
-            let begun = ContinuousClock.now
+            #expect(heard.electedAge > 1_800_000)
             let other = try #require(
                 try await store.compareAndSet(change(to: "b", from: heard.version)).row
             )
-            // Not older than the call; both times are rounded to milliseconds.
-            #expect(.milliseconds(other.electedAge - 2) <= ContinuousClock.now - begun)
+            #expect(other.electedAge < 1_800_000)
         }
     }
 
@@ -134,12 +132,11 @@ import Testing
     func `recent changes can be read alone`(kind: StoreKind) async throws {
         try await kind.withStore { store in
             _ = try await store.compareAndSet(change("one"))
-            try await Task.sleep(for: .milliseconds(200))
+            try await backdateByAnHour(store)
             _ = try await store.compareAndSet(change("two", receivedAge: 1_000_000))
-            let recent = try await store.haElections(changedWithin: .milliseconds(150))
-            // On a slow machine, neither may be recent any more.
-            #expect(!recent.map(\.cluster).contains("one"))
-            let wide = try await store.haElections(changedWithin: .seconds(600))
+            let recent = try await store.haElections(changedWithin: .seconds(900))
+            #expect(recent.map(\.cluster) == ["two"])
+            let wide = try await store.haElections(changedWithin: .seconds(7200))
             #expect(wide.map(\.cluster) == ["one", "two"])
         }
     }
@@ -162,6 +159,15 @@ import Testing
             #expect(new.version > old.version)
             let stale = try await store.compareAndSet(change(from: old.version))
             #expect(!stale.isWritten && stale.row?.replica == "b")
+        }
+    }
+
+    private func backdateByAnHour(_ store: some TestedStore) async throws {
+        let hour = Duration.seconds(3600)
+        try await store.write(.allTenants) { connection in
+            _ = try connection.execute(
+                "update ha_elections set elected_at = \(.ago(hour)), changed_at = \(.ago(hour))"
+            )
         }
     }
 }

@@ -14,6 +14,7 @@ enum Loopback {
         settings.readTimeout = .seconds(60)
         settings.connectTimeout = .seconds(60)
         settings.slowAfter = .seconds(60)
+        settings.keepaliveTime = .seconds(60)
         settings.shortestReconnectDelay = .milliseconds(10)
         settings.longestReconnectDelay = .milliseconds(50)
         settings.drainTimeout = .seconds(60)

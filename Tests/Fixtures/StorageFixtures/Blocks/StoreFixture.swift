@@ -128,4 +128,11 @@ struct StoreFixture {
         }
         return faults
     }
+
+    /// Ends all leases, as if their time had passed.
+    func expireLeases() async throws {
+        try await store.write(.allTenants) { connection in
+            _ = try connection.execute("update leases set expires_at = \(.ago(.seconds(60)))")
+        }
+    }
 }

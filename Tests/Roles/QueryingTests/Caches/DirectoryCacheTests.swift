@@ -47,10 +47,11 @@ import Testing
     @Test func `time that is over is over, and the rest is not`() {
         #expect(QueryDeadline(timeout: .zero).isOver)
         #expect(QueryDeadline(timeout: .seconds(-5)).isOver)
+        let before = QueryDeadline(timeout: .zero)
         let long = QueryDeadline(timeout: .seconds(3600))
         #expect(!long.isOver)
-        let remaining = long.end - ContinuousClock.now
-        #expect(remaining > .seconds(3000) && remaining <= .seconds(3600))
+        #expect(long.end <= QueryDeadline(timeout: .zero).end + .seconds(3600))
+        #expect(long.end >= before.end + .seconds(3600))
     }
 
     @Test func `cancelling is not the same as being over`() {

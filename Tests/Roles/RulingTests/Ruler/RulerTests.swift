@@ -2,7 +2,6 @@ import ClusterInterface
 import EmbeddedStorage
 import Foundation
 import Logging
-import Machine
 import MetricsModel
 import RuleScripts
 import StorageSchema
@@ -408,8 +407,7 @@ import Testing
     @Test func `a group stops when its tenant is deleted, until it changes`() async throws {
         try await withStore { store in
             let tenant = Tenant()
-            // The store has the real time.
-            let start = SystemClock.now() - 3 * Self.minute
+            let start = try await time(of: store) - 3 * Self.minute
             let rules = try groups("  - {record: one, expr: vector(1)}\n")
             var ruler = try await ruler(tenant, store, rules, at: start)
             _ = try await store.order(["other"], of: .anonymous, in: .all)
@@ -438,7 +436,7 @@ import Testing
     {
         try await withStore { store in
             let tenant = Tenant()
-            let start = SystemClock.now() - 3 * Self.minute
+            let start = try await time(of: store) - 3 * Self.minute
             let rules = try groups("  - {record: one, expr: vector(1)}\n")
             let key = try #require(rules.keys.first)
             try await store.writeRuleGroups(
@@ -481,5 +479,10 @@ import Testing
             #expect(tenant.isEnded("gone") && !tenant.isEnded("kept"))
             #expect(try await store.ruleStates(of: nil).map(\.key.name) == ["new"])
         }
+    }
+
+    /// The time with which the store marks deletions.
+    private func time(of store: some DeletionStore) async throws -> Int64 {
+        try await store.order(["up"], of: try TenantID("unrelated"), in: .all).requestedAt
     }
 }
