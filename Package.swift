@@ -478,8 +478,8 @@ let tools = layer("Tools") {
     tests(
         "ImportingTests",
         [
-            "BlockFormat", "ClusterInterface", "Compaction", "EmbeddedStorage", "Importing",
-            "MetricsModel", "StorageFixtures", "StorageSchema", "TextFormats",
+            "BlockFormat", "CZstd", "ClusterInterface", "Compaction", "EmbeddedStorage",
+            "Importing", "MetricsModel", "StorageFixtures", "StorageSchema", "TextFormats",
         ]
     )
     tests("ExportingTests", ["Exporting", "MetricsModel", "RemoteReading", "TextFormats"])

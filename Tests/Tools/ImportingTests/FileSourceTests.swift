@@ -1,3 +1,4 @@
+import CZstd
 import Foundation
 import MetricsModel
 import TestSupport
@@ -57,7 +58,19 @@ import TextFormats
         return content
     }
 
+    /// A frame as the program `zstd` writes it to a pipe: with a checksum, and without the size.
+    private static func zstdFrame(_ bytes: [UInt8]) -> Data {
+        let context = ZSTD_createCCtx()
+        defer { ZSTD_freeCCtx(context) }
+        ZSTD_CCtx_setParameter(context, ZSTD_c_checksumFlag, 1)
+        ZSTD_CCtx_setParameter(context, ZSTD_c_contentSizeFlag, 0)
+        var frame = [UInt8](repeating: 0, count: ZSTD_compressBound(bytes.count))
+        let size = ZSTD_compress2(context, &frame, frame.count, bytes, bytes.count)
+        return Data(frame.prefix(size))
+    }
+
     private func compressed(_ text: String, by program: String) throws -> Data {
+        if program == "zstd" { return Self.zstdFrame(Array(text.utf8)) }
         try Data(text.utf8).write(to: file)
         try Command.run(["sh", "-c", #"$1 < "$0" > "$0.packed""#, file.path, program])
         return try Data(contentsOf: file.appendingPathExtension("packed"))
@@ -84,10 +97,7 @@ import TextFormats
         }
     }
 
-    @Test(
-        .enabled(if: Command.find("zstd") != nil, "zstd is not installed"),
-        arguments: ["gzip", "zstd"]
-    )
+    @Test(arguments: ["gzip", "zstd"])
     func `compressed files are read, also joined or cut off, but not damaged`(
         program: String
     ) throws {
