@@ -96,7 +96,8 @@ import Testing
             #expect(!links.contains("/ingester/flush"))
             for link in links where link != "/ready" {
                 let answer = try await client.get(link.replacing("&amp;", with: "&"))
-                #expect([200, 204].contains(answer.status), "\(link): \(answer.body)")
+                let status = link.hasSuffix("/ping") ? 204 : 200
+                #expect(answer.status == status, "\(link): \(answer.body)")
             }
         }
     }

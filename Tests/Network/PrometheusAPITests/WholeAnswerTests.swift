@@ -65,7 +65,7 @@ import Testing
                     try? await connection.send(String(repeating: "x", count: 1 << 20))
                 }
                 let answer = try await connection.receiveAll()
-                #expect(answer.text.hasPrefix("HTTP/1.1 4"), "\(answer.text.prefix(200))")
+                #expect(answer.text.hasPrefix("HTTP/1.1 413 "), "\(answer.text.prefix(200))")
             }
         }
     }
@@ -73,7 +73,7 @@ import Testing
     private static func expectWhole(_ answer: ReceivedAnswer) {
         #expect(answer.text.hasPrefix("HTTP/1."))
         #expect(answer.head.contains(" 200 ok"))
-        #expect(answer.length == nil || answer.length == answer.body.utf8.count)
+        #expect(answer.length == answer.body.utf8.count)
         #expect(answer.body.hasSuffix("]]}]}}"))
         #expect(answer.body.utf8.count > 7_000_000)
     }

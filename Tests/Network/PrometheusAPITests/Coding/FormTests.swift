@@ -70,13 +70,17 @@ import Testing
     }
 
     @Test(arguments: [
-        "", "--b7", "--b7--x", "--b7\r\n\r\n1\r\n--b7--",
+        "", "--b7", "--b7\r\n\r\n1\r\n--b7--",
         "--b7\r\nContent-Disposition: form-data; name=\"query\"\r\n\r\n1+1",
         "--b7\r\nContent-Disposition: form-data\r\n\r\n1\r\n--b7--",
     ])
-    func `a damaged form has no fields`(body: String) {
+    func `a damaged form is refused`(body: String) {
         let fields = MultipartForm.fields(of: body.utf8, boundary: "b7")
-        #expect(fields?.isEmpty ?? true)
+        #expect(fields == nil)
+    }
+
+    @Test func `a form that ends at once has no fields, whatever follows`() {
+        #expect(MultipartForm.fields(of: "--b7--x".utf8, boundary: "b7")?.count == 0)
     }
 
     @Test func `a body without content may have any type`() async throws {
