@@ -253,7 +253,7 @@ let storage = layer("Storage") {
         "StorageTests",
         [
             "ClusterInterface", "EmbeddedStorage", "HashRing", "MetricsModel", "PostgresStorage",
-            "SchemaMigrations", "StorageSchema",
+            "SchemaMigrations", "StorageFixtures", "StorageSchema",
         ]
     )
 }

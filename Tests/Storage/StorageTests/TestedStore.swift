@@ -6,6 +6,8 @@ import StorageSchema
 import TestSupport
 import Testing
 
+@testable import StorageFixtures
+
 /// The interface of both stores.
 ///
 /// The contract tests use nothing else.
@@ -44,13 +46,21 @@ enum StoreKind: String, Sendable, CustomTestStringConvertible {
     var testDescription: String { rawValue }
 
     /// Runs `body` with a place for a store, of which it may open several, and removes the place.
-    func withPlace(_ body: (StorePlace) async throws -> Void) async throws {
+    ///
+    /// - Parameters:
+    ///   - fromTemplate: Whether a database of PostgreSQL has the schema already, which saves the migrations.
+    ///   - body: The test.
+    func withPlace(
+        fromTemplate: Bool = false,
+        _ body: (StorePlace) async throws -> Void
+    ) async throws {
         switch self {
-        case .postgres:
-            try await body(.postgres(url: try ThrowawayPostgres.shared.get().freshDatabase()))
-        case .pgbouncer:
-            let url = try ThrowawayPostgres.shared.get().freshDatabase()
-            try await body(.postgres(url: try Self.bouncer.get().url(insteadOf: url)))
+        case .postgres, .pgbouncer:
+            var url =
+                try await fromTemplate
+                ? TestDatabase.migrated() : ThrowawayPostgres.shared.get().freshDatabase()
+            if self == .pgbouncer { url = try Self.bouncer.get().url(insteadOf: url) }
+            try await body(.postgres(url: url))
         case .sqlite:
             let folder = FileManager.default.temporaryDirectory
                 .appendingPathComponent("engram-store-\(UUID().uuidString)")
@@ -62,7 +72,7 @@ enum StoreKind: String, Sendable, CustomTestStringConvertible {
 
     /// Runs `body` with a store that has its schema, and closes it.
     func withStore(_ body: (any TestedStore) async throws -> Void) async throws {
-        try await withPlace { place in
+        try await withPlace(fromTemplate: true) { place in
             let store = try place.open()
             do {
                 try await store.migrate()
@@ -84,12 +94,8 @@ enum StorePlace: Sendable {
     func open() throws -> any TestedStore {
         switch self {
         case .postgres(let url):
-            var settings = PostgresSettings()
+            var settings = PostgresSettings.patient
             settings.connectionCount = 2
-            // A stall of some seconds must not count as an outage.
-            settings.maximumWait = .seconds(60)
-            settings.connectTimeout = .seconds(60)
-            settings.answerTimeout = .seconds(60)
             return try PostgresStore(url: url, settings: settings)
         case .sqlite(let path): return try EmbeddedStore(path: path)
         }

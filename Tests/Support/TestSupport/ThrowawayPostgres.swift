@@ -102,10 +102,11 @@ public final class ThrowawayPostgres: Sendable {
     /// Host and port of the server; nil where the environment chose it.
     public var address: String? { cluster.map { "\($0.address):\($0.port)" } }
 
-    /// Makes an empty database.
+    /// Makes a database.
     ///
+    /// - Parameter template: The URL of a database without sessions to copy; nil makes an empty one.
     /// - Returns: the URL to connect to it as ``role``.
-    public func freshDatabase() throws -> String {
+    public func freshDatabase(copying template: String? = nil) throws -> String {
         let number = databaseCount.withLock { count in
             count += 1
             return count
@@ -113,7 +114,8 @@ public final class ThrowawayPostgres: Sendable {
         let name = "engram_test_\(getpid())_\(number)"
         // A server that stays may have one of an earlier process with our number.
         if cluster == nil { try query("drop database if exists \(name)", url: baseURL) }
-        try query("create database \(name)", url: baseURL)
+        let source = template.flatMap { URL(string: $0)?.lastPathComponent } ?? "template1"
+        try query("create database \(name) template \(source)", url: baseURL)
         return try url(ofDatabase: name)
     }
 

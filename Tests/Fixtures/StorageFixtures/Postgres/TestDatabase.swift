@@ -15,13 +15,28 @@ struct TestDatabase {
         "\(ThrowawayPostgres.unavailableReason ?? "PostgreSQL is there")"
     }
 
+    /// The database that is migrated once in each process, and then only copied.
+    private static let template = Task.detached {
+        let url = try ThrowawayPostgres.shared.get().freshDatabase()
+        let store = try PostgresStore(url: url, settings: .patient)
+        try await store.migrate()
+        await store.close()
+        return url
+    }
+
+    /// Makes a database that has the schema, and returns its URL.
+    static func migrated() async throws -> String {
+        let url = try await template.value
+        return try ThrowawayPostgres.shared.get().freshDatabase(copying: url)
+    }
+
     /// Runs `body` with a store and closes the store.
     static func withStore(
         settings: PostgresSettings = .patient,
         _ body: (TestDatabase, PostgresStore) async throws -> Void
     ) async throws {
         let postgres = try ThrowawayPostgres.shared.get()
-        let database = TestDatabase(url: try postgres.freshDatabase(), postgres: postgres)
+        let database = TestDatabase(url: try await migrated(), postgres: postgres)
         let store = try PostgresStore(url: database.url, settings: settings)
         do {
             try await store.migrate()
