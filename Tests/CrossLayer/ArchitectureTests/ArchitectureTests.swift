@@ -4,9 +4,6 @@ import Testing
 
 /// Checks that each target keeps the rules of its ``Layer``.
 @Suite struct ArchitectureTests {
-    /// Read once for all tests.
-    private static let sources = Result { try SourceTree.read() }
-
     @Test func `every folder of Sources is a layer`() throws {
         let names = try FileManager.default.contentsOfDirectory(
             atPath: Checkout.file("Sources").path
@@ -15,7 +12,7 @@ import Testing
     }
 
     @Test func `targets import only what their layer allows`() throws {
-        let tree = try Self.sources.get()
+        let tree = try SourceTree.read()
         for (target, files) in tree.files {
             let layer = try #require(tree.layers[target])
             for file in files {
@@ -28,7 +25,7 @@ import Testing
     }
 
     @Test func `no folder has too many files to take in`() throws {
-        let folders = try Self.sources.get().files.values.joined()
+        let folders = try SourceTree.read().files.values.joined()
             .map { $0.path.split(separator: "/").dropLast().joined(separator: "/") }
         for (folder, files) in Dictionary(grouping: folders, by: \.self) {
             #expect(files.count <= 30, "\(folder) needs folders by topic")
@@ -51,20 +48,17 @@ import Testing
     ])
     func `the core uses no clock, random numbers or files`(word: String) throws {
         for file in try coreFiles() {
-            for (number, line) in file.code.enumerated() where line.contains(word) {
-                // A generator from the caller makes random numbers repeatable.
-                guard !line.contains("using:") else { continue }
-                guard !isPartOfLongerName(word, in: line) else { continue }
-                Issue.record("\(file.path), code line \(number + 1) has \(word): \(line)")
+            // A generator from the caller makes random numbers repeatable.
+            for line in file.lines(with: [word])
+            where !line.contains("using:") && !isPartOfLongerName(word, in: line) {
+                Issue.record("\(file.path) has \(word): \(line)")
             }
         }
     }
 
     @Test func `only SystemClock reads the time of day`() throws {
         let words = ["Date()", "Date.now", "CLOCK_REALTIME", "gettimeofday", "time(nil)"]
-        let readers = try productFiles().filter { file in
-            file.code.contains { line in words.contains { line.contains($0) } }
-        }
+        let readers = try productFiles().filter { !$0.lines(with: words).isEmpty }
         // A POSIX semaphore takes its deadline by that clock.
         #expect(
             readers.map(\.path).sorted() == [
@@ -77,7 +71,7 @@ import Testing
         let withoutHelp =
             /\b(Counter|Gauge|Meter|Timer)\(\s*label: [^,)]+(\)|,\s*(dimensions|factory):)/
         for file in try productFiles() where file.imports.contains("CoreMetrics") {
-            let found = file.code.joined(separator: " ").firstMatch(of: withoutHelp)
+            let found = file.text.firstMatch(of: withoutHelp)
             #expect(found?.output.0 == nil, "\(file.path)")
         }
     }
@@ -92,12 +86,12 @@ import Testing
     }
 
     private func productFiles() throws -> [SourceTree.File] {
-        let tree = try Self.sources.get()
+        let tree = try SourceTree.read()
         return tree.files.filter { tree.layers[$0.key] != .support }.flatMap(\.value)
     }
 
     private func coreFiles() throws -> [SourceTree.File] {
-        let tree = try Self.sources.get()
+        let tree = try SourceTree.read()
         // Of the roles, `Ruling` keeps these rules too, except for its shell.
         let pure = tree.layers.filter { $0.value.isPure || $0.key == "Ruling" }
         let files = pure.keys.flatMap { tree.files[$0] ?? [] }

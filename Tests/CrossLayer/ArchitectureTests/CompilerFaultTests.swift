@@ -4,9 +4,12 @@ import Testing
 @Suite struct CompilerFaultTests {
     /// A task that returns `(index, await value())` may lose the index: https://github.com/swiftlang/swift/pull/91911.
     @Test func `no tuple is built around an await`() throws {
-        for file in try SourceTree.read().files.values.joined() {
-            let code = file.code.joined(separator: " ")
-            #expect(!Self.awaitsInTuple(code), "\(file.path): await first, then build the tuple")
+        for file in try SourceTree.read().files.values.joined()
+        where file.text.hasBytes(of: "await ") {
+            #expect(
+                !Self.awaitsInTuple(file.text),
+                "\(file.path): await first, then build the tuple"
+            )
         }
     }
 

@@ -6,10 +6,29 @@ struct SourceTree {
     struct File {
         /// Begins with the name of the target.
         let path: String
-        let lines: [Substring]
-
+        /// The lines without comments.
+        let code: [Substring]
+        /// The same as one text.
+        let text: String
         /// Modules that the file imports, whatever the access level.
-        var imports: [String] {
+        let imports: [String]
+
+        init(path: String, lines: [Substring]) {
+            self.path = path
+            code = lines.filter { line in
+                line.withCString { strncmp($0 + strspn($0, " "), "//", 2) != 0 }
+            }
+            text = code.joined(separator: " ")
+            imports = Self.imports(in: code.filter { $0.hasBytes(of: "import ") })
+        }
+
+        /// The lines of code that have one of the words.
+        func lines(with words: [String]) -> [Substring] {
+            let present = words.filter(text.hasBytes)
+            return present.isEmpty ? [] : code.filter { present.contains(where: $0.hasBytes) }
+        }
+
+        private static func imports(in lines: [Substring]) -> [String] {
             lines.compactMap { line in
                 let words = line.split(separator: " ")
                 guard let keyword = words.firstIndex(of: "import"), keyword <= 1,
@@ -24,11 +43,6 @@ struct SourceTree {
                 return words[name].split(separator: ".").first.map(String.init)
             }
         }
-
-        /// The lines without comments.
-        var code: [Substring] {
-            lines.filter { !$0.drop { $0 == " " }.hasPrefix("//") }
-        }
     }
 
     /// By target.
@@ -36,7 +50,10 @@ struct SourceTree {
     /// The layer of each target, also of those without Swift.
     private(set) var layers: [String: Layer] = ["SchemaMigrations": .storage]
 
-    static func read() throws -> SourceTree {
+    /// The files are read once for all tests.
+    static func read() throws -> SourceTree { try shared.get() }
+
+    private static let shared = Result {
         var tree = SourceTree()
         for layer in Layer.allCases {
             let folder = Checkout.file(layer.folder)
@@ -48,14 +65,19 @@ struct SourceTree {
         return tree
     }
 
-    private static func files(in folder: URL) throws -> [File] {
+    static func files(in folder: URL) throws -> [File] {
         try FileManager.default.subpathsOfDirectory(atPath: folder.path)
             .filter { $0.hasSuffix(".swift") }.map { name in
                 let text = try String(contentsOf: folder.appending(path: name), encoding: .utf8)
                 return File(
                     path: "\(folder.lastPathComponent)/\(name)",
-                    lines: text.split(separator: "\n", omittingEmptySubsequences: false)
+                    lines: text.components(separatedBy: "\n").map { $0[...] }
                 )
             }
     }
+}
+
+extension StringProtocol {
+    /// Like `contains`, which compares characters and is too slow for all sources.
+    func hasBytes(of word: String) -> Bool { withCString { strstr($0, word) != nil } }
 }

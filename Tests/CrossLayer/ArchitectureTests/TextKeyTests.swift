@@ -11,7 +11,7 @@ import Testing
 
     @Test func `no dictionary or set is declared with keys of type String`() throws {
         for file in try Self.checkedFiles() {
-            for line in file.code where Self.declaresTextKeys(line) {
+            for line in file.lines(with: Self.textKeys) {
                 Issue.record("\(file.path): \(line.drop { $0 == " " }): \(Self.advice)")
             }
         }
@@ -25,7 +25,8 @@ import Testing
         ("let names: [String] = []", false), ("var seen: Set<ByteString>", false),
     ])
     func `the check tells keys from values`(line: String, isFound: Bool) {
-        #expect(Self.declaresTextKeys(line[...]) == isFound)
+        let file = SourceTree.File(path: "PromQL/X.swift", lines: [line[...]])
+        #expect(file.lines(with: Self.textKeys).count == (isFound ? 1 : 0))
     }
 
     @Test func `every exception names a file or a folder`() throws {
@@ -60,13 +61,11 @@ import Testing
         try SourceTree.read().files.values.joined().filter { !OwnNames.include($0.path) }
     }
 
-    private static func declaresTextKeys(_ line: Substring) -> Bool {
-        line.contains("uniqueKeysWithValues") || textKeys.contains { line.contains($0) }
-    }
-
-    private static let textKeys = ["String", "Substring", "String?", "[String]"].flatMap {
-        ["[\($0):", "Set<\($0)>", "Dictionary<\($0),"]
-    }
+    private static let textKeys =
+        ["uniqueKeysWithValues"]
+        + ["String", "Substring", "String?", "[String]"].flatMap {
+            ["[\($0):", "Set<\($0)>", "Dictionary<\($0),"]
+        }
 
     /// The symbols of the conformances of `String` and `Substring` to `Hashable`.
     private static let conformances = ["$sSSSHsWP", "$sSsSHsWP"]

@@ -21,6 +21,6 @@ import Testing
     /// Yams, the libyaml in it, or the reader of swift-configuration.
     private static func usesLibrary(_ file: SourceTree.File) -> Bool {
         file.imports.contains { $0 == "Yams" || $0 == "CYaml" }
-            || file.code.contains { $0.contains("YAMLSnapshot") }
+            || file.text.hasBytes(of: "YAMLSnapshot")
     }
 }
