@@ -6,7 +6,7 @@ import TestSupport
 /// The current input is in a file, in case it ends the process.
 enum FuzzRun {
     /// - Parameters:
-    ///   - cases: The number of inputs without `ENGRAM_FUZZ_SECONDS`. All decoders together take less than a minute.
+    ///   - cases: The number of inputs of a thorough run without `ENGRAM_FUZZ_SECONDS`.
     ///   - decode: Takes an input, and returns whether it was accepted.
     /// - Returns: The number of inputs, and how many were accepted.
     @discardableResult

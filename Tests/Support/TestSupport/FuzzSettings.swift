@@ -17,7 +17,7 @@ public struct FuzzSettings: Sendable {
 
     /// Runs `body` with the number of each case, until the cases or the seconds are used up or it returns false.
     ///
-    /// - Parameter cases: how many where the environment names no seconds.
+    /// - Parameter cases: How many a thorough run has if the environment names no seconds; other runs have a tenth.
     /// - Returns: how many were run.
     @discardableResult
     public func run(
@@ -25,6 +25,7 @@ public struct FuzzSettings: Sendable {
         cases: Int,
         _ body: (Int) throws -> Bool
     ) rethrows -> Int {
+        let cases = Effort.quick((cases + 9) / 10, thorough: cases)
         let start = ContinuousClock.now
         var reported = start
         var number = 0
