@@ -70,7 +70,8 @@ import Testing
     @Test func `every metric is made with its help text`() throws {
         let withoutHelp =
             /\b(Counter|Gauge|Meter|Timer)\(\s*label: [^,)]+(\)|,\s*(dimensions|factory):)/
-        for file in try productFiles() where file.imports.contains("CoreMetrics") {
+        for file in try productFiles()
+        where file.imports.contains("CoreMetrics") && file.text.hasBytes(of: "label: ") {
             let found = file.text.firstMatch(of: withoutHelp)
             #expect(found?.output.0 == nil, "\(file.path)")
         }

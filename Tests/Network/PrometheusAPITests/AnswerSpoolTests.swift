@@ -34,7 +34,7 @@ import Testing
 
     private static func bytes(_ size: Int, seed: UInt64 = 1) -> [UInt8] {
         var generator = SeededGenerator(seed: seed)
-        return (0..<size).map { _ in UInt8.random(in: 0...255, using: &generator) }
+        return generator.bytes(count: size)
     }
 
     @Test(arguments: [
@@ -56,7 +56,8 @@ import Testing
         let parts = try await Self.parts(of: body)
         #expect(parts.allSatisfy { $0.readableBytes <= AnswerSpool.memorySize })
         let expected = [1, 2] + all[..<middle] + [3] + all[middle...] + [4]
-        #expect(parts.flatMap(\.readableBytesView) == expected)
+        let whole = parts.reduce(into: ByteBuffer()) { $0.writeImmutableBuffer($1) }
+        #expect(whole == ByteBuffer(bytes: expected))
     }
 
     @Test func `without a directory, long answers are an error`() throws {

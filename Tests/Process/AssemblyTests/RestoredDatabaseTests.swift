@@ -13,8 +13,14 @@ import Testing
 @testable import Assembly
 
 /// An ingester's keeper and a querier's follower on a real database that is replaced by an earlier copy.
-@Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil))
+@Suite(
+    .serialized,
+    .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
+)
 final class RestoredDatabaseTests {
+    /// The tests take turns on it, because one of them restarts it.
+    private static let server = Result { try ThrowawayPostgres.start(settings: ["fsync=off"]) }
+
     private let postgres: ThrowawayPostgres
     private let url: String
     private let store: PostgresStore
@@ -23,7 +29,7 @@ final class RestoredDatabaseTests {
     private let uptime = Uptime()
 
     init() async throws {
-        postgres = try ThrowawayPostgres.start(settings: ["fsync=off"])
+        postgres = try Self.server.get()
         url = try postgres.freshDatabase()
         var settings = PostgresSettings()
         // A stall of some seconds must not count as an outage.
@@ -50,12 +56,14 @@ final class RestoredDatabaseTests {
         try postgres.queryAsSuperuser(
             "select pg_terminate_backend(pid, 30000) from pg_stat_activity where datname = '\(name)'"
         )
-        try postgres.queryAsSuperuser("create database backup template \(name) owner engram")
+        try postgres.queryAsSuperuser(
+            "create database \(name)_backup template \(name) owner engram"
+        )
     }
 
     private func restore() throws {
         try postgres.queryAsSuperuser("drop database \(name) with (force)")
-        try postgres.queryAsSuperuser("alter database backup rename to \(name)")
+        try postgres.queryAsSuperuser("alter database \(name)_backup rename to \(name)")
     }
 
     /// Each call is a new run on the same disk.

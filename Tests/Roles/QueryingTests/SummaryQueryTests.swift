@@ -10,6 +10,8 @@ import Testing
 /// Queries over summaries have the same bits as over all samples.
 @Suite(.timeLimit(.minutes(5))) struct SummaryQueryTests {
     private static let (hour, day) = (MadeUpDays.hour, MadeUpDays.day)
+    /// For tests that neither draw from it nor count its reads.
+    private static let days = Result { try MadeUpDays(seed: 1) }
     private static let functions = [
         "rate", "increase", "delta", "resets", "changes", "min_over_time", "max_over_time",
         "count_over_time", "last_over_time", "present_over_time", "absent_over_time",
@@ -113,7 +115,7 @@ import Testing
         "rate(calls_total[6h] offset 1s)",
     ])
     func `other functions and edges read all samples`(text: String) async throws {
-        let days = try MadeUpDays(seed: 1)
+        let days = try Self.days.get()
         let request = QueryRequest(text, at: days.start + 12 * Self.hour)
         let found = try await querier(days, days.summarized).query(request)
         let expected = try await querier(days, days.plain).query(request)
@@ -121,21 +123,23 @@ import Testing
         #expect(found.statistics.samplesRead == expected.statistics.samplesRead)
     }
 
-    @Test(arguments: ["max_over_time(noise[6h15s])", "delta(noise[1d1m])", "sum(noise)"])
-    func `windows as Grafana asks them read a tenth of the bytes`(text: String) async throws {
+    @Test func `windows as Grafana asks them read a tenth of the bytes`() async throws {
         let days = try MadeUpDays(seed: 2)
-        let request = QueryRequest(
-            text,
-            at: days.start + Self.hour,
-            to: days.start + 3 * Self.day,
-            step: 6 * Self.hour
-        )
-        var sizes: [Int] = []
-        for store in [days.summarized, days.plain] {
-            _ = try await querier(days, store).query(request)
-            sizes.append(store.reads.reduce(0) { $0 + $1.count })
+        for text in ["max_over_time(noise[6h15s])", "delta(noise[1d1m])", "sum(noise)"] {
+            let request = QueryRequest(
+                text,
+                at: days.start + Self.hour,
+                to: days.start + 3 * Self.day,
+                step: 6 * Self.hour
+            )
+            var sizes: [Int] = []
+            for store in [days.summarized, days.plain] {
+                let before = store.reads.count
+                _ = try await querier(days, store).query(request)
+                sizes.append(store.reads[before...].reduce(0) { $0 + $1.count })
+            }
+            #expect(sizes[0] < sizes[1] / 10, "\(text): \(sizes)")
         }
-        #expect(sizes[0] < sizes[1] / 10, "\(sizes)")
     }
 
     @Test func `deltas and start timestamps are not taken from summaries`() async throws {

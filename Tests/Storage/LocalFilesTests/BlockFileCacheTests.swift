@@ -238,8 +238,14 @@ import Testing
     }
 
     private func content(_ number: UInt64, _ range: Range<Int>) -> [UInt8] {
-        range.map { UInt8(truncatingIfNeeded: ($0 &* 131) ^ ($0 >> 7) ^ Int(number)) }
+        Array(Self.noise.dropFirst(Int(number) + range.lowerBound).prefix(range.count))
     }
+
+    /// Each block has these bytes, from another offset on.
+    private static let noise: [UInt8] = {
+        var random = SeededGenerator(seed: 1)
+        return random.bytes(count: 1 << 20)
+    }()
 }
 
 extension ScratchDirectory {

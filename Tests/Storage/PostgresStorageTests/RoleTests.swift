@@ -19,7 +19,7 @@ struct RoleTests {
     }
 
     @Test func `a role that owns nothing can do everything except migrate`() async throws {
-        let postgres = try ThrowawayPostgres.start()
+        let postgres = try ThrowawayPostgres.start(settings: ["fsync=off"])
         let port = try #require(postgres.port)
         let url = try postgres.freshDatabase()
         let owner = try PostgresStore(url: url, settings: .patient)

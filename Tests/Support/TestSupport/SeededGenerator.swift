@@ -11,4 +11,11 @@ public struct SeededGenerator: RandomNumberGenerator, Sendable {
         mixed = (mixed ^ (mixed >> 27)) &* 0x94D0_49BB_1331_11EB
         return mixed ^ (mixed >> 31)
     }
+
+    /// Random bytes, drawn eight at a time, which is much faster in a debug build.
+    package mutating func bytes(count: Int) -> [UInt8] {
+        var words: [UInt64] = []
+        while words.count * 8 < count { words.append(next()) }
+        return words.withUnsafeBytes { Array(UnsafeRawBufferPointer(rebasing: $0[..<count])) }
+    }
 }

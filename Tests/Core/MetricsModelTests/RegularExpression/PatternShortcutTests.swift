@@ -122,12 +122,13 @@ import Testing
     @Test func `large sets of alternatives are searched`() throws {
         let values = (0..<20_000).map { "host-\($0 * 7)" }
         let shortcut = try #require(PatternShortcut(values.joined(separator: "|")))
+        let known = Set(values)
         for value in values.prefix(500) + values.suffix(500) {
             var value = value
             #expect(shortcut.matches(&value) == true)
             value += "0"
             var changed = "host-" + String(value.dropFirst(5).reversed())
-            #expect(shortcut.matches(&changed) == values.contains(changed))
+            #expect(shortcut.matches(&changed) == known.contains(changed))
         }
     }
 }

@@ -166,7 +166,9 @@ import Testing
         _ credentials: HTTPField?,
         tenant: String? = nil
     ) async throws -> Int {
-        let path = path.replacing(/{\w+}/, with: "job")
+        let path = path.split(separator: "/", omittingEmptySubsequences: false).map {
+            $0.hasPrefix("{") ? "job" : String($0)
+        }.joined(separator: "/")
         return try await client.send(method, path, tenant: tenant) { headers in
             if let credentials { headers.append(credentials) }
         }.status

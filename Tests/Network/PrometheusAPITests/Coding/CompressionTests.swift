@@ -29,10 +29,9 @@ import Testing
     @Test(arguments: [ContentCoding.gzip, .zstd], [0, 1, 1023, 70_000, 3_000_000])
     func `compressed bytes read back`(coding: ContentCoding, size: Int) throws {
         var generator = SeededGenerator(seed: UInt64(size))
-        // Every other byte repeats.
-        let bytes = (0..<size).map { index in
-            index % 2 == 0 ? UInt8(ascii: "a") : UInt8.random(in: 0...255, using: &generator)
-        }
+        // One half can be compressed.
+        let bytes =
+            generator.bytes(count: size - size / 2) + [UInt8](repeating: 97, count: size / 2)
         let compressed = try coding.compress(ByteBuffer(bytes: bytes))
         #expect(Self.expand(compressed, coding, size: size) == bytes)
     }

@@ -126,11 +126,11 @@ import Testing
 
     @Test(arguments: [
         (
-            "GET /\(String(repeating: "x", count: 3 << 20)) HTTP/1.1\r\nHost: x\r\n\r\n", "431",
+            "GET /<long> HTTP/1.1\r\nHost: x\r\n\r\n", "431",
             "POST"
         ),
         (
-            "GET / HTTP/1.1\r\nHost: x\r\nX: \(String(repeating: "x", count: 2 << 20))\r\n\r\n",
+            "GET / HTTP/1.1\r\nHost: x\r\nX: <long>\r\n\r\n",
             "431", "1048576 bytes"
         ),
         ("NOT HTTP\r\n\r\n", "400", "cannot be read"),
@@ -143,7 +143,9 @@ import Testing
     ) async throws {
         try await LoopbackServer.run { server in
             try await server.connect { connection in
-                try await connection.send(Self.get("query?query=42") + request)
+                let long = String(repeating: "x", count: 3 << 20)
+                let whole = request.split(separator: "<long>").joined(separator: long)
+                try await connection.send(Self.get("query?query=42") + whole)
                 let answers = try await connection.receiveAll()
                 let second = try #require(answers.text.ranges(of: "HTTP/1.1 ").last)
                 #expect(answers.text.hasPrefix("HTTP/1.1 200 "))
