@@ -141,7 +141,12 @@ import Testing
             step: 0,
             features: .standard
         )
-        return "\(try await querier.query(request).value)"
+        let value = try await querier.query(request).value
+        // Reflection would take longer than the query.
+        guard case .vector(let elements) = value else { return "\(value)" }
+        return elements.map { "\($0.labels) \($0.timestamp) \($0.value.float ?? .nan)" }.joined(
+            separator: "\n"
+        )
     }
 
     private static func answers(_ querier: Querier) async throws -> [String] {
@@ -164,14 +169,17 @@ import Testing
         ]
     }
 
-    @Test(arguments: SmallCluster.Way.allCases, [1, 3, 40] as [UInt64])
+    @Test(
+        arguments: Effort.quick([.overTheNetwork], thorough: SmallCluster.Way.allCases),
+        Effort.quick([3], thorough: [1, 3, 40]) as [UInt64]
+    )
     func `replicas that differ give the same answers as if all sent everything`(
         way: SmallCluster.Way,
         rarity: UInt64
     ) async throws {
         var settings = IngestionSettings()
         // So that some series take several pieces.
-        settings.pieceSize = rarity == 40 ? 100 : 8000
+        settings.pieceSize = rarity == Effort.quick(3, thorough: 40) ? 100 : 8000
         try await SmallCluster.run(way, settings: settings) { cluster in
             try await Self.write(to: cluster) { ingester, series, scrape in
                 var random = SeededGenerator(seed: UInt64(series) * 100 + rarity)

@@ -35,7 +35,7 @@ import Testing
         return try builder.finish()
     }
 
-    @Test(arguments: 1...12 as ClosedRange<UInt64>)
+    @Test(arguments: Effort.seeds(1...12 as ClosedRange<UInt64>))
     func `a block that is read and built again has the same bytes`(seed: UInt64) throws {
         let fixture = BlockFixture.random(
             seed: seed,

@@ -1,6 +1,7 @@
 import BlockFormat
 import Foundation
 import MetricsModel
+import TestSupport
 import Testing
 
 @Suite struct BlockVerificationTests {
@@ -98,7 +99,7 @@ import Testing
     @Test(arguments: examples)
     func `every flipped byte is found`(example: Example) {
         // Each time the whole block is read, so a sample of its bytes has to do.
-        let step = max(1, example.body.count / 600)
+        let step = max(1, example.body.count / Effort.quick(60, thorough: 600))
         let flips: [UInt8] = [0x01, 0x80, 0xFF]
         for (number, index) in stride(from: 0, to: example.body.count, by: step).enumerated() {
             var body = example.body

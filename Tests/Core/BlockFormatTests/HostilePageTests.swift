@@ -1,4 +1,5 @@
 import MetricsModel
+import TestSupport
 import Testing
 
 @testable import BlockFormat
@@ -96,7 +97,7 @@ import Testing
             with: try PageDecompressor(for: page.location)
         )
         var refused = 0
-        for index in content.indices {
+        for index in Effort.sample(content.indices, every: 3) {
             for flip in [0x01, 0x7F, 0x80, 0xFF] as [UInt8] {
                 var changed = content
                 changed[index] ^= flip

@@ -7,7 +7,7 @@ import Testing
 @Suite struct LabelPageFilterTests {
     private static let seed = TenantSeed(.anonymous)
 
-    @Test(arguments: 1...4 as ClosedRange<UInt64>)
+    @Test(arguments: Effort.seeds(1...4 as ClosedRange<UInt64>))
     func `pages are left out if no series in them can match`(seed: UInt64) throws {
         let block = try Self.block(pods: 9000)
         let directory = try BlockDirectory(decoding: Array(block.body[block.directory]))

@@ -51,7 +51,13 @@ import Testing
         #expect(directory.hasSummaries && directory.version == BlockLayout.floatsVersion)
     }
 
-    @Test(arguments: [15_000, 60_000, 300_000, 3_600_000] as [Int64], [0, 1, 3, 1000])
+    @Test(
+        arguments: Effort.quick(
+            [300_000, 3_600_000],
+            thorough: [15_000, 60_000, 300_000, 3_600_000]
+        ) as [Int64],
+        [0, 1, 3, 1000]
+    )
     func `a block grows by at most a tenth`(interval: Int64, speed: Int) throws {
         var random = SeededGenerator(seed: UInt64(speed))
         let series = (0..<Int(interval < 60_000 ? 30 : 200)).map {
@@ -139,7 +145,7 @@ import Testing
         }
         var (tried, noticed) = (0, 0)
         for changed in pages.indices {
-            for (offset, change) in pages[changed].1.indices.flatMap({
+            for (offset, change) in Effort.sample(pages[changed].1.indices, every: 3).flatMap({
                 [($0, 0x01), ($0, 0x80), ($0, 0xFF)]
             }) {
                 var pages = pages

@@ -64,7 +64,7 @@ import Testing
         #expect(Self.decode(chunk, chunk.bytes + [0]) == nil)
     }
 
-    @Test(arguments: 0..<32 as Range<UInt64>)
+    @Test(arguments: Effort.seeds(0..<32 as Range<UInt64>))
     func `random bytes never trap`(seed: UInt64) {
         var generator = SeededGenerator(seed: seed)
         for encoding in [0x10, 0x11, 0x12, 0x18, 0x19, 0x1A] as [UInt8] {

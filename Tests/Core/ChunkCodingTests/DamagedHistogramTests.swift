@@ -98,7 +98,7 @@ import Testing
         }
     }
 
-    @Test(arguments: 0..<32 as Range<UInt64>)
+    @Test(arguments: Effort.seeds(0..<32 as Range<UInt64>))
     func `random bytes never trap`(seed: UInt64) {
         var generator = SeededGenerator(seed: seed)
         let times: [Int64] = Array(0..<300)

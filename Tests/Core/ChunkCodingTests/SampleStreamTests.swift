@@ -24,8 +24,9 @@ import Testing
         values: ValueShape
     ) {
         let (chunk, _, _) = Self.chunk(values, .jitter, count: 12)
+        let flips = Effort.sample(1...UInt8.max, every: 9)
         for index in chunk.bytes.indices {
-            for flip in 1...255 as ClosedRange<UInt8> {
+            for flip in flips {
                 var bytes = chunk.bytes
                 bytes[index] ^= flip
                 guard let read = Self.decode(chunk, bytes) else { continue }

@@ -13,7 +13,7 @@ import Testing
     ) throws {
         var random = SeededGenerator(seed: 11)
         var compared = 0
-        for count in [1, 2, 7, 129, 700, 4096] {
+        for count in Effort.quick([1, 2, 7, 129, 300], thorough: [1, 2, 7, 129, 700, 4096]) {
             let timestamps = times.timestamps(count: count, using: &random)
             let floats = values.values(count: count, using: &random)
             var (timeBytes, valueBytes): ([UInt8], [UInt8]) = ([], [])

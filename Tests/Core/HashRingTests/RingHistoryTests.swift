@@ -108,7 +108,7 @@ import Testing
     /// Rings and sizes change at random, and writers learn of them up to the lag earlier or later than the reader.
     ///
     /// The reader has to ask every member that has unstored samples.
-    @Test(arguments: 0..<12 as Range<UInt64>)
+    @Test(arguments: Effort.seeds(0..<12 as Range<UInt64>))
     func `readers ask every member with samples, whatever has changed`(seed: UInt64) {
         var run = RandomRing(seed: seed, lag: Self.lag)
         for _ in 0..<200 { run.step() }

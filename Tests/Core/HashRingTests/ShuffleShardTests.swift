@@ -55,7 +55,7 @@ import Testing
         }
     }
 
-    @Test(arguments: 0..<40 as Range<UInt64>)
+    @Test(arguments: Effort.seeds(0..<40 as Range<UInt64>))
     func `a larger shard keeps the members of a smaller one`(seed: UInt64) {
         var random = SeededGenerator(seed: seed)
         let ring = Self.ring(Self.randomMembers(using: &random))
@@ -70,7 +70,7 @@ import Testing
         }
     }
 
-    @Test(arguments: 0..<40 as Range<UInt64>)
+    @Test(arguments: Effort.seeds(0..<40 as Range<UInt64>))
     func `a member that joins or leaves changes at most one member of a shard`(seed: UInt64) {
         var random = SeededGenerator(seed: seed)
         let zones = [0, 2, 3][Int(seed % 3)]
@@ -130,7 +130,7 @@ import Testing
         #expect(Self.writers(of: "t", 6, on: Self.ring(restarted)) == shard)
     }
 
-    @Test(arguments: 0..<30 as Range<UInt64>)
+    @Test(arguments: Effort.seeds(0..<30 as Range<UInt64>))
     func `series are placed inside of the shard by the rules of the ring`(seed: UInt64) {
         var random = SeededGenerator(seed: seed)
         let members = Self.randomMembers(using: &random)
@@ -234,7 +234,7 @@ import Testing
         #expect(owners == Golden.owners)
     }
 
-    @Test(arguments: 0..<20 as Range<UInt64>)
+    @Test(arguments: Effort.seeds(0..<20 as Range<UInt64>))
     func `only the series of a member that is replaced move`(seed: UInt64) {
         var random = SeededGenerator(seed: seed)
         let all = Self.members(12, zones: 3)

@@ -4,7 +4,10 @@ import Testing
 
 @Suite struct TokenChoiceTests {
     /// Fewer tokens where there are many members, so that the test stays short: more tokens only make it more even.
-    @Test(arguments: [(1, 512), (2, 512), (3, 512), (5, 512), (10, 512), (30, 512), (300, 64)])
+    @Test(arguments: [
+        (1, 512), (2, 512), (3, 512), (5, 512), (10, 512), (Effort.quick(12, thorough: 30), 512),
+        (Effort.quick(60, thorough: 300), 64),
+    ])
     func `members that join one after the other own nearly equal shares`(count: Int, tokens: Int) {
         var generator = SeededGenerator(seed: 1)
         let members = Self.joined(count: count, zones: 1, tokens: tokens, using: &generator)

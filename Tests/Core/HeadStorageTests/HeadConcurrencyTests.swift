@@ -10,7 +10,7 @@ import Testing
     private static let seriesCount = 60
     private static let windowDuration: Int64 = 1000
 
-    @Test(.timeLimit(.minutes(1)), arguments: [1, 2, 3] as [UInt64])
+    @Test(.timeLimit(.minutes(1)), arguments: Effort.seeds([1, 2, 3] as [UInt64]))
     func `a read sees all that was stored before it, and nothing else`(seed: UInt64) async throws {
         let shared = SharedHead(seriesCount: Self.seriesCount)
         try await withThrowingTaskGroup(of: Void.self) { group in
@@ -19,7 +19,12 @@ import Testing
             }
             group.addTask { await shared.cutAgainAndAgain() }
             for reader in 0..<2 {
-                group.addTask { try shared.read(seed: seed + UInt64(reader), rounds: 60) }
+                group.addTask {
+                    try shared.read(
+                        seed: seed + UInt64(reader),
+                        rounds: Effort.quick(15, thorough: 60)
+                    )
+                }
             }
             try await group.waitForAll()
         }

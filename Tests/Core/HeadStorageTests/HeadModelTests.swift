@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 @Suite struct HeadModelTests {
-    @Test(arguments: [1, 2, 3, 4] as [UInt64], [false, true])
+    @Test(arguments: Effort.seeds([1, 2, 3, 4] as [UInt64]), [false, true])
     func `a head behaves like the model`(seed: UInt64, isSliced: Bool) throws {
         var run = ModelRun(seed: seed, isSliced: isSliced)
         for _ in 0..<3000 { try run.step() }
@@ -15,7 +15,7 @@ import Testing
         #expect(run.head.labelAnswersHeld > 20)
     }
 
-    @Test(arguments: [5, 6] as [UInt64], [false, true])
+    @Test(arguments: Effort.seeds([5, 6] as [UInt64]), [false, true])
     func `so it does with counters, whose start rarely changes`(seed: UInt64, isSliced: Bool) throws
     {
         var run = ModelRun(seed: seed, isSliced: isSliced)

@@ -5,7 +5,7 @@ import Testing
 
 /// Tests matchers on enough series to use every method of finding candidates.
 @Suite struct LabelMatchingTests {
-    @Test(arguments: [1, 2] as [UInt64])
+    @Test(arguments: Effort.seeds([1, 2] as [UInt64]))
     func `matchers select the series that pass all of them`(seed: UInt64) throws {
         var random = SeededGenerator(seed: seed)
         let head = TestHead(settings: .small)
@@ -23,7 +23,7 @@ import Testing
         head.head.finishCut(1)
         let living = all.filter { $0.value(of: "old") == nil }
         #expect(head.statistics.seriesCount == living.count)
-        for _ in 0..<150 {
+        for _ in 0..<Effort.quick(50, thorough: 150) {
             let matchers = try (0..<Int.random(in: 0...4, using: &random)).map { _ in
                 try Self.matcher(using: &random)
             }

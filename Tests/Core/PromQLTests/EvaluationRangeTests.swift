@@ -6,7 +6,7 @@ import Testing
 
 /// Runs random queries over random data: samples outside of the planned ranges must not matter.
 @Suite struct EvaluationRangeTests {
-    @Test(arguments: 0..<40)
+    @Test(arguments: Effort.seeds(0..<40))
     func `samples outside of the planned ranges change nothing`(seed: Int) throws {
         var random = SeededGenerator(seed: UInt64(seed) * 7919 + 13)
         let series = (0..<6).map { Self.series($0, &random) }

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 @Suite struct PropertyTests {
-    @Test(arguments: 0..<60 as Range<UInt64>)
+    @Test(arguments: Effort.seeds(0..<60 as Range<UInt64>))
     func `a point gives the same samples alone, among others, and in JSON`(seed: UInt64) throws {
         var generator = OTLPGenerator(seed: seed)
         let options = Self.options(seed: seed)

@@ -11,7 +11,7 @@ import Testing
     }
 
     @Test func `no changed byte traps`() {
-        for position in Self.sampleBody.indices {
+        for position in Effort.sample(Self.sampleBody.indices, every: 11) {
             for mask in [0x01, 0x02, 0x04, 0x08, 0x10, 0x20, 0x40, 0x80, 0xff, 0x7f] as [UInt8] {
                 var body = Self.sampleBody
                 body[position] ^= mask
@@ -20,7 +20,7 @@ import Testing
         }
     }
 
-    @Test(arguments: 0..<300)
+    @Test(arguments: Effort.seeds(0..<300))
     func `no random changes trap`(seed: Int) {
         var generator = SeededGenerator(seed: UInt64(seed))
         var body = Self.sampleBody

@@ -15,7 +15,8 @@ import Testing
     }
 
     /// A library compresses them, so that both sides of the format are not ours.
-    @Test(arguments: 0..<200) func `bytes with repetitions of every distance and length return`(
+    @Test(arguments: Effort.seeds(0..<200))
+    func `bytes with repetitions of every distance and length return`(
         seed: Int
     ) throws {
         var random = SeededGenerator(seed: UInt64(seed))

@@ -1,3 +1,4 @@
+import Foundation
 import HTTPTypes
 import HummingbirdTesting
 import MetricsModel
@@ -5,6 +6,7 @@ import NIOCore
 import PromQL
 import Querying
 import RemoteWrite
+import TestSupport
 import Testing
 
 @testable import PrometheusAPI
@@ -115,9 +117,9 @@ import Testing
     )
 
     @Test func `a long answer is the same text with and without compression`() async throws {
-        let count = 10_000
+        let count = Effort.quick(1100, thorough: 10_000)
         let series = (0..<count).map { number -> (Labels, [(Int64, Double)]) in
-            let text = String(repeating: "x", count: 200)
+            let text = String(repeating: "x", count: 2_000_000 / count + 100)
             let labels: Labels = ["Zone": "\(number)", "__name__": "m\(number % 7)", "text": text]
             return (labels, [(Self.now, 1)])
         }
@@ -125,7 +127,7 @@ import Testing
             #expect(try await client.push(series).status == 204)
             let path = "/federate?match[]=%7B__name__=~%22m.%22%7D&match[]=m1"
             let plain = try await client.send(.get, path)
-            let lines = plain.body.split(separator: "\n")
+            let lines = plain.body.components(separatedBy: "\n").dropLast()
             #expect(lines.count == count + 7 && plain.body.utf8.count > 2 * ContentCoding.partSize)
             // The samples of a metric follow each other.
             #expect(lines.filter { $0.hasPrefix("# TYPE") }.count == 7)

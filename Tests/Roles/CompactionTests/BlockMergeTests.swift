@@ -62,7 +62,7 @@ import Testing
         }
     }
 
-    @Test(arguments: 1...5 as ClosedRange<UInt64>)
+    @Test(arguments: Effort.seeds(1...5 as ClosedRange<UInt64>))
     func `blocks of windows and replicas are merged into one with every sample once`(
         seed: UInt64
     ) throws {
@@ -110,7 +110,7 @@ import Testing
     }
 
     @Test func `a merge that is too large for one block is several with different series`() throws {
-        let fixture = try DayFixture.replicated()
+        let fixture = try DayFixture.replicated(seriesCount: 30)
         let bySeries = try merge(fixture.blocks) { $0.maximumSeries = 8 }
         #expect(bySeries.blocks.map(\.seriesCount) == [8, 8, 8, 6])
         try expectContent(bySeries.blocks, fixture.expected)
@@ -133,7 +133,8 @@ import Testing
     }
 
     /// Memory must depend on the size of the merged block, not on the number of samples.
-    @Test func `the memory of a merge is limited`() throws {
+    @Test(.enabled(if: Effort.isThorough, "needs large data; set ENGRAM_TEST_THOROUGH=1"))
+    func `the memory of a merge is limited`() throws {
         var fixture = DayFixture()
         var random = SeededGenerator(seed: 3)
         for window in 0..<12 as Range<Int64> {

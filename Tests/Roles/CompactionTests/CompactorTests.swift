@@ -4,6 +4,7 @@ import MetricsModel
 import Querying
 import StorageSchema
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Compaction
@@ -79,7 +80,7 @@ import Testing
                 let faultsAtEnd = try await place.faults(fixture.expected, place.querier())
                 #expect(faultsAtEnd.isEmpty, "after \(steps) calls: \(faultsAtEnd)")
             }
-            steps += 1
+            steps += Effort.quick(3, thorough: 1)
             try #require(steps < 200)
         }
         #expect(steps > 15)

@@ -5,6 +5,7 @@ import PromQL
 import Querying
 import StorageSchema
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Compaction
@@ -210,7 +211,7 @@ import Testing
                 try await finish(place)
                 #expect(try await place.faults(left, place.querier()).isEmpty, "step \(steps)")
             }
-            steps += 1
+            steps += Effort.quick(3, thorough: 1)
         }
         #expect(steps > 8)
     }

@@ -22,7 +22,7 @@ import Testing
         "sum(metric_0 @ end())",
     ]
 
-    @Test(arguments: 1...4 as ClosedRange<UInt64>)
+    @Test(arguments: Effort.seeds(1...4 as ClosedRange<UInt64>))
     func `an answer has the same bits with and without kept results`(seed: UInt64) async throws {
         let fixture = try DayFixture.replicated(seriesCount: 20, seed: seed)
         try await StoreFixture.with { place in

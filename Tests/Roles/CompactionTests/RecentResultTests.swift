@@ -37,7 +37,7 @@ import Testing
                     step: Int64.random(in: 1...6, using: &random) * 30_000
                 )
             }
-            for number in 0..<40 {
+            for number in 0..<Effort.quick(10, thorough: 40) {
                 let action = try await Self.change(place, group, &random)
                 for panel in panels.shuffled(using: &random).prefix(2) {
                     let end = group.now / panel.step * panel.step

@@ -21,7 +21,7 @@ import Testing
     ]
     private static let tenants = TenantSet(.anonymous)
 
-    @Test(arguments: 1...3 as ClosedRange<UInt64>)
+    @Test(arguments: Effort.seeds(1...3 as ClosedRange<UInt64>))
     func `queries hide at once, and compaction removes what a whole day has agreed on`(
         seed: UInt64
     ) async throws {
@@ -52,7 +52,7 @@ import Testing
             var past: [(policy: RetentionPolicy, end: Int64)] = []
             var policy = RetentionPolicy.forever
             var removedCount = 0
-            for round in 0..<12 {
+            for round in 0..<Effort.quick(6, thorough: 12) {
                 if round == 0 || Int.random(in: 0..<4, using: &random) == 0 {
                     past.append((policy, world.now))
                     policy = Self.policy(&random)

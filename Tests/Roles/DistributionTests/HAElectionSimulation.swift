@@ -25,7 +25,7 @@ import Testing
     private static let start: Int64 = 1_700_000_000_000
     private static let tick: Int64 = 1000
 
-    @Test(arguments: 1...60 as ClosedRange<UInt64>)
+    @Test(arguments: Effort.seeds(1...60 as ClosedRange<UInt64>))
     func `each failover elects one replica after both timeouts, and all distributors agree`(
         seed: UInt64
     ) throws {

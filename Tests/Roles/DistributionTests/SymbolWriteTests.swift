@@ -9,7 +9,7 @@ import Testing
 @Suite struct SymbolWriteTests {
     private static let now = TestCluster.now
 
-    @Test(arguments: 0..<100 as Range<UInt64>)
+    @Test(arguments: Effort.seeds(0..<100 as Range<UInt64>))
     func `the same series by 1.0 and by 2.0 make the same batch`(seed: UInt64) async throws {
         var random = SeededGenerator(seed: seed)
         let series = (0..<Int.random(in: 0...20, using: &random)).map { _ in

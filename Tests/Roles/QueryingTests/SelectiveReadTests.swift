@@ -16,7 +16,7 @@ import Testing
     private static let blockCount = 30
     private static let seriesCount =
         ProcessInfo.processInfo.environment["ENGRAM_SELECTIVE_SERIES"].flatMap { Int($0) }
-        ?? 60_000
+        ?? Effort.quick(6000, thorough: 60_000)
 
     /// Approximate bytes of a catalog row on the network.
     private static let catalogRowSize = 100
@@ -29,6 +29,8 @@ import Testing
         let block = try Self.block()
         store.add(block, of: .anonymous, times: Self.blockCount, step: 86_400_000)
         let total = block.body.count * Self.blockCount
+        // Pages do not shrink with the tenant, so a smaller one may read as many bytes as one of 60,000 series.
+        let scale = max(1, 60_000 / Double(Self.seriesCount))
 
         // One pod of one among many metrics, then one pod of the metric with a tenth of all series. With fewer
         // series, reading a whole page of samples has more weight.
@@ -54,7 +56,7 @@ import Testing
             let directories = block.directory.count * Self.blockCount
             let read = cold + Self.catalogRowSize * Self.blockCount
             #expect(
-                Double(read) <= limit * Double(total),
+                Double(read) <= limit * Double(total) * scale,
                 """
                 \(metric): \(read) of \(total) bytes, of which \(directories) are directories; \
                 \(found[0].series.count) series a block

@@ -17,12 +17,12 @@ import Testing
         "count_over_time", "last_over_time", "present_over_time", "absent_over_time",
     ]
 
-    @Test(arguments: 1...8 as ClosedRange<UInt64>)
+    @Test(arguments: Effort.quick([8], thorough: Array(1...8)) as [UInt64])
     func `answers have the same bits`(seed: UInt64) async throws {
         var days = try MadeUpDays(seed: seed)
         let (summarized, plain) = queriers(&days, hiding: seed > 5)
         var savings = 0
-        for number in 0..<33 {
+        for number in 0..<Effort.quick(11, thorough: 33) {
             let request = request(Self.functions[number % Self.functions.count], &days)
             var whole = request
             whole.countsSteps = true
@@ -40,17 +40,17 @@ import Testing
                 savings += 1
             }
         }
-        #expect(savings >= 3)
+        #expect(savings >= Effort.quick(1, thorough: 3))
     }
 
-    @Test(arguments: 1...6 as ClosedRange<UInt64>)
+    @Test(arguments: Effort.quick([1], thorough: Array(1...6)) as [UInt64])
     func `counts of series are the same at any time`(seed: UInt64) async throws {
         var days = try MadeUpDays(seed: seed)
         let (summarized, plain) = queriers(&days, hiding: seed == 6)
         let unsummarized = seed == 6 ? plain : querier(days, days.plain) { $0.fewestCounted = 1 }
         let marked = try await markerTimes(days, plain)
         var savings = 0
-        for _ in 0..<60 {
+        for _ in 0..<Effort.quick(24, thorough: 60) {
             let time = days.pick([
                 days.pick(marked), days.pick(marked), days.start + days.number(0..<74 * Self.hour),
                 days.start + days.number(1..<4) * Self.day,
@@ -75,7 +75,7 @@ import Testing
             )
             if found.statistics.samplesRead < expected.statistics.samplesRead / 100 { savings += 1 }
         }
-        #expect(savings >= 10)
+        #expect(savings >= Effort.quick(4, thorough: 10))
     }
 
     @Test func `a count of a large flushed block reads no samples`() async throws {

@@ -3,6 +3,7 @@ import Foundation
 import MetricsModel
 import RuleScripts
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import AlertSending
@@ -119,15 +120,16 @@ import Testing
         )
     }
 
-    @Test func `work is summed over the alerts of a rule`() async throws {
-        let tenant = Tenant(seriesCount: 300)
-        let reading = TemplateLimitTests.large + "{{ range 99 }}{{ $y := eq $x $x }}{{ end }}"
-        let errors = try await tenant.errors(
-            alert("{{ range 100000 }}{{ end }}"),
-            alert(name: "B", reading)
-        )
+    @Test(.enabled(if: Effort.isThorough, "needs large data; set ENGRAM_TEST_THOROUGH=1"))
+    func `steps are summed over the alerts of a rule`() async throws {
+        let errors = try await Tenant(seriesCount: 300).errors(alert("{{ range 100000 }}{{ end }}"))
         #expect(errors[0].hasSuffix("together need more than 20000000 steps"))
-        #expect(errors[1].hasSuffix("together process more than 536870912 bytes"))
+    }
+
+    @Test func `processed bytes are summed over the alerts of a rule`() async throws {
+        let reading = TemplateLimitTests.large + "{{ range 99 }}{{ $y := eq $x $x }}{{ end }}"
+        let errors = try await Tenant(seriesCount: 300).errors(alert(reading))
+        #expect(errors[0].hasSuffix("together process more than 536870912 bytes"))
     }
 
     @Test func `results of queries are summed over a rule`() async throws {

@@ -1,5 +1,6 @@
 import MetricsModel
 import PromQL
+import TestSupport
 import Testing
 
 @testable import Ruling
@@ -144,7 +145,7 @@ import Testing
     /// Finding the borders of characters in them, or comparing them as strings, takes quadratic time.
     @Test(arguments: ["\u{301}\u{316}", "\u{1F1E9}"])
     func `functions end for texts that are hard to split into characters`(part: String) throws {
-        let text = "`a" + Self.repeated(part, 30_000) + "`"
+        let text = "`a" + Self.repeated(part, Effort.quick(3000, thorough: 30_000)) + "`"
         let calls = [
             "stripPort", "stripDomain", "html", "humanize", "parseDuration", "printf",
             "printf `%#q`",

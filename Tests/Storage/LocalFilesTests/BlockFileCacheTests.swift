@@ -89,7 +89,7 @@ import Testing
 
     @Test func `damaged and incomplete records are not found, and all others are`() async throws {
         let wanted = (0..<20).map { read(UInt64($0), [0..<700]) }
-        let step = 97
+        let step = Effort.quick(497, thorough: 97)
         for place in stride(from: 0, to: 20 * 760, by: step) {
             let directory = try ScratchDirectory()
             do {

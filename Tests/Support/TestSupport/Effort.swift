@@ -10,4 +10,14 @@ package enum Effort {
     package static func quick<Value>(_ usual: Value, thorough: Value) -> Value {
         isThorough ? thorough : usual
     }
+
+    /// The first fifth of the seeds, rounded up, or all of them in a thorough run.
+    package static func seeds<Seed>(_ all: some Collection<Seed>) -> [Seed] {
+        Array(all.prefix(quick((all.count + 4) / 5, thorough: all.count)))
+    }
+
+    /// Evenly spaced cases from the first on, or all of them in a thorough run.
+    package static func sample<Case>(_ all: some Sequence<Case>, every step: Int) -> [Case] {
+        all.enumerated().filter { isThorough || $0.offset.isMultiple(of: step) }.map(\.element)
+    }
 }

@@ -2,6 +2,7 @@ import ArgumentParser
 import BlockInspection
 import CapacityPlanning
 import MetricsModel
+import TestSupport
 import Testing
 
 @testable import Commands
@@ -293,7 +294,7 @@ import Testing
         }
     }
 
-    @Test(arguments: ["bash", "zsh", "fish"])
+    @Test(arguments: Effort.quick(["zsh"], thorough: ["bash", "zsh", "fish"]))
     func `completion scripts have the commands and the keys`(shell: String) throws {
         let script = try end(["--generate-completion-script", shell])
         #expect(script.status == 0)

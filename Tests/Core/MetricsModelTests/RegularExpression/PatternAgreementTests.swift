@@ -11,7 +11,7 @@ import Testing
         "\u{17F}",
     ]
 
-    @Test(arguments: 0..<8)
+    @Test(arguments: Effort.seeds(0..<8))
     func `short-cuts agree with the engine`(seed: Int) throws {
         var random = SeededGenerator(seed: UInt64(seed) + 1)
         var answers = [true: 0, false: 0]

@@ -145,13 +145,12 @@ import Testing
     @Test(arguments: ["+", "-", "*", "/", "%", "^", "atan2", ">", "== bool", "!="])
     func `operators see the floats of partners at the same step`(operation: String) throws {
         let found = try series("m \(operation) on (n, a, group, z) (m offset 5m)")
+        let byLabels = Dictionary(grouping: found) { $0.labels.dropping(.metricName) }
         for series in Self.series {
             let name = operation == ">" || operation == "!=" ? series.labels : nil
             let labels =
                 name ?? series.labels.keeping(LabelNameSet(["n", "a", "group", "z"]))
-            let result = found.first {
-                $0.labels.dropping(.metricName) == labels.dropping(.metricName)
-            }
+            let result = byLabels[labels.dropping(.metricName)]?.first
             var times: [Int64] = []
             var values: [Double] = []
             // An element exists for less than five minutes after its newest sample.

@@ -10,7 +10,7 @@ import Testing
 
     // MARK: changes, resets
 
-    @Test(arguments: 1...150 as ClosedRange<UInt64>)
+    @Test(arguments: Effort.seeds(1...150 as ClosedRange<UInt64>))
     func `changes and resets count the neighbours in each window`(seed: UInt64) throws {
         var random = SeededGenerator(seed: seed)
         let points = (0..<15 as Range<Int64>).compactMap { minute in
@@ -75,7 +75,7 @@ import Testing
 
     // MARK: Annotations of aggregations
 
-    @Test(arguments: 1...300 as ClosedRange<UInt64>)
+    @Test(arguments: Effort.seeds(1...300 as ClosedRange<UInt64>))
     func `annotations of a sum depend on the order of labels only`(seed: UInt64) throws {
         var random = SeededGenerator(seed: seed)
         let values = (0..<Int.random(in: 2...5, using: &random)).map { _ in

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 @Suite struct WindowKernelTests {
-    @Test(arguments: 1...120 as ClosedRange<UInt64>)
+    @Test(arguments: Effort.seeds(1...120 as ClosedRange<UInt64>))
     func `incremental results agree with those of each window alone`(
         seed: UInt64
     ) throws {
@@ -22,7 +22,7 @@ import Testing
         }
     }
 
-    @Test(arguments: 1...120 as ClosedRange<UInt64>)
+    @Test(arguments: Effort.seeds(1...120 as ClosedRange<UInt64>))
     func `sums and averages agree with those in order of time`(seed: UInt64) throws {
         let series = SeriesShape(seed: seed)
         for (name, function) in [
@@ -39,7 +39,7 @@ import Testing
         }
     }
 
-    @Test(arguments: 1...200 as ClosedRange<UInt64>)
+    @Test(arguments: Effort.seeds(1...200 as ClosedRange<UInt64>))
     func `series with the same timestamps have the results that each has alone`(
         seed: UInt64
     ) throws {

@@ -14,7 +14,10 @@ struct DayFixture {
     var blocks: [NewBlock] = []
 
     /// Twelve windows of two hours, each flushed by two ingesters with some common series, and a late block.
-    static func replicated(seriesCount: Int = 30, seed: UInt64 = 1) throws -> DayFixture {
+    static func replicated(
+        seriesCount: Int = Effort.quick(10, thorough: 30),
+        seed: UInt64 = 1
+    ) throws -> DayFixture {
         var fixture = DayFixture()
         var random = SeededGenerator(seed: seed)
         for window in 0..<12 as Range<Int64> {

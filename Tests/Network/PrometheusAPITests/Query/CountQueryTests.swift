@@ -7,7 +7,7 @@ import Testing
 @Suite struct CountQueryTests {
     private static let stale = Double(bitPattern: 0x7ff0_0000_0000_0002)
 
-    @Test(arguments: 1...12 as ClosedRange<UInt64>)
+    @Test(arguments: Effort.seeds(1...12 as ClosedRange<UInt64>))
     func `a count is the same as one that reads all samples`(seed: UInt64) async throws {
         let node = TestNode()
         try await node.serve { client async throws in

@@ -92,7 +92,7 @@ import WriteAheadLog
     /// while.
     ///
     /// Exactly the acknowledged samples must be stored.
-    @Test(arguments: 1...12 as ClosedRange<UInt64>)
+    @Test(arguments: Effort.seeds(1...12 as ClosedRange<UInt64>))
     func `the store gets all samples, whatever replicas differ in`(seed: UInt64) async throws {
         var random = SeededGenerator(seed: seed)
         let cluster = Cluster(memberCount: Int.random(in: 3...6, using: &random))

@@ -7,7 +7,7 @@ import WriteAheadLog
 
 /// Runs random writes and flushes, and lets the process crash after each change of log and store.
 @Suite(.timeLimit(.minutes(2))) struct CrashTests {
-    @Test(arguments: 1...10 as ClosedRange<UInt64>)
+    @Test(arguments: Effort.seeds(1...10 as ClosedRange<UInt64>))
     func `after a crash at any point, store and memory have exactly the samples of the log`(
         seed: UInt64
     ) async throws {
@@ -27,7 +27,7 @@ import WriteAheadLog
         }
     }
 
-    @Test(arguments: 11...16 as ClosedRange<UInt64>)
+    @Test(arguments: Effort.seeds(11...16 as ClosedRange<UInt64>))
     func `no sample is lost by a second crash`(seed: UInt64) async throws {
         var run = RandomRun(seed: seed)
         let (left, crash, time) = try await Self.crash(&run)
@@ -43,7 +43,7 @@ import WriteAheadLog
         }
     }
 
-    @Test(arguments: 21...28 as ClosedRange<UInt64>)
+    @Test(arguments: Effort.quick([21], thorough: Array(21...28)) as [UInt64])
     func `writes during the replay survive the next crash`(
         seed: UInt64
     ) async throws {
@@ -88,7 +88,7 @@ import WriteAheadLog
 
         try await run.go(on: second, steps: 25)
         let events = second.log.journal.events
-        for count in stride(from: crash, through: events.count, by: 7) {
+        for count in stride(from: crash, through: events.count, by: Effort.quick(29, thorough: 7)) {
             let recovered = try Self.recover(events.prefix(count))
             try await Self.check(recovered, run.expected(after: count), seed, count)
         }

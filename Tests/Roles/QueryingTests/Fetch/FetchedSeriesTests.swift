@@ -12,7 +12,7 @@ import Testing
 @Suite struct FetchedSeriesTests {
     private let seed = TenantSeed(.anonymous)
 
-    @Test(arguments: 1...60 as ClosedRange<UInt64>)
+    @Test(arguments: Effort.seeds(1...60 as ClosedRange<UInt64>))
     func `samples of both kinds are returned once and in order, wherever they are`(
         number: UInt64
     ) async throws {

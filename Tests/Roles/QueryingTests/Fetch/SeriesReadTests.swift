@@ -13,7 +13,10 @@ import Testing
     private let tenant = TenantID.anonymous
 
     /// For remote read, and for the newest samples.
-    @Test(arguments: [false, true])
+    @Test(
+        .enabled(if: Effort.isThorough, "needs large data; set ENGRAM_TEST_THOROUGH=1"),
+        arguments: [false, true]
+    )
     func `series are not all in memory at the same time`(isForNewest: Bool) async throws {
         let count = 10_000
         // Labels of 2 KB make a large answer of few samples.
@@ -65,7 +68,7 @@ import Testing
     }
 
     /// Each source has some of the samples, and everything is read in small parts.
-    @Test(arguments: 1...60 as ClosedRange<UInt64>)
+    @Test(arguments: Effort.seeds(1...60 as ClosedRange<UInt64>))
     func `all samples are read once, in the order of labels`(number: UInt64) async throws {
         var random = SeededGenerator(seed: number)
         let tenants = try Array(["a", "b"].map { try TenantID($0) }[...Int(number % 2)])

@@ -14,7 +14,7 @@ import Testing
     /// order.
     ///
     /// Some replicas are slow, and some break off.
-    @Test(arguments: 1...80 as ClosedRange<UInt64>)
+    @Test(arguments: Effort.seeds(1...80 as ClosedRange<UInt64>))
     func `the merged series have everything that was sent`(number: UInt64) throws {
         var random = SeededGenerator(seed: number)
         let lists = (0..<Int.random(in: 0...30, using: &random)).map { _ in
@@ -193,7 +193,7 @@ import Testing
         #expect(try PackedSeries(fingerprints: [], ends: [], bytes: []).isEmpty)
     }
 
-    @Test(arguments: 1...40 as ClosedRange<UInt64>)
+    @Test(arguments: Effort.seeds(1...40 as ClosedRange<UInt64>))
     func `an ingester with a damaged item has failed, and the items of others are kept`(
         number: UInt64
     ) throws {

@@ -182,7 +182,7 @@ import Testing
             .everything,
             random: SeededGenerator(seed: random.next())
         )
-        for number in 0..<400 {
+        for number in 0..<Effort.quick(120, thorough: 400) {
             let isInstant = number % 2 == 0
             // With millions of steps in a subquery, the load of the machine decides whether a query times out.
             var text = generator.query(isInstant: isInstant).text
@@ -357,7 +357,7 @@ import Testing
         )
         #expect(results.count > 2)
         for bytes in parts + results {
-            for _ in 0..<200 {
+            for _ in 0..<Effort.quick(20, thorough: 200) {
                 var changed = bytes
                 changed[Int.random(in: bytes.indices, using: &random)] = .random(
                     in: 0...255,
