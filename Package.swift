@@ -530,6 +530,7 @@ let fixtures = layer("Fixtures") {
 
 let support = layer("Support", in: "Tests") {
     plain("TestSupport", ["CSnappy", "ClusterInterface"])
+    plain("ProcessSupport", ["MetricsModel", "RemoteWrite", "TestSupport"])
     plain("QueryFuzzing", ["MetricsModel", "PromQL"])
     plain(
         "ClusterSimulation",
@@ -541,6 +542,13 @@ let support = layer("Support", in: "Tests") {
     )
     executable("engram-simulation", ["ClusterSimulation", argumentParser])
 }
+
+/// What a test of real processes needs.
+let realProcesses: [Target.Dependency] = [
+    "AlertSending", "ClusterInterface", "MetricsModel", "ProcessSupport", "RemoteWrite",
+    "RuleScripts", "Ruling", "engram-main", "engram-distributor", "engram-ingester",
+    "engram-querier",
+]
 
 /// Tests of several layers that `make test` runs.
 let crossLayer = layer("CrossLayer") {
@@ -579,14 +587,12 @@ let system = layer("System") {
         ]
     )
     tests("DifferentialTests", ["MetricsModel", "PromQL", "QueryFuzzing", "RemoteWrite"])
-    tests(
-        "IntegrationTests",
-        [
-            "AlertSending", "ClusterInterface", "MetricsModel", "RemoteWrite", "RuleScripts",
-            "Ruling", "engram-main", "engram-distributor", "engram-ingester", "engram-querier",
-        ],
-        exclude: ["Clients/Python"]
-    )
+    tests("IntegrationTests", realProcesses, exclude: ["Clients/Python"])
+}
+
+/// The tests that only `make nightly` runs.
+let nightly = layer("Nightly") {
+    tests("EnduranceTests", realProcesses)
 }
 
 let package = Package(
@@ -642,7 +648,7 @@ let package = Package(
     ],
     targets: [
         cLibraries, core, formats, cluster, runtime, roles, storage, network, process, tools,
-        executables, fixtures, support, crossLayer, system,
+        executables, fixtures, support, crossLayer, system, nightly,
     ].flatMap { $0 },
     swiftLanguageModes: [.v6],
     cxxLanguageStandard: .cxx17

@@ -1,5 +1,6 @@
 import Foundation
 import MetricsModel
+import ProcessSupport
 import RemoteWrite
 import TestSupport
 import Testing

@@ -1,4 +1,5 @@
 import MetricsModel
+import ProcessSupport
 import RemoteWrite
 import TestSupport
 import Testing

@@ -1,5 +1,6 @@
 import AlertSending
 import MetricsModel
+import ProcessSupport
 import RemoteWrite
 import TestSupport
 import Testing

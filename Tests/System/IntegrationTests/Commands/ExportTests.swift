@@ -1,5 +1,6 @@
 import Foundation
 import MetricsModel
+import ProcessSupport
 import TestSupport
 import Testing
 

@@ -1,6 +1,7 @@
 import Foundation
 import Glibc
 import MetricsModel
+import ProcessSupport
 import RemoteWrite
 import TestSupport
 import Testing

@@ -1,4 +1,5 @@
 import Foundation
+import ProcessSupport
 import TestSupport
 
 /// A folder of blocks that a real Prometheus wrote, with the samples that it finds in them.

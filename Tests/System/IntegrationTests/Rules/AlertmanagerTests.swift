@@ -1,5 +1,6 @@
 import AlertSending
 import Foundation
+import ProcessSupport
 import TestSupport
 import Testing
 

@@ -1,6 +1,7 @@
 import AlertSending
 import Foundation
 import MetricsModel
+import ProcessSupport
 import RemoteWrite
 import TestSupport
 import Testing

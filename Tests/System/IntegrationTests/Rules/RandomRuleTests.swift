@@ -1,6 +1,7 @@
 import ClusterInterface
 import Foundation
 import MetricsModel
+import ProcessSupport
 import RemoteWrite
 import RuleScripts
 import Ruling

@@ -1,3 +1,4 @@
+import ProcessSupport
 import TestSupport
 
 /// The installed Chromium, without a window.

@@ -1,4 +1,5 @@
 import Foundation
+import ProcessSupport
 import TestSupport
 
 /// The response of a query API for exemplars.

@@ -1,4 +1,5 @@
 import Foundation
+import ProcessSupport
 import TestSupport
 
 /// An HTTP proxy on loopback that can hold one request, so that a test can kill its sender at that step.

@@ -1,3 +1,4 @@
+import ProcessSupport
 import TestSupport
 
 /// The installed nginx, with its default settings for proxies.

@@ -1,3 +1,4 @@
+import ProcessSupport
 import TestSupport
 
 /// The installed exporter of PostgreSQL's metrics.

@@ -1,0 +1,86 @@
+import ProcessSupport
+import TestSupport
+import Testing
+
+extension EnduranceTests {
+    /// Ingesters that are stopped by something that knows only `/ready`.
+    @Suite(.timeLimit(.minutes(10))) struct RolloutTests {}
+}
+
+extension EnduranceTests.RolloutTests {
+    @Test func `a rollout that goes on as soon as an ingester is ready refuses nothing`() throws {
+        let cluster = try LocalCluster(pollInterval: "1500ms")
+        var load = ClusterLoad(cluster, tenant: "a")
+        try load.run {
+            for ingester in cluster.ingesters {
+                #expect(try ingester.stop() == 0)
+                try ingester.start()
+                try expectAnswers(of: cluster)
+            }
+        }
+        try load.expectNoRefusal("rollout")
+        try load.check("rollout")
+    }
+
+    @Test func `ingesters that are all told to stop at once leave one after the other`() throws {
+        let cluster = try LocalCluster(
+            ingesters: ["--ring-leave-timeout", "5m"],
+            pollInterval: "1s"
+        )
+        var load = ClusterLoad(cluster, tenant: "a")
+        try load.run {
+            var old = cluster.ingesters
+            for ingester in old { ingester.terminate() }
+            try eventually(within: 120, "the end of all", every: 0.2) {
+                try expectAnswers(of: cluster)
+                for ingester in old where !ingester.isRunning {
+                    #expect(try ingester.exitStatus() == 0)
+                    try ingester.launch()
+                    old.removeAll { $0 === ingester }
+                }
+                return old.isEmpty
+            }
+        }
+        try load.expectNoRefusal("restart")
+        try cluster.start()
+        try load.check("restart")
+        #expect(cluster.ingesters.count { $0.wholeLog.contains("waiting until the ring can") } >= 2)
+
+        // Without distributors and queriers, nobody waits for the five minutes.
+        for process in cluster.all { process.terminate() }
+        #expect(try cluster.all.allSatisfy { try $0.exitStatus(within: 60) == 0 })
+    }
+
+    @Test func `an ingester that the ring cannot spare leaves when its time is over`() throws {
+        let cluster = try LocalCluster(ingesters: ["--ring-leave-timeout", "3s"])
+        var load = ClusterLoad(cluster, tenant: "a")
+        try load.run(atLeast: 0.3)
+        for ingester in cluster.ingesters { ingester.terminate() }
+        #expect(try cluster.ingesters.allSatisfy { try $0.exitStatus() == 0 })
+        #expect(cluster.ingesters.count { $0.wholeLog.contains("ring.leaveTimeout") } == 2)
+        try cluster.awaitRing(0, "LEAVING")
+        try load.check("without ingesters")
+    }
+
+    @Test func `an ingester that has never reached the database ends at once`() throws {
+        let ingester = try EngramProcess(
+            .ingester,
+            [
+                "--store-url", "postgres://engram@127.0.0.1:\(ServerPort.unused())/engram",
+                "--rpc-listen", "127.0.0.1:\(ServerPort.unused())", "--ring-leave-timeout", "5m",
+            ]
+        )
+        try ingester.launch()
+        try eventually(within: 30, "a failed registration") {
+            ingester.wholeLog.contains("ring cannot be written")
+        }
+        #expect(try ingester.stop(within: 20) == 0, "\(ingester.log)")
+    }
+
+    private func expectAnswers(of cluster: LocalCluster) throws {
+        for querier in cluster.queriers {
+            let answer = try querier.queries(tenant: "a").get("/api/v1/query", [("query", "up")])
+            #expect(answer.status == 200, "\(answer.text)")
+        }
+    }
+}

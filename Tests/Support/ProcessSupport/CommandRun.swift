@@ -1,0 +1,22 @@
+/// A run of a command of `engram`, up to its end.
+package struct CommandRun: Equatable {
+    package let status: Int32
+    /// The end of its output.
+    package let text: String
+
+    package init(status: Int32, text: String) {
+        self.status = status
+        self.text = text
+    }
+
+    package init(_ arguments: [String], environment: [String: String] = [:]) throws {
+        let folder = try ScratchFolder("command")
+        let program = try RunningProgram(
+            command: [try Executable.engram.path] + arguments,
+            environment: environment,
+            log: folder.file("log")
+        )
+        status = try program.exitStatus(within: 60)
+        text = folder.tail(of: "log")
+    }
+}

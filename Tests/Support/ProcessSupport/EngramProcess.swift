@@ -1,0 +1,179 @@
+import Foundation
+import Glibc
+package import TestSupport
+
+/// A process of Engram.
+///
+/// Its folder and ports stay the same after a restart.
+package final class EngramProcess {
+    package let executable: Executable
+    package let port: Int
+    package let folder: ScratchFolder
+    /// The directory of an ingester's log.
+    private let dataDirectory: String
+    private var arguments: [String]
+    private let environment: [String: String]
+    /// Words before the command.
+    private let prefix: [String]
+    private var program: RunningProgram?
+
+    /// Prepares the process without starting it.
+    package init(
+        _ executable: Executable,
+        _ arguments: [String] = [],
+        environment: [String: String] = [:],
+        dataDirectory: String? = nil,
+        prefix: [String] = []
+    ) throws {
+        self.executable = executable
+        self.prefix = prefix
+        self.environment = environment
+        port = ServerPort.unused()
+        folder = try ScratchFolder(executable.rawValue)
+        self.dataDirectory = dataDirectory ?? folder.file("data")
+        self.arguments = ["--http-listen", "127.0.0.1:\(port)"] + arguments
+    }
+
+    /// A process with all roles that is ready; its data is in its folder.
+    package static func single(
+        _ arguments: [String] = [],
+        environment: [String: String] = [:],
+        dataDirectory: String? = nil
+    ) throws -> EngramProcess {
+        let process = try EngramProcess(
+            .engram,
+            ["--telemetry-self-monitoring-interval", "0"] + arguments,
+            environment: environment,
+            dataDirectory: dataDirectory
+        )
+        try process.start()
+        return process
+    }
+
+    /// Like ``single(_:environment:dataDirectory:)``, for tests that measure memory.
+    ///
+    /// Its allocator gives freed memory back at once. By default it waits ten seconds, and the peak of the same request
+    /// then differs by tens of MB from run to run.
+    package static func measured(_ arguments: [String] = []) throws -> EngramProcess {
+        try single(arguments, environment: ["MALLOC_CONF": "dirty_decay_ms:0,thp:default"])
+    }
+
+    package var isRunning: Bool { program?.isRunning ?? false }
+
+    /// The end of its log output.
+    package var log: String { folder.tail(of: "log") }
+
+    /// All its log output, for a line that repeated warnings may have pushed out of ``log``.
+    package var wholeLog: String {
+        (try? String(contentsOfFile: folder.file("log"), encoding: .utf8)) ?? ""
+    }
+
+    package func start() throws {
+        try launch()
+        try waitUntilReady()
+    }
+
+    /// Starts it without waiting until it is ready.
+    package func launch() throws {
+        var arguments = arguments
+        if executable == .engram || executable == .ingester {
+            arguments += ["--data-directory", dataDirectory]
+        }
+        program = try RunningProgram(
+            command: prefix + [try executable.path] + arguments,
+            environment: environment,
+            log: folder.file("log")
+        )
+    }
+
+    package func waitUntilReady(within seconds: Double = 60) throws {
+        do {
+            try eventually(within: seconds, "readiness") {
+                guard isRunning else { throw TestSupportError("it has ended") }
+                return (try? send(.get("/ready")))?.status == 200
+            }
+        } catch {
+            throw TestSupportError("\(executable.rawValue): \(error): \(log)")
+        }
+    }
+
+    /// Kills it like `kill -9`.
+    package func killNow() { program?.killNow() }
+
+    /// Deletes the data of an ingester that does not run.
+    package func loseDisk() throws { try FileManager.default.removeItem(atPath: dataDirectory) }
+
+    /// Gives each of two ingesters the RPC address of the other, from the next start on.
+    package func swapAddress(with other: EngramProcess) {
+        for flag in ["--rpc-listen", "--ring-advertise"] {
+            guard let own = arguments.firstIndex(of: flag),
+                let theirs = other.arguments.firstIndex(of: flag)
+            else { preconditionFailure("an ingester has no \(flag)") }
+            swap(&arguments[own + 1], &other.arguments[theirs + 1])
+        }
+    }
+
+    package func terminate() { program?.send(SIGTERM) }
+
+    /// Suspends it, as if the machine hung: connections stay open, and nothing is answered.
+    package func pause() { program?.send(SIGSTOP) }
+
+    package func resume() { program?.send(SIGCONT) }
+
+    package func hangUp() { program?.send(SIGHUP) }
+
+    package func interrupt() { program?.send(SIGINT) }
+
+    package func exitStatus(within seconds: Double = 60) throws -> Int32 {
+        try running.exitStatus(within: seconds)
+    }
+
+    /// - Returns: The exit status after SIGTERM.
+    package func stop(within seconds: Double = 60) throws -> Int32 {
+        terminate()
+        return try exitStatus(within: seconds)
+    }
+
+    package func peakSize() throws -> Int { try running.peakSize() }
+
+    /// Resident bytes of the executable and other files, which the system can drop.
+    package func fileSize() throws -> Int { try running.size("RssFile") }
+
+    package func resetPeakSize() throws { try running.resetPeakSize() }
+
+    package func threadNames() throws -> [String] { try running.threadNames() }
+
+    private var running: RunningProgram {
+        get throws {
+            guard let program else { throw TestSupportError("it was never started") }
+            return program
+        }
+    }
+
+    package func send(_ request: HTTPRequest) throws -> HTTPAnswer {
+        try HTTPConnection.send(request, port: port)
+    }
+
+    package func queries(tenant: String? = nil) -> QueryClient {
+        QueryClient(port: port, tenant: tenant)
+    }
+
+    /// Flushes everything in memory.
+    package func flush() throws {
+        let answer = try send(.post("/ingester/flush"))
+        guard answer.isSuccess else {
+            throw TestSupportError("flush: \(answer.status) \(answer.text)")
+        }
+    }
+
+    /// The value of one of its own metrics, summed over its labels.
+    package func metric(_ name: String, where part: String = "") throws -> Double {
+        let lines = try send(.get("/metrics")).text.split(separator: "\n")
+        let own = lines.filter { line in
+            line.hasPrefix(name + " ")
+                || line.hasPrefix(name + "{") && (part.isEmpty || line.contains(part))
+        }
+        guard !own.isEmpty else { throw TestSupportError("no metric \(name)") }
+        return own.compactMap { $0.split(separator: " ").last.flatMap { Double($0) } }.reduce(0, +)
+    }
+}

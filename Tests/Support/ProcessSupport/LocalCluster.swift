@@ -1,0 +1,174 @@
+import Foundation
+import Glibc
+import MetricsModel
+import RemoteWrite
+package import TestSupport
+
+/// Two distributors, ingesters in three zones with replication factor 3, and two queriers, on a PostgreSQL of their own.
+package final class LocalCluster {
+    package let postgres: ThrowawayPostgres
+    package let storeURL: String
+    private let bouncer: ThrowawayPgBouncer?
+    /// Arguments of all ingesters.
+    private let ingesterArguments: [String]
+    package let distributors: [EngramProcess]
+    package let ingesters: [EngramProcess]
+    package let queriers: [EngramProcess]
+
+    package var all: [EngramProcess] { ingesters + distributors + queriers }
+
+    /// Starts all processes and waits until they are ready.
+    ///
+    /// - Parameters:
+    ///   - queriers: Arguments of the queriers alone, as `extra` are of the distributors.
+    ///   - ingesters: Arguments of the ingesters alone.
+    ///   - isPooled: Whether processes reach the database through a pgbouncer in transaction mode.
+    ///   - dataDirectories: By zone, for ingesters whose data is not in their folder.
+    ///   - ingestersPerZone: The ingesters of zone a come first.
+    ///   - databaseHost: Where the database runs; nil for this machine.
+    ///   - heartbeatTimeout: The setting `ring.heartbeatTimeout`.
+    ///   - pollInterval: The setting `ring.pollInterval`.
+    package init(
+        _ extra: [String] = [],
+        queriers querierExtra: [String] = [],
+        ingesters ingesterExtra: [String] = [],
+        isPooled: Bool = false,
+        dataDirectories: [String: String] = [:],
+        ingestersPerZone: Int = 1,
+        databaseHost: IsolatedHost? = nil,
+        heartbeatTimeout: String = "30s",
+        pollInterval: String = "300ms"
+    ) throws {
+        let postgres = try ThrowawayPostgres.start(on: databaseHost)
+        let databaseURL = try postgres.freshDatabase()
+        bouncer = isPooled ? try ThrowawayPgBouncer(databaseURL: databaseURL) : nil
+        let storeURL = bouncer?.url(insteadOf: databaseURL) ?? databaseURL
+        let common = [
+            "--store-url", storeURL, "--ring-poll-interval", pollInterval,
+            "--ring-heartbeat-timeout", heartbeatTimeout, "--telemetry-log-format", "text",
+        ]
+        self.postgres = postgres
+        self.storeURL = storeURL
+        let places = ["a", "b", "c"].flatMap { zone in
+            (1...ingestersPerZone).map { (zone, $0 == 1 ? zone : "\(zone)\($0)") }
+        }
+        ingesterArguments = common + ["--ring-heartbeat-interval", "500ms"] + ingesterExtra
+        ingesters = try places.map { [ingesterArguments] zone, name in
+            try Self.ingester(
+                "ingester-\(name)",
+                zone: zone,
+                ingesterArguments,
+                dataDirectory: dataDirectories[name]
+            )
+        }
+        distributors = try (0..<2).map { _ in
+            try EngramProcess(.distributor, common + Self.serving + extra)
+        }
+        queriers = try (0..<2).map { _ in
+            try EngramProcess(.querier, common + Self.serving + querierExtra)
+        }
+        try start()
+    }
+
+    /// Arguments of the processes that clients talk to; nothing balances their load, so they stop at once.
+    private static let serving = ["--auth-mode", "header", "--http-drain-delay", "0"]
+
+    /// Returns another ingester that is not started and not in ``ingesters``.
+    package func ingester(_ instance: String, zone: String) throws -> EngramProcess {
+        try Self.ingester(instance, zone: zone, ingesterArguments, dataDirectory: nil)
+    }
+
+    private static func ingester(
+        _ instance: String,
+        zone: String,
+        _ arguments: [String],
+        dataDirectory: String?
+    ) throws -> EngramProcess {
+        let rpc = "127.0.0.1:\(ServerPort.unused())"
+        let own = [
+            "--rpc-listen", rpc, "--ring-advertise", rpc, "--ring-zone", zone,
+            "--ring-instance-id", instance,
+        ]
+        return try EngramProcess(.ingester, arguments + own, dataDirectory: dataDirectory)
+    }
+
+    /// Starts the processes that do not run, and waits until all are ready and know each other.
+    package func start() throws {
+        for process in all where !process.isRunning { try process.launch() }
+        for process in all { try process.waitUntilReady() }
+        try awaitRing()
+    }
+
+    /// Waits until distributors and queriers know that all ingesters are active, and reach them.
+    package func awaitRing() throws {
+        try awaitRing(Double(ingesters.count), "ACTIVE")
+        // A killed ingester stays active on the ring, and others connect to it again only after a pause.
+        for process in distributors + queriers {
+            try eventually(within: 60, "connections to ingesters in \(process.log)", every: 0.05) {
+                try process.reachesActiveIngesters()
+            }
+        }
+    }
+
+    /// Waits until distributors and queriers know this number of ingesters in a state.
+    package func awaitRing(_ count: Double, _ state: String) throws {
+        for process in distributors + queriers {
+            try eventually(within: 30, "\(count) \(state) in \(process.log)", every: 0.1) {
+                (try? process.metric("engram_ring_members", where: "\"\(state)\"")) == count
+            }
+        }
+    }
+
+    /// Waits until each distributor reaches all ingesters, so that its writes fail on none.
+    package func awaitConnections(tenant: String) throws {
+        var body = WriteRequestEncoder()
+        body.add(["__name__": "probe"], timestamp: Moment.now, value: 1)
+        for distributor in distributors {
+            try eventually(within: 30, "all ingesters reached in \(distributor.log)", every: 0.05) {
+                let before = try distributor.failedReplicaWrites
+                let answer = try distributor.send(HTTPRequest.push(body).tenant(tenant))
+                let after = try distributor.failedReplicaWrites
+                return answer.status == 204 && after == before
+            }
+        }
+    }
+
+    /// - Returns: The exit statuses after SIGTERM: distributors first, then queriers, then ingesters.
+    package func stop() throws -> [Int32] {
+        try (distributors + queriers + ingesters).map { try $0.stop() }
+    }
+
+    package func flush() throws {
+        for ingester in ingesters { try ingester.flush() }
+    }
+
+    package func send(_ request: HTTPRequest) throws -> HTTPAnswer {
+        try distributors[0].send(request)
+    }
+}
+
+/// The response of `/ingester/ring`, as far as tests need it.
+private struct RingPage: Decodable {
+    struct Member: Decodable {
+        var state: String
+        /// Why the process has no connection to it; nil if it has one.
+        var unreachable: String?
+    }
+
+    var members: [Member]
+}
+
+extension EngramProcess {
+    fileprivate func reachesActiveIngesters() throws -> Bool {
+        let answer = try send(.get("/ingester/ring"))
+        let page = try JSONDecoder().decode(RingPage.self, from: Data(answer.body))
+        return page.members.allSatisfy { $0.state != "ACTIVE" || $0.unreachable == nil }
+    }
+
+    /// The number of replica writes that have failed.
+    fileprivate var failedReplicaWrites: Double {
+        get throws {
+            (try? metric("engram_distributor_replica_writes_total", where: "\"failed\"")) ?? 0
+        }
+    }
+}
