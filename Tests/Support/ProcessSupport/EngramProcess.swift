@@ -166,6 +166,14 @@ package final class EngramProcess {
         }
     }
 
+    /// Starts `engram compact` on its store; the output goes to the file `compact` of ``folder``.
+    package func compact() throws -> RunningProgram {
+        try RunningProgram(
+            command: [try executable.path, "compact", "--data-directory", dataDirectory],
+            log: folder.file("compact")
+        )
+    }
+
     /// The value of one of its own metrics, summed over its labels.
     package func metric(_ name: String, where part: String = "") throws -> Double {
         let lines = try send(.get("/metrics")).text.split(separator: "\n")

@@ -78,34 +78,6 @@ extension IntegrationTests.HostileRequestTests {
         #expect(try engram.peakSize() < 512 << 20)
     }
 
-    @Test(.timeLimit(.minutes(10)))
-    func `bodies that never end do not fill the memory`() throws {
-        let engram = try EngramProcess.measured()
-        let before = try engram.peakSize()
-        let port = engram.port
-        let stop = StopFlag()
-        // 32 times 24 MiB.
-        let writers = (0..<32).map { _ in
-            Background {
-                let connection = try HTTPConnection(port: port, timeout: 5)
-                var request = HTTPRequest.push([UInt8](repeating: 7, count: 24 << 20))
-                request.claimedLength = String(25 << 20)
-                // The server may refuse the body before it has received everything.
-                try? connection.write(request.bytes)
-                try eventually(within: 120, "end") { stop.isSet }
-            }
-        }
-        breathe(4)
-        let peak = try engram.peakSize()
-        stop.set()
-        for writer in writers { try writer.join() }
-
-        #expect(peak - before < 400 << 20, "grew by \((peak - before) >> 20) MiB")
-        try eventually(within: 60, "a write afterwards") {
-            try engram.send(.push(request(series: "good", count: 1))).status == 204
-        }
-    }
-
     @Test(arguments: [
         ("Content-Type", "application/json", 415),
         ("Content-Type", "application/x-protobuf;proto=example.Unknown", 415),

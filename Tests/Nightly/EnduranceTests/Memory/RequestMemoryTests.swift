@@ -1,0 +1,46 @@
+import MetricsModel
+import ProcessSupport
+import RemoteWrite
+import TestSupport
+import Testing
+
+extension EnduranceTests {
+    /// The memory of a process that refuses write requests.
+    @Suite(.timeLimit(.minutes(10))) struct RequestMemoryTests {}
+}
+
+extension EnduranceTests.RequestMemoryTests {
+    @Test(.timeLimit(.minutes(10)))
+    func `bodies that never end do not fill the memory`() throws {
+        let engram = try EngramProcess.measured()
+        let before = try engram.peakSize()
+        let port = engram.port
+        let stop = StopFlag()
+        // 32 times 24 MiB.
+        let writers = (0..<32).map { _ in
+            Background {
+                let connection = try HTTPConnection(port: port, timeout: 5)
+                var request = HTTPRequest.push([UInt8](repeating: 7, count: 24 << 20))
+                request.claimedLength = String(25 << 20)
+                // The server may refuse the body before it has received everything.
+                try? connection.write(request.bytes)
+                try eventually(within: 120, "end") { stop.isSet }
+            }
+        }
+        breathe(4)
+        let peak = try engram.peakSize()
+        stop.set()
+        for writer in writers { try writer.join() }
+
+        #expect(peak - before < 400 << 20, "grew by \((peak - before) >> 20) MiB")
+        try eventually(within: 60, "a write afterwards") {
+            try engram.send(goodWrite).status == 204
+        }
+    }
+
+    private var goodWrite: HTTPRequest {
+        var body = WriteRequestEncoder()
+        body.add(["__name__": "good"], timestamp: Moment.now, value: 1)
+        return .push(body)
+    }
+}
