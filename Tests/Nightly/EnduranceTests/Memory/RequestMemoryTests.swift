@@ -10,7 +10,23 @@ extension EnduranceTests {
 }
 
 extension EnduranceTests.RequestMemoryTests {
-    @Test(.timeLimit(.minutes(10)))
+    @Test func `malformed bodies cost no memory`() throws {
+        let engram = try EngramProcess.measured()
+        try #require(try engram.send(goodWrite).status == 204)
+        let before = try engram.peakSize()
+        for write in MalformedWrite.all {
+            for _ in 0..<3 { #expect(try engram.send(.push(write.body)).status == write.status) }
+        }
+        #expect(try engram.peakSize() - before < 96 << 20)
+    }
+
+    @Test func `bodies above the limit cost no memory`() throws {
+        let engram = try EngramProcess.measured(OversizedWrite.flags)
+        for write in OversizedWrite.allCases { #expect(try write.send(to: engram).status == 413) }
+        #expect(try engram.peakSize() < 512 << 20)
+    }
+
+    @Test
     func `bodies that never end do not fill the memory`() throws {
         let engram = try EngramProcess.measured()
         let before = try engram.peakSize()

@@ -9,73 +9,28 @@ extension IntegrationTests {
 }
 
 extension IntegrationTests.HostileRequestTests {
-    /// By how many bytes the process may grow while it refuses bodies.
-    private static let growthBound = 96 << 20
-
     @Test(.timeLimit(.minutes(10)))
-    func `malformed bodies are refused, store nothing and cost no memory`() throws {
-        let engram = try EngramProcess.measured()
+    func `malformed bodies are refused, and store nothing`() throws {
+        let engram = try EngramProcess.single()
         try #require(try engram.send(.push(request(series: "good", count: 3))).status == 204)
-        let before = try engram.peakSize()
-
-        var random = SeededGenerator(seed: 5)
-        let good = request(series: "never", count: 50).compressed()
-        for _ in 0..<20 {
-            let garbage = (0..<Int.random(in: 1...4000, using: &random)).map { _ in
-                UInt8.random(in: 0...255, using: &random)
-            }
-            try expectRefusal(engram, garbage)
-            try expectRefusal(engram, SnappyBlock.compress(garbage))
-            let cut = Int.random(in: 0..<good.count, using: &random)
-            if cut > 0 { try expectRefusal(engram, Array(good[..<cut])) }
+        for write in MalformedWrite.all {
+            let answer = try engram.send(.push(write.body))
+            #expect(answer.status == write.status && !answer.text.isEmpty, "\(answer.text)")
         }
-        for bomb in bombs {
-            for _ in 0..<3 { try expectRefusal(engram, bomb) }
-        }
-
-        #expect(try engram.peakSize() < before + Self.growthBound)
-        #expect(engram.isRunning)
         let names = try engram.queries().instant("count by (__name__) ({__name__!=\"\"})", at: now)
         #expect(names.map(\.metric) == [["__name__": "good"]])
     }
 
-    /// Bodies that declare a very large size after decompression.
-    private var bombs: [[UInt8]] {
-        let fourGigabytes: [UInt8] = [0xff, 0xff, 0xff, 0xff, 0x0f]
-        let beyondLimit = SnappyBlock.compress([UInt8](repeating: 0, count: 101 << 20))
-        // Messages that declare more bytes than there are.
-        let longField = SnappyBlock.compress([0x0a, 0xff, 0xff, 0xff, 0xff, 0x07, 1, 2, 3])
-        let longVarint = SnappyBlock.compress([0x0a] + [UInt8](repeating: 0xff, count: 30))
-        return [
-            fourGigabytes + [0, 1, 2, 3], [0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 1],
-            beyondLimit, longField, longVarint,
-        ]
-    }
-
     @Test(.timeLimit(.minutes(10)))
     func `a body above the limit is answered 413, also if it only declares its size`() throws {
-        let engram = try EngramProcess.measured(["--distributor-max-request-size", "1MiB"])
-        let large = [UInt8](repeating: 7, count: 3 << 20)
-
-        // The server may answer and close the connection before it has read everything.
-        if let answer = try? engram.send(.push(large)) { #expect(answer.status == 413) }
-
-        var claim = HTTPRequest.push([1, 2, 3])
-        claim.claimedLength = "5000000000"
-        #expect(try engram.send(claim).status == 413)
-
-        claim.claimedLength = "-5"
-        if let answer = try? engram.send(claim) { #expect((400..<500).contains(answer.status)) }
-
-        let chunked = try HTTPConnection(port: engram.port)
-        let head = "POST /api/v1/push HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n"
-        try chunked.write(Array(head.utf8))
-        let piece = Array("10000\r\n".utf8) + [UInt8](repeating: 7, count: 65536) + [13, 10]
-        for _ in 0..<48 where (try? chunked.write(piece)) == nil { break }
-        if let answer = try? chunked.readAnswer() { #expect(answer.status == 413) }
-
+        let engram = try EngramProcess.single(OversizedWrite.flags)
+        for write in OversizedWrite.allCases {
+            #expect(try write.send(to: engram).status == 413, "\(write)")
+        }
+        var negative = HTTPRequest.push([1, 2, 3])
+        negative.claimedLength = "-5"
+        #expect(try engram.send(negative).status == 400)
         #expect(try engram.send(.push(request(series: "good", count: 1))).status == 204)
-        #expect(try engram.peakSize() < 512 << 20)
     }
 
     @Test(arguments: [
@@ -186,15 +141,5 @@ extension IntegrationTests.HostileRequestTests {
             body.add(labels, timestamp: Moment.now, value: Double(number))
         }
         return body
-    }
-
-    private func expectRefusal(_ engram: EngramProcess, _ body: [UInt8]) throws {
-        let answer = try engram.send(.push(body))
-        // Random bytes can be a valid request without series: that stores nothing either.
-        if !answer.isSuccess {
-            // 413 if it declares a size that no request may have.
-            #expect([400, 413].contains(answer.status), "\(answer.status) \(answer.text)")
-            #expect(!answer.text.isEmpty)
-        }
     }
 }
