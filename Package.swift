@@ -563,6 +563,7 @@ let crossLayer = layer("CrossLayer") {
         ]
     )
     tests("QueryFuzzingTests", ["MetricsModel", "PromQL", "QueryFuzzing"])
+    tests("SmokeTests", realProcesses)
     tests("TestRunnerTests", [])
 }
 

@@ -58,6 +58,23 @@ package struct ClusterLoad {
         try outcome.get()
     }
 
+    /// Pushes until each writer has had this many more requests acknowledged.
+    package mutating func run(requests count: Int) throws {
+        (refusals, brokenConnections) = ([], 0)
+        for index in writers.indices {
+            let goal = writers[index].nextRequest + count
+            try eventually(within: 60, "acknowledged requests: \(refusals.last?.text ?? "")") {
+                let missing = goal - writers[index].nextRequest
+                if let refusal = writers[index].run(until: StopFlag(), atMost: missing) {
+                    refusals.append(refusal)
+                } else if writers[index].nextRequest < goal {
+                    brokenConnections += 1
+                }
+                return writers[index].nextRequest == goal
+            }
+        }
+    }
+
     /// Pushes for some time, and then until each writer has had a request acknowledged.
     ///
     /// - Throws: If a writer has none within a minute.
