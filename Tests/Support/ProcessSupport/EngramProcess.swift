@@ -28,7 +28,7 @@ package final class EngramProcess {
         self.executable = executable
         self.prefix = prefix
         self.environment = environment
-        port = ServerPort.unused()
+        port = try LoopbackPort.free()
         folder = try ScratchFolder(executable.rawValue)
         self.dataDirectory = dataDirectory ?? folder.file("data")
         self.arguments = ["--http-listen", "127.0.0.1:\(port)"] + arguments

@@ -84,7 +84,7 @@ package final class LocalCluster {
         _ arguments: [String],
         dataDirectory: String?
     ) throws -> EngramProcess {
-        let rpc = "127.0.0.1:\(ServerPort.unused())"
+        let rpc = "127.0.0.1:\(try LoopbackPort.free())"
         let own = [
             "--rpc-listen", rpc, "--ring-advertise", rpc, "--ring-zone", zone,
             "--ring-instance-id", instance,

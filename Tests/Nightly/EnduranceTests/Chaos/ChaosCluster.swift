@@ -66,7 +66,7 @@ final class ChaosCluster {
         zone: String,
         on host: IsolatedHost?
     ) throws -> EngramProcess {
-        let rpc = "\(host?.address ?? "127.0.0.1"):\(ServerPort.unused())"
+        let rpc = "\(host?.address ?? "127.0.0.1"):\(try LoopbackPort.free())"
         let url = storeURL.replacingOccurrences(
             of: "127.0.0.1:",
             with: "\(host?.outerAddress ?? "127.0.0.1"):"

@@ -162,11 +162,11 @@ extension EnduranceTests.BucketOutageTests {
         let folder = try ScratchFolder("bucket")
         let flags = [
             "--data-directory", folder.path, "--store-objects=s3://blocks",
-            "--objects-endpoint=http://127.0.0.1:\(ServerPort.unused())",
+            "--objects-endpoint=http://127.0.0.1:\(try LoopbackPort.free())",
         ]
         let home = ["HOME": folder.path]
         let server = try CommandRun(
-            flags + ["--http-listen=127.0.0.1:\(ServerPort.unused())"],
+            flags + ["--http-listen=127.0.0.1:\(try LoopbackPort.free())"],
             environment: home
         )
         #expect(server.status == 78, "\(server)")

@@ -66,8 +66,9 @@ extension EnduranceTests.RolloutTests {
         let ingester = try EngramProcess(
             .ingester,
             [
-                "--store-url", "postgres://engram@127.0.0.1:\(ServerPort.unused())/engram",
-                "--rpc-listen", "127.0.0.1:\(ServerPort.unused())", "--ring-leave-timeout", "5m",
+                "--store-url", "postgres://engram@127.0.0.1:\(try LoopbackPort.free())/engram",
+                "--rpc-listen", "127.0.0.1:\(try LoopbackPort.free())", "--ring-leave-timeout",
+                "5m",
             ]
         )
         try ingester.launch()

@@ -17,11 +17,12 @@ extension IntegrationTests.HTTPSTests {
         let authority: TestAuthority
         let issued: TestAuthority.Issued
         let folder: ScratchFolder
-        let address = "127.0.0.1:\(ServerPort.unused())"
+        let address: String
         private let program: RunningProgram
 
         /// - Parameter checksClients: Whether clients need a certificate.
         init(checksClients: Bool = false) throws {
+            address = "127.0.0.1:\(try LoopbackPort.free())"
             authority = try TestAuthority()
             issued = try authority.issue("engram")
             folder = try ScratchFolder("engram")

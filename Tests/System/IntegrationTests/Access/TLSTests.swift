@@ -95,7 +95,7 @@ extension IntegrationTests.TLSTests {
             "--store-url", try ThrowawayPostgres.shared.get().freshDatabase(),
             "--ring-poll-interval", "300ms",
         ]
-        let rpc = "127.0.0.1:\(ServerPort.unused())"
+        let rpc = "127.0.0.1:\(try LoopbackPort.free())"
         let ingester = try EngramProcess(
             .ingester,
             common + [
@@ -129,7 +129,7 @@ extension IntegrationTests.TLSTests {
         let common = [
             "--store-url", url, "--ring-poll-interval", "300ms", "--ring-replication-factor", "1",
         ]
-        let rpc = "127.0.0.1:\(ServerPort.unused())"
+        let rpc = "127.0.0.1:\(try LoopbackPort.free())"
         let named = try authority.issue("named", alternativeNames: "DNS:ingester.engram")
         let ingester = try EngramProcess(
             .ingester,
@@ -164,7 +164,7 @@ extension IntegrationTests.TLSTests {
         let folder = try ScratchFolder("tls")
         let program = try RunningProgram(
             command: [
-                try Executable.ingester.path, "--rpc-listen", ":\(ServerPort.unused())",
+                try Executable.ingester.path, "--rpc-listen", ":\(try LoopbackPort.free())",
                 "--store-url", "postgres://nobody@127.0.0.1:1/none", "--data-directory",
                 folder.file("data"),
             ],

@@ -50,7 +50,7 @@ extension IntegrationTests.MovingMetricTests {
                 "--telemetry-self-monitoring-interval", "1s", "--limits-ingestion-rate", "100",
                 "--limits-max-global-series", "100000", "--limits-accept-ha-samples", "true",
                 "--limits-overrides-file", folder.file("overrides.yaml"), "--rules-directory",
-                rules.path, "--rules-alertmanagers", "http://127.0.0.1:\(ServerPort.unused())",
+                rules.path, "--rules-alertmanagers", "http://127.0.0.1:\(try LoopbackPort.free())",
             ]
         )
         try engram.start()

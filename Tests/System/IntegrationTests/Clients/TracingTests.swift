@@ -154,7 +154,7 @@ extension IntegrationTests.TracingTests {
     @Test(.timeLimit(.minutes(2)))
     func `a receiver that hangs holds up neither requests nor the stop`() throws {
         // The system takes the connection and the request, and nobody reads them.
-        let port = ServerPort.unused()
+        let port = try LoopbackPort.free()
         var listener = pollfd(fd: try LoopbackPort.listen(port), events: Int16(POLLIN), revents: 0)
         defer { close(listener.fd) }
         let engram = try EngramProcess.single([
@@ -172,7 +172,7 @@ extension IntegrationTests.TracingTests {
         throws
     {
         let engram = try EngramProcess.single(environment: [
-            "OTEL_EXPORTER_OTLP_ENDPOINT": "http://127.0.0.1:\(ServerPort.unused())",
+            "OTEL_EXPORTER_OTLP_ENDPOINT": "http://127.0.0.1:\(try LoopbackPort.free())",
             "OTEL_EXPORTER_OTLP_PROTOCOL": "grpc",
         ])
         #expect(engram.wholeLog.contains("grpc is not supported, so no traces are sent"))

@@ -101,7 +101,7 @@ extension IntegrationTests.ConfigurationTests {
     @Test func `a store that cannot be reached causes no hang, and its password is not printed`()
         throws
     {
-        let port = ServerPort.unused()
+        let port = try LoopbackPort.free()
         let querier = try EngramProcess(
             .querier,
             ["--store-url", "postgres://engram:pa55-w0rd@127.0.0.1:\(port)/none"]

@@ -14,7 +14,7 @@ extension IntegrationTests.DemoTests {
         throws
     {
         let (folder, temporary) = (try ScratchFolder("demo"), try ScratchFolder("temporary"))
-        let port = ServerPort.unused()
+        let port = try LoopbackPort.free()
         let demo = try RunningProgram(
             command: [
                 try Executable.engram.path, "demo", "--past", "5h", "--http-listen",

@@ -20,7 +20,7 @@ extension IntegrationTests.DoctorTests {
         let arguments = [
             "doctor", "--store-url", cluster.storeURL,
             // Nothing is asked there, because the ring is not empty.
-            "--http-listen", "127.0.0.1:\(ServerPort.unused())",
+            "--http-listen", "127.0.0.1:\(try LoopbackPort.free())",
         ]
         func awaitText(_ part: String, status: Int32 = 1) throws {
             var last = ""
@@ -85,7 +85,7 @@ extension IntegrationTests.DoctorTests {
     func `the replication factor is that of the processes`() throws {
         let postgres = try ThrowawayPostgres.start()
         let store = ["--store-url", try postgres.freshDatabase()]
-        let rpc = "127.0.0.1:\(ServerPort.unused())"
+        let rpc = "127.0.0.1:\(try LoopbackPort.free())"
         let own = [
             "--ring-replication-factor", "1", "--ring-poll-interval", "300ms",
             "--ring-instance-id", "only", "--rpc-listen", rpc, "--ring-advertise", rpc,
@@ -93,7 +93,7 @@ extension IntegrationTests.DoctorTests {
         let ingester = try EngramProcess(.ingester, store + own)
         try ingester.start()
         // Nothing is asked there, because the ring is not empty.
-        let doctor = ["doctor", "--http-listen", "127.0.0.1:\(ServerPort.unused())"] + store
+        let doctor = ["doctor", "--http-listen", "127.0.0.1:\(try LoopbackPort.free())"] + store
         let asked = try CommandRun(doctor).text
         #expect(asked.contains("No distributor runs") && !asked.contains("Too few"), "\(asked)")
         let told = try CommandRun(doctor + ["--replication-factor", "3"]).text
@@ -133,7 +133,7 @@ extension IntegrationTests.DoctorTests {
             """,
             to: "rules.yml"
         )
-        let alertmanager = "http://127.0.0.1:\(ServerPort.unused())"
+        let alertmanager = "http://127.0.0.1:\(try LoopbackPort.free())"
         let engram = try EngramProcess(
             .engram,
             ["--rules-directory", rules.file(""), "--rules-alertmanagers", alertmanager],

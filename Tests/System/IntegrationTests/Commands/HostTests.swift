@@ -31,7 +31,7 @@ extension IntegrationTests.HostTests {
         let limited = ["taskset", "-c", String(core), "nice"]
         let engram = try EngramProcess(
             .querier,
-            ["--store-url", "postgres://engram@127.0.0.1:\(ServerPort.unused())/engram"],
+            ["--store-url", "postgres://engram@127.0.0.1:\(try LoopbackPort.free())/engram"],
             prefix: limited + (geteuid() == 0 ? ["setpriv", "--bounding-set", "-sys_nice"] : [])
         )
         try engram.launch()

@@ -88,7 +88,7 @@ extension IntegrationTests.FailoverTests {
     {
         let common = store + ["--ring-poll-interval", "300ms", "--ring-heartbeat-timeout", "120s"]
         let ingesters = try ["a", "b", "c"].map { name in
-            let rpc = "127.0.0.1:\(ServerPort.unused())"
+            let rpc = "127.0.0.1:\(try LoopbackPort.free())"
             let own = [
                 "--rpc-listen", rpc, "--ring-advertise", rpc, "--ring-zone", name,
                 "--ring-instance-id", name, "--ring-heartbeat-interval", "500ms",

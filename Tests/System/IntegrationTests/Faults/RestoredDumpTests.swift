@@ -81,7 +81,7 @@ extension IntegrationTests.RestoredDumpTests {
             "300ms", "--ring-heartbeat-timeout", "5s",
         ]
         if executable == .ingester {
-            let rpc = "127.0.0.1:\(ServerPort.unused())"
+            let rpc = "127.0.0.1:\(try LoopbackPort.free())"
             common += [
                 "--rpc-listen", rpc, "--ring-advertise", rpc, "--ring-heartbeat-interval", "500ms",
             ]

@@ -77,7 +77,7 @@ extension IntegrationTests.AlertmanagerTests {
         // The first Alertmanager does not exist.
         let arguments = [
             "--rules-directory", folder.path, "--rules-alertmanagers",
-            "http://127.0.0.1:\(ServerPort.unused()),http://localhost:\(alertmanager.port)",
+            "http://127.0.0.1:\(try LoopbackPort.free()),http://localhost:\(alertmanager.port)",
             "--rules-external-labels", "{region: eu, severity: none}",
             "--rules-external-url", "http://grafana.example/x",
         ]

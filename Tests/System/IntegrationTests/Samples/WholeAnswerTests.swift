@@ -72,7 +72,7 @@ extension IntegrationTests.WholeAnswerTests {
             try Test.cancel("the machine allows no network of its own: \(error)")
         }
         let folder = try ScratchFolder("engram")
-        let address = "\(host.outerAddress):\(ServerPort.unused())"
+        let address = "\(host.outerAddress):\(try LoopbackPort.free())"
         let engram = try RunningProgram(
             command: [
                 try Executable.engram.path, "--http-listen", address, "--data-directory",

@@ -20,7 +20,7 @@ final class AlertmanagerProcess {
         var status: Status
     }
 
-    let port = ServerPort.unused()
+    let port: Int
     private let folder: ScratchFolder
     private var program: RunningProgram?
 
@@ -28,6 +28,7 @@ final class AlertmanagerProcess {
     ///   - webhook: The port of a server on this machine that it tells of alerts.
     ///   - security: Its web configuration, as YAML.
     init(webhook: Int, security: String = "") throws {
+        port = try LoopbackPort.free()
         folder = try ScratchFolder("alertmanager")
         try folder.write(
             """

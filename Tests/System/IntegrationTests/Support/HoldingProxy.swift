@@ -58,7 +58,7 @@ final class HoldingProxy {
         """
 
     init(of server: Int) throws {
-        let (port, folder) = (ServerPort.unused(), try ScratchFolder("proxy"))
+        let (port, folder) = (try LoopbackPort.free(), try ScratchFolder("proxy"))
         endpoint = "http://127.0.0.1:\(port)"
         self.folder = folder
         try folder.write("0 none", to: "plan")

@@ -30,7 +30,7 @@ final class NginxProcess {
         guard let path = Command.find("nginx") else {
             throw TestSupportError("nginx is not installed")
         }
-        let port = ServerPort.unused()
+        let port = try LoopbackPort.free()
         let folder = try ScratchFolder("nginx")
         let temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
             .map { "  \($0)_temp_path \(folder.file($0));\n" }

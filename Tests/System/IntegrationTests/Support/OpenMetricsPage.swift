@@ -11,9 +11,9 @@ final class OpenMetricsPage: Sendable {
     private let scrapes = Atomic<Int>(0)
 
     init() throws {
-        port = ServerPort.unused()
+        port = try LoopbackPort.free()
         listener = try LoopbackPort.listen(port)
-        ServerPort.serve(listener) { [weak self] descriptor in
+        LoopbackPort.serve(listener) { [weak self] descriptor in
             guard let self else {
                 close(descriptor)
                 return

@@ -6,7 +6,7 @@ final class PostgresExporter {
     private static let name = "prometheus-postgres-exporter"
     static let isInstalled = Command.find(name) != nil
 
-    let port = ServerPort.unused()
+    let port: Int
     private let folder: ScratchFolder
     private let program: RunningProgram
 
@@ -14,6 +14,7 @@ final class PostgresExporter {
         guard let path = Command.find(Self.name) else {
             throw TestSupportError("\(Self.name) is not installed")
         }
+        port = try LoopbackPort.free()
         let folder = try ScratchFolder("exporter")
         self.folder = folder
         program = try RunningProgram(

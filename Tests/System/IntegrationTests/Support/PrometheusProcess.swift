@@ -54,7 +54,7 @@ final class PrometheusProcess {
         self.rules = rules
         self.trustRoots = trustRoots
         self.sendsExemplars = sendsExemplars
-        port = ServerPort.unused()
+        port = try LoopbackPort.free()
         folder = try ScratchFolder("prometheus")
         self.targets = [(job: "prometheus", port: port)] + targets
         self.receivers = receivers

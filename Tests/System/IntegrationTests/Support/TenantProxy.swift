@@ -19,9 +19,9 @@ final class TenantProxy: Sendable {
     init(tenant: String, upstreams: [Int]) throws {
         self.tenant = tenant
         self.upstreams = upstreams
-        port = ServerPort.unused()
+        port = try LoopbackPort.free()
         listener = try LoopbackPort.listen(port)
-        ServerPort.serve(listener) { [weak self] descriptor in
+        LoopbackPort.serve(listener) { [weak self] descriptor in
             guard let self else {
                 close(descriptor)
                 return

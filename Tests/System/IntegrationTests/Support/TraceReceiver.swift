@@ -19,13 +19,14 @@ final class TraceReceiver: Sendable {
         let all = Mutex<[Span]>([])
     }
 
-    private let port = ServerPort.unused()
+    private let port: Int
     private let listener: Int32
     private let received = Spans()
 
     init() throws {
+        port = try LoopbackPort.free()
         listener = try LoopbackPort.listen(port)
-        ServerPort.serve(listener) { [received] descriptor in
+        LoopbackPort.serve(listener) { [received] descriptor in
             let connection = HTTPConnection(accepted: descriptor, timeout: 60)
             while let (_, headers) = try? connection.readHead(),
                 let body = try? connection.readBody(headers),
