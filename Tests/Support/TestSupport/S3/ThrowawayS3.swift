@@ -8,6 +8,14 @@ public final class ThrowawayS3: Sendable {
         /// The gateway of Ceph, with one monitor and one storage daemon that keeps the objects in memory.
         case radosgw
 
+        /// The products that this run tests.
+        ///
+        /// Ceph is large and starts slowly, so it is included only if `ENGRAM_TEST_CEPH` is 1.
+        public static var allCases: [Product] {
+            ProcessInfo.processInfo.environment["ENGRAM_TEST_CEPH"] == "1"
+                ? [.minio, .radosgw] : [.minio]
+        }
+
         /// Why no test can have this server here; nil if one can.
         public var unavailableReason: String? {
             let programs = self == .minio ? ["minio"] : ThrowawayCeph.programs
