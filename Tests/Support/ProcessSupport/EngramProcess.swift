@@ -4,10 +4,16 @@ package import TestSupport
 
 /// A process of Engram.
 ///
-/// Its folder and ports stay the same after a restart.
+/// Its folder stays the same after a restart.
 package final class EngramProcess {
     package let executable: Executable
-    package let port: Int
+    /// The HTTP port.
+    ///
+    /// Unless the process keeps its port, it is 0 until the process is ready, and changes at each start.
+    package private(set) var port: Int
+    private let keepsPort: Bool
+    /// The size of the log file at the last launch.
+    private var earlierLogSize = 0
     package let folder: ScratchFolder
     /// The directory of an ingester's log.
     private let dataDirectory: String
@@ -18,39 +24,49 @@ package final class EngramProcess {
     private var program: RunningProgram?
 
     /// Prepares the process without starting it.
+    ///
+    /// - Parameter keepsPort: Whether it gets a reserved port instead of port 0. The roles of a cluster need that,
+    ///   because they publish the configured address.
     package init(
         _ executable: Executable,
         _ arguments: [String] = [],
         environment: [String: String] = [:],
         dataDirectory: String? = nil,
-        prefix: [String] = []
+        prefix: [String] = [],
+        keepsPort: Bool = true
     ) throws {
         self.executable = executable
         self.prefix = prefix
         self.environment = environment
-        port = try LoopbackPort.free()
+        self.keepsPort = keepsPort
+        port = keepsPort ? try LoopbackPort.free() : 0
         folder = try ScratchFolder(executable.rawValue)
         self.dataDirectory = dataDirectory ?? folder.file("data")
         self.arguments = ["--http-listen", "127.0.0.1:\(port)"] + arguments
     }
 
     /// A process with all roles that is ready; its data is in its folder.
+    ///
+    /// - Parameter keepsPort: Whether clients use its port after it has ended; otherwise it binds port 0.
     package static func single(
         _ arguments: [String] = [],
         environment: [String: String] = [:],
-        dataDirectory: String? = nil
+        dataDirectory: String? = nil,
+        keepsPort: Bool = false
     ) throws -> EngramProcess {
         let process = try EngramProcess(
             .engram,
             ["--telemetry-self-monitoring-interval", "0"] + arguments,
             environment: environment,
-            dataDirectory: dataDirectory
+            dataDirectory: dataDirectory,
+            // A process ends idle sessions of PostgreSQL that are named after its configured port.
+            keepsPort: keepsPort || arguments.contains { $0.hasPrefix("postgres://") }
         )
         try process.start()
         return process
     }
 
-    /// Like ``single(_:environment:dataDirectory:)``, for tests that measure memory.
+    /// Like ``single(_:environment:dataDirectory:keepsPort:)``, for tests that measure memory.
     ///
     /// Its allocator gives freed memory back at once. By default it waits ten seconds, and the peak of the same request
     /// then differs by tens of MB from run to run.
@@ -75,6 +91,8 @@ package final class EngramProcess {
 
     /// Starts it without waiting until it is ready.
     package func launch() throws {
+        if !keepsPort { port = 0 }
+        earlierLogSize = wholeLog.utf8.count
         var arguments = arguments
         if executable == .engram || executable == .ingester {
             arguments += ["--data-directory", dataDirectory]
@@ -90,11 +108,18 @@ package final class EngramProcess {
         do {
             try eventually(within: seconds, "readiness") {
                 guard isRunning else { throw TestSupportError("it has ended") }
-                return (try? send(.get("/ready")))?.status == 200
+                if port == 0 { port = loggedPort ?? 0 }
+                return port != 0 && (try? send(.get("/ready")))?.status == 200
             }
         } catch {
             throw TestSupportError("\(executable.rawValue): \(error): \(log)")
         }
+    }
+
+    /// The port that the process has logged since its last launch.
+    private var loggedPort: Int? {
+        let text = String(decoding: wholeLog.utf8.dropFirst(earlierLogSize), as: UTF8.self)
+        return text.firstMatch(of: /listening.*127\.0\.0\.1:(\d+)\D/).flatMap { Int($0.1) }
     }
 
     /// Kills it like `kill -9`.

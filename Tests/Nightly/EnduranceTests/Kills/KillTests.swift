@@ -23,7 +23,7 @@ extension EnduranceTests.KillTests {
 
     private func killAgainAndAgain(rounds: Int, seed: UInt64, _ arguments: [String]) throws {
         var random = SeededGenerator(seed: seed)
-        let engram = try EngramProcess.single(arguments)
+        let engram = try EngramProcess.single(arguments, keepsPort: true)
         let start = Moment.windowBorder - 120_000
         var writers = (0..<Self.writerCount).map { number in
             LoadWriter(name: "w\(number)", start: start, ports: [engram.port])

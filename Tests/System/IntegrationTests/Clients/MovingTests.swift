@@ -15,7 +15,9 @@ extension IntegrationTests.MovingTests {
     func `nginx copies each write to a second server, and does not need it`() throws {
         let file = Checkout.file("deploy/moving/nginx.conf")
         let text = try String(contentsOf: file, encoding: .utf8)
-        let servers = try (0..<2).map { _ in try EngramProcess.single(["--auth-mode", "header"]) }
+        let servers = try (0..<2).map { _ in
+            try EngramProcess.single(["--auth-mode", "header"], keepsPort: true)
+        }
         let nginx = try NginxProcess { port in
             text.replacing("192.0.2.10:8080", with: "127.0.0.1:\(servers[0].port)")
                 .replacing("192.0.2.20:9010", with: "127.0.0.1:\(servers[1].port)")

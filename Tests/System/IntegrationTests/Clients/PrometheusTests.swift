@@ -16,10 +16,10 @@ extension IntegrationTests.PrometheusTests {
         .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
     )
     func `queries agree with the Prometheus that wrote the data`() throws {
-        let single = try EngramProcess.single()
+        let single = try EngramProcess.single(keepsPort: true)
         let cluster = try LocalCluster()
         // When it stops, it leaves stale markers, and so does a target that is removed from a job.
-        let mortal = try EngramProcess.single()
+        let mortal = try EngramProcess.single(keepsPort: true)
         let proxy = try TenantProxy(
             tenant: Self.tenant,
             upstreams: cluster.distributors.map(\.port)

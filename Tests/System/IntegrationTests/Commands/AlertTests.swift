@@ -113,7 +113,8 @@ extension IntegrationTests.AlertTests {
                 "--limits-overrides-file", folder.file("overrides.yaml"),
                 "--ingester-max-memory", "4000000",
             ],
-            dataDirectory: disk.path + "/data"
+            dataDirectory: disk.path + "/data",
+            keepsPort: true
         )
         let prometheus = try PrometheusProcess(
             targets: [("engram", engram.port), ("postgresql", exporter.port)],

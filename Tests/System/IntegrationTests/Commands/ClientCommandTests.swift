@@ -13,7 +13,7 @@ extension IntegrationTests {
 extension IntegrationTests.ClientCommandTests {
     /// A server with two series of the tenant `red`, one of `blue`, and a refused sample of `blue`.
     private func server(_ flags: [String] = []) throws -> EngramProcess {
-        let engram = try EngramProcess.single(["--auth-mode", "header"] + flags)
+        let engram = try EngramProcess.single(["--auth-mode", "header"] + flags, keepsPort: true)
         for (tenant, job, ahead, status) in [
             ("red", "api", 0, 204), ("red", "web", 0, 204), ("blue", "api", 0, 204),
             ("blue", "late", 86_400_000, 400),

@@ -105,7 +105,7 @@ extension IntegrationTests.DoctorTests {
     @Test(.timeLimit(.minutes(2)))
     func `a single engram is well, and then away`() throws {
         let folder = try ScratchFolder("doctor")
-        let engram = try EngramProcess.single(dataDirectory: folder.file("data"))
+        let engram = try EngramProcess.single(dataDirectory: folder.file("data"), keepsPort: true)
         let address = "127.0.0.1:\(engram.port)"
         let arguments = [
             "doctor", "--data-directory", folder.file("data"), "--http-listen", address,

@@ -19,7 +19,8 @@ extension IntegrationTests.FullDiskTests {
         let folder = try ScratchFolder("full-disk")
         let engram = try EngramProcess.single(
             ["--store-url", "sqlite:" + folder.file("engram.db")],
-            dataDirectory: disk.path + "/data"
+            dataDirectory: disk.path + "/data",
+            keepsPort: true
         )
         var writer = LoadWriter(name: "w", start: Moment.windowBorder, ports: [engram.port])
         #expect(writer.run(until: StopFlag(), atMost: 20) == nil)

@@ -9,7 +9,7 @@ extension IntegrationTests {
 extension IntegrationTests.StopTests {
     @Test(.timeLimit(.minutes(10)))
     func `after SIGTERM under load the process exits with 0, and nothing is lost`() throws {
-        let engram = try EngramProcess.single()
+        let engram = try EngramProcess.single(keepsPort: true)
         var writers = (0..<3).map { number in
             LoadWriter(
                 name: "s\(number)",

@@ -85,7 +85,7 @@ extension IntegrationTests.ExemplarTests {
         .enabled(if: PrometheusProcess.isInstalled, "prometheus is not installed")
     )
     func `exemplars and metadata that a Prometheus forwards are the same in queries`() throws {
-        let engram = try EngramProcess.single(["--limits-max-exemplars", "10000"])
+        let engram = try EngramProcess.single(["--limits-max-exemplars", "10000"], keepsPort: true)
         let page = try OpenMetricsPage()
         let prometheus = try PrometheusProcess(
             targets: [("page", page.port)],
