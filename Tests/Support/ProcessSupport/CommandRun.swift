@@ -1,3 +1,5 @@
+import TestSupport
+
 /// A run of a command of `engram`, up to its end.
 package struct CommandRun: Equatable {
     package let status: Int32
@@ -18,5 +20,14 @@ package struct CommandRun: Equatable {
         )
         status = try program.exitStatus(within: 60)
         text = folder.tail(of: "log")
+    }
+
+    /// Runs `engram doctor` for a cluster.
+    ///
+    /// If the ring is empty or unreadable, the command asks the server at `http.listen`, which must not be a developer's own.
+    package static func doctor(_ arguments: [String]) throws -> CommandRun {
+        try CommandRun(
+            ["doctor", "--http-listen", "127.0.0.1:\(try LoopbackPort.free())"] + arguments
+        )
     }
 }

@@ -95,11 +95,13 @@ extension IntegrationTests.TLSTests {
             "--store-url", try ThrowawayPostgres.shared.get().freshDatabase(),
             "--ring-poll-interval", "300ms",
         ]
-        let rpc = "127.0.0.1:\(try LoopbackPort.free())"
+        let port = try LoopbackPort.free()
+        // Engram does not take the second form of this address for loopback.
+        let (rpc, far) = ("127.0.0.1:\(port)", "[::ffff:127.0.0.1]:\(port)")
         let ingester = try EngramProcess(
             .ingester,
             common + [
-                "--rpc-listen", rpc, "--ring-advertise", "192.0.2.1:9021", "--ring-instance-id",
+                "--rpc-listen", rpc, "--ring-advertise", far, "--ring-instance-id",
                 "far",
             ]
         )
@@ -110,7 +112,7 @@ extension IntegrationTests.TLSTests {
             guard let answer = try? querier.send(.get("/ready")), answer.status == 503 else {
                 return false
             }
-            return answer.text.contains("far at 192.0.2.1:9021 is on another machine")
+            return answer.text.contains("far at \(far) is on another machine")
                 && answer.text.contains("rpc.plaintext")
         }
         #expect(try querier.stop() == 0)
@@ -165,7 +167,7 @@ extension IntegrationTests.TLSTests {
         let program = try RunningProgram(
             command: [
                 try Executable.ingester.path, "--rpc-listen", ":\(try LoopbackPort.free())",
-                "--store-url", "postgres://nobody@127.0.0.1:1/none", "--data-directory",
+                "--store-url", try LoopbackPort.absentDatabase(), "--data-directory",
                 folder.file("data"),
             ],
             environment: [:],
@@ -192,7 +194,7 @@ extension IntegrationTests.TLSTests {
         let program = try RunningProgram(
             command: [
                 try executable.path, "--check-config", "--store-url",
-                "postgres://nobody@127.0.0.1:1/none",
+                try LoopbackPort.absentDatabase(),
             ] + Self.arguments(end, authority),
             environment: [:],
             log: folder.file("log")

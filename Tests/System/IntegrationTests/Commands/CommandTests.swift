@@ -15,7 +15,6 @@ extension IntegrationTests.CommandTests {
             (["help", "configuration"], 0, "--telemetry-self-monitoring-tenant TENANT"),
             (["--telemetry-log-format", "json", "--check-config"], 0, "logFormat: json"),
             (["ring", "--store-url", "sqlite:/none/engram.db"], 1, "no store at /none/engram.db"),
-            (["query", "1", "--url", "http://127.0.0.1:1"], 1, "127.0.0.1:1: connection refused"),
             (["frobnicate"], 64, "\"frobnicate\" is not a command"),
             (["--limits-late-windwo", "1h"], 64, "did you mean --limits-late-window?"),
             (["migrate", "--ring-zone", "a"], 64, "engram has no flag --ring-zone"),
@@ -29,6 +28,12 @@ extension IntegrationTests.CommandTests {
     ) throws {
         let end = try CommandRun(arguments)
         #expect(end.status == status && end.text.contains(text), "\(end)")
+    }
+
+    @Test func `a query names the server that refuses the connection`() throws {
+        let address = "127.0.0.1:\(try LoopbackPort.free())"
+        let end = try CommandRun(["query", "1", "--url", "http://\(address)"])
+        #expect(end.status == 1 && end.text.contains("\(address): connection refused"), "\(end)")
     }
 
     @Test func `jemalloc allocates memory, with our options`() throws {

@@ -39,7 +39,7 @@ extension IntegrationTests.ConfigurationTests {
         let end = try run(
             .ingester,
             ["--ring-heartbeat-interval", "30s", "--ring-heartbeat-timeout", "40s"]
-                + ["--store-url", "postgres://nobody@127.0.0.1:1/none"]
+                + ["--store-url", try LoopbackPort.absentDatabase()]
         )
         #expect(end.status == 78 || end.status == 64)
         #expect(end.output.contains("heartbeat"), "\(end.output)")

@@ -104,7 +104,7 @@ extension IntegrationTests.FailoverTests {
         for process in all { try process.waitUntilReady() }
         try write(1, to: distributor)
         #expect(
-            try CommandRun(["doctor"] + store).text.contains("1 standby, but commits wait for none")
+            try CommandRun.doctor(store).text.contains("1 standby, but commits wait for none")
         )
 
         try beginLag()
@@ -131,7 +131,7 @@ extension IntegrationTests.FailoverTests {
         querier.killNow()
         try querier.start()
         #expect(try sampleCount(in: querier) == 3 * Self.seriesCount)
-        let doctor = try CommandRun(["doctor"] + store).text
+        let doctor = try CommandRun.doctor(store).text
         #expect(
             doctor.contains("2 servers of the URL accept writes") && doctor.contains("fsync = off")
         )
@@ -151,8 +151,8 @@ extension IntegrationTests.FailoverTests {
             try #require(answer.status == 503, "\(answer.text)")
             return answer.text.contains("but this process knows of timeline 2")
         }
-        let outdated = try CommandRun(
-            ["doctor", "--dead-after", "1"]
+        let outdated = try CommandRun.doctor(
+            ["--dead-after", "1"]
                 + store
         ).text
         #expect(
@@ -228,7 +228,7 @@ extension IntegrationTests.FailoverTests {
         try primary.set("default_transaction_read_only", to: "on")
         let url = database.replacing("engram@", with: "engram:secret@")
         for _ in 0..<40 {
-            let run = try CommandRun(["doctor", "--store-url", url])
+            let run = try CommandRun.doctor(["--store-url", url])
             try #require(run.status == 1 && run.text.contains("The database refuses"), "\(run)")
         }
     }

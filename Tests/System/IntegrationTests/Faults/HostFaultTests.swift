@@ -54,7 +54,7 @@ extension IntegrationTests.HostFaultTests {
             try #require(answer.status == 503, "\(answer.text)")
             return answer.text.contains("its log has lost")
         }
-        let doctor = try CommandRun(["doctor", "--store-url", cluster.storeURL])
+        let doctor = try CommandRun.doctor(["--store-url", cluster.storeURL])
         #expect(doctor.text.contains("ingester-b came back with a new, damaged or outdated log"))
 
         // It remembers.

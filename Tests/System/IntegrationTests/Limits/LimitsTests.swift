@@ -99,7 +99,7 @@ extension IntegrationTests.LimitsTests {
                 try executable.path, "--limits-overrides-file", folder.file("overrides.yaml"),
             ]
                 + (executable == .engram
-                    ? [] : ["--store-url", "postgres://nobody@127.0.0.1:1/none"]),
+                    ? [] : ["--store-url", try LoopbackPort.absentDatabase()]),
             environment: [:],
             log: folder.file("log")
         )
