@@ -35,7 +35,7 @@ package enum RuleTenant {
             request.add(Labels([("__name__", "m")] + labels), timestamp: Moment.now, value: 1)
         }
         let answer = try engram.send(.push(request).tenant(Self.name))
-        try #require(answer.isSuccess, "\(answer.text)")
+        try #require(answer.status == 204, "\(answer.text)")
     }
 
     package static func writeMany(to engram: EngramProcess) throws {

@@ -26,7 +26,7 @@ extension EnduranceTests.AnswerMemoryTests {
                 request.add(Labels(own + text), timestamp: Moment.now, value: 1)
             }
             let answer = try engram.send(.push(request))
-            #expect(answer.isSuccess, "\(answer.text)")
+            #expect(answer.status == 204, "\(answer.text)")
         }
     }
 

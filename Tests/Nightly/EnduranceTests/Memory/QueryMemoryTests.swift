@@ -21,7 +21,7 @@ extension EnduranceTests.QueryMemoryTests {
                 let labels = Labels([("__name__", "long"), ("n", "\(number)")] + text)
                 request.add(labels, timestamp: now, value: 1)
             }
-            #expect(try engram.send(.push(request)).isSuccess)
+            #expect(try engram.send(.push(request)).status == 204)
         }
         let steps = [
             ("start", QueryClient.seconds(now)), ("end", QueryClient.seconds(now + 200_000)),
@@ -42,8 +42,9 @@ extension EnduranceTests.QueryMemoryTests {
         }
         // The querier ends a query with 422, and the ingester refuses a read with 503.
         for answer in try running.map({ try $0.join() }) {
+            let status = answer.text.contains("ingester is overloaded") ? 503 : 422
             #expect(
-                [422, 503].contains(answer.status) && answer.text.contains("memory"),
+                answer.status == status && answer.text.contains("memory"),
                 "\(answer.text.prefix(300))"
             )
         }

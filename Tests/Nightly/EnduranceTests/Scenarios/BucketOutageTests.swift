@@ -73,7 +73,7 @@ extension EnduranceTests.BucketOutageTests {
                 "/prometheus/api/v1/admin/tsdb/delete_series?match[]=moved&end=\((Self.today - 9 * Self.day) / 1000)"
             )
         )
-        try #require(deletion.isSuccess, "\(deletion.text)")
+        try #require(deletion.status == 204, "\(deletion.text)")
         try write(daysAgo: 3, to: engram)
         try eventually(within: 25, "merge: \(engram.log)") {
             engram.wholeLog.contains("merged recent blocks")

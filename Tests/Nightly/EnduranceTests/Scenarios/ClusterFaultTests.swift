@@ -177,12 +177,8 @@ extension EnduranceTests.ClusterFaultTests {
                 "/api/v1/query",
                 [("query", "count(count_over_time(load[5h]))")]
             )
-            if answer.status == 200 {
-                #expect(answer.text.contains("\"warnings\":"), "\(answer.text)")
-            } else {
-                #expect([422, 500, 503].contains(answer.status), "\(answer.text)")
-                #expect(answer.text.contains("\"error\":\""), "\(answer.text)")
-            }
+            #expect(answer.status == 503, "\(answer.text)")
+            #expect(answer.text.contains(#""errorType":"unavailable""#), "\(answer.text)")
         }
 
         try cluster.start()
@@ -213,12 +209,8 @@ extension EnduranceTests.ClusterFaultTests {
                 "/api/v1/query",
                 [("query", "count_over_time(load[5h])")]
             )
-            if answer.status == 200 {
-                try load.check("recent samples without the database")
-            } else {
-                #expect([422, 500, 503].contains(answer.status), "\(answer.text)")
-                #expect(answer.text.contains("\"error\":\""), "\(answer.text)")
-            }
+            #expect(answer.status == 503, "\(answer.text)")
+            #expect(answer.text.contains(#""errorType":"unavailable""#), "\(answer.text)")
         }
         let flush = try cluster.ingesters[0].send(.post("/ingester/flush"))
         #expect(flush.status == 503)

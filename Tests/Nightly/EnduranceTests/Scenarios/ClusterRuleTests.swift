@@ -91,7 +91,7 @@ extension EnduranceTests.ClusterRuleTests {
                 var request = WriteRequestEncoder()
                 request.add(["__name__": "m"], timestamp: Moment.now, value: value)
                 return try cluster.send(HTTPRequest.push(request.compressed()).tenant(Self.tenant))
-                    .isSuccess && isDone()
+                    .status == 204 && isDone()
             }
         }
         // Each querier shows the group, whichever evaluates it.

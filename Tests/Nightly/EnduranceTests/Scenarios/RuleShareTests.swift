@@ -31,7 +31,7 @@ extension EnduranceTests.RuleShareTests {
                 )
             }
             let answer = try engram.send(.push(request))
-            #expect(answer.isSuccess, "\(answer.text)")
+            #expect(answer.status == 204, "\(answer.text)")
         }
         return engram
     }

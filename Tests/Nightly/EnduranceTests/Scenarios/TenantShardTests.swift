@@ -109,7 +109,7 @@ extension EnduranceTests.TenantShardTests {
         try load.check("half of the ingesters dead")
         let other = try cluster.queriers[0].queries(tenant: "other")
             .get("/api/v1/query", [("query", "up")])
-        #expect(other.status != 200, "a tenant on all ingesters misses some: \(other.text)")
+        #expect(other.status == 503, "a tenant on all ingesters misses some: \(other.text)")
     }
 
     /// Changes the size under load.

@@ -59,10 +59,12 @@ extension IntegrationTests.TenantTests {
         ]
         for tenant in bad + [String(repeating: "x", count: 151), "team-a|team-b"] {
             let write = try engram.send(push(value: 1).tenant(tenant))
-            #expect((400..<500).contains(write.status), "\(tenant): \(write.status)")
+            #expect(write.status == 400, "\(tenant): \(write.status)")
             if tenant != "team-a|team-b" {
+                // A query may name several tenants, and the second one of "a|" is missing.
+                let status = tenant == "a|" ? 401 : 400
                 let read = try query(engram, tenant: tenant)
-                #expect((400..<500).contains(read.status), "\(tenant): \(read.status)")
+                #expect(read.status == status, "\(tenant): \(read.status)")
             }
         }
         let write = try engram.send(push(value: 1))

@@ -29,7 +29,7 @@ extension IntegrationTests.ReadingPrometheusTests {
             )
         }
         let stored = try engram.send(.push(request.compressed(), path: "/t/team/api/v1/push"))
-        #expect(stored.isSuccess, "\(stored.text)")
+        #expect(stored.status == 204, "\(stored.text)")
         try engram.flush()
 
         try checkPromtool("http://127.0.0.1:\(engram.port)/t/team/prometheus", at: now)

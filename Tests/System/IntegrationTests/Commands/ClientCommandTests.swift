@@ -158,25 +158,28 @@ extension IntegrationTests.ClientCommandTests {
             dataDirectory: folder.file("data")
         )
         let open = try server()
-        let cases = [
-            (["query", "up"], open, "name one with --tenant"),
-            (["query", "up", "--tenant", "a", "--since", "1h", "--step", "x"], open, "--step: "),
-            (["query", "up"], guarded, "name a file that has one with --token-file"),
-            (["rules", "pull", folder.file("rules")], guarded, "with --token-file"),
+        let cases: [([String], EngramProcess, Int32, String)] = [
+            (["query", "up"], open, 1, "name one with --tenant"),
             (
-                ["tenants", "--token-file", folder.file("wrong")], guarded,
+                ["query", "up", "--tenant", "a", "--since", "1h", "--step", "x"], open, 1,
+                "--step: "
+            ),
+            (["query", "up"], guarded, 1, "name a file that has one with --token-file"),
+            (["rules", "pull", folder.file("rules")], guarded, 1, "with --token-file"),
+            (
+                ["tenants", "--token-file", folder.file("wrong")], guarded, 1,
                 "another token with --token-file"
             ),
             (
-                ["query", "up", "--token-file", folder.file("token")], guarded,
+                ["query", "up", "--token-file", folder.file("token")], guarded, 1,
                 "name one with --tenant"
             ),
-            (["blocks", "list", "--http-listen", "x"], open, "--http-listen"),
+            (["blocks", "list", "--http-listen", "x"], open, 78, "--http-listen"),
         ]
-        for (arguments, engram, text) in cases {
+        for (arguments, engram, status, text) in cases {
             let end = try run(arguments, on: engram)
             #expect(
-                end.status != 0 && end.text.hasPrefix("Error: ") && end.text.contains(text),
+                end.status == status && end.text.hasPrefix("Error: ") && end.text.contains(text),
                 "\(end)"
             )
         }

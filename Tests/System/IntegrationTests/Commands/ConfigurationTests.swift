@@ -41,7 +41,7 @@ extension IntegrationTests.ConfigurationTests {
             ["--ring-heartbeat-interval", "30s", "--ring-heartbeat-timeout", "40s"]
                 + ["--store-url", try LoopbackPort.absentDatabase()]
         )
-        #expect(end.status == 78 || end.status == 64)
+        #expect(end.status == 78)
         #expect(end.output.contains("heartbeat"), "\(end.output)")
     }
 
@@ -107,12 +107,11 @@ extension IntegrationTests.ConfigurationTests {
             ["--store-url", "postgres://engram:pa55-w0rd@127.0.0.1:\(port)/none"]
         )
         try querier.launch()
-        try eventually(within: 30, "an answer or an end") {
-            guard querier.isRunning else { return true }
-            return (try? querier.send(.get("/ready")))?.status == 503
+        try eventually(within: 30, "an answer: \(querier.log)") {
+            (try? querier.send(.get("/ready")))?.status == 503
         }
         #expect(!querier.log.contains("pa55-w0rd"))
-        if querier.isRunning { #expect(try querier.stop() == 0) }
+        #expect(try querier.stop() == 0)
     }
 
     /// Runs a program that ends by itself.

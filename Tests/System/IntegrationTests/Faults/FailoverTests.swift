@@ -205,7 +205,7 @@ extension IntegrationTests.FailoverTests {
         try write(2, to: engram, token: token)
         let flush = try command(["tokens", "create", "--all-tenants", "--scope", "admin"])
         try eventually(within: 60, "flush", every: 0.2) {
-            try engram.send(Self.signed(flush, .post("/ingester/flush"))).isSuccess
+            try engram.send(Self.signed(flush, .post("/ingester/flush"))).status == 204
         }
         try failOver()
 

@@ -59,7 +59,7 @@ extension IntegrationTests.ProcessMemoryTests {
             )
         }
         let answer = try cluster.send(HTTPRequest.push(request).tenant("a"))
-        #expect(answer.isSuccess, "\(answer.text)")
+        #expect(answer.status == 204, "\(answer.text)")
         let queries = cluster.queriers[0].queries(tenant: "a")
         #expect(try queries.instant("count(m) == 900", at: Moment.now).count == 1)
     }
@@ -72,7 +72,7 @@ extension IntegrationTests.ProcessMemoryTests {
             for number in first..<first + 1000 {
                 request.add(["__name__": "m", "n": "\(number)"], timestamp: now, value: 1)
             }
-            #expect(try engram.send(.push(request)).isSuccess)
+            #expect(try engram.send(.push(request)).status == 204)
         }
         try engram.flush()
         #expect(try engram.metric("engram_ingester_blocks_flushed_total") == 2)

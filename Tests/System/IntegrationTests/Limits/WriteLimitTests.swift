@@ -138,7 +138,7 @@ extension IntegrationTests.WriteLimitTests {
         body.metadata(kind: 1, name: "a", help: "other")
         body.metadata(kind: 1, name: "e", help: String(repeating: "h", count: 21))
         let answer = try cluster.send(.push(body.compressed).tenant("t"))
-        #expect(answer.status < 300, "\(answer.text)")
+        #expect(answer.status == 200, "\(answer.text)")
 
         // There are as many ingesters as copies, so each has every metric and every exemplar.
         let refused = "engram_ingester_metadata_refused_total"

@@ -114,7 +114,7 @@ extension IntegrationTests.ImportTests {
         let times = Array(stride(from: end - 72 * Self.hour, through: end, by: 3_600_000))
         var request = WriteRequestEncoder()
         request.add(["__name__": "moved"], timestamp: end, value: 1)
-        try #require(try engram.send(.push(request)).isSuccess)
+        try #require(try engram.send(.push(request)).status == 204)
         func steps() throws -> Int {
             try engram.queries().range("sum(moved)", times[0]...end, step: 3600).first?.values?
                 .count ?? 0

@@ -45,7 +45,7 @@ extension IntegrationTests.BackfillTests {
         try folder.write(Self.rules, to: "new.yml")
         let now = Moment.now / Self.minute * Self.minute
         let start = now - 300 * Self.minute
-        #expect(try engram.send(Self.load(from: start, minutes: 300)).isSuccess)
+        #expect(try engram.send(Self.load(from: start, minutes: 300)).status == 204)
         let command = [
             "rules", "backfill", folder.file("new.yml"), "--url",
             "http://127.0.0.1:\(engram.port)", "--start", "\(start / 1000)", "--end",
@@ -90,7 +90,7 @@ extension IntegrationTests.BackfillTests {
         var request = WriteRequestEncoder()
         request.add(["__name__": "total", "job": "a", "tier": "1"], timestamp: now, value: 1)
         request.add(["__name__": "load", "job": "a"], timestamp: now - 100 * Self.minute, value: 1)
-        #expect(try engram.send(.push(request)).isSuccess)
+        #expect(try engram.send(.push(request)).status == 204)
         func backfill(_ rules: String) throws -> CommandRun {
             try folder.write(rules, to: "new.yml")
             return try CommandRun([

@@ -36,7 +36,7 @@ extension IntegrationTests.RuleTests {
             try HTTPConnection.send(
                 .push(request.compressed(), path: "/api/v1/write"),
                 port: prometheus.port
-            ).isSuccess
+            ).status == 204
         )
         let hasOpenRanges = try !prometheus.queries.get("/api/v1/status/buildinfo").text.contains(
             #""version":"2."#

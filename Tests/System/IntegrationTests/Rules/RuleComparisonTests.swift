@@ -125,7 +125,7 @@ extension IntegrationTests.RuleTests {
             for (port, path) in [(prometheus.port, "/api/v1/write"), (engram.port, "/api/v1/push")]
             {
                 let answer = try HTTPConnection.send(.push(body, path: path), port: port)
-                #expect(answer.isSuccess, "\(answer.text)")
+                #expect(answer.status == 204, "\(answer.text)")
             }
         }
         func compare(_ stage: String, _ isComplete: (RuleResults) -> Bool) throws {

@@ -157,7 +157,7 @@ extension IntegrationTests.RuleTests {
                 value: Double(number)
             )
         }
-        #expect(try engram.send(.push(request.compressed())).isSuccess)
+        #expect(try engram.send(.push(request.compressed())).status == 204)
         #expect(try engram.send(.push(request.compressed())).status == 429)
         try eventually(within: 60, "alert and recordings") {
             let counts = try engram.queries().instant(

@@ -22,7 +22,7 @@ extension IntegrationTests.CardinalityTests {
             body.add(labels, timestamp: Moment.now - Int64(number % 60) * 1000, value: 1)
         }
         let answer = try engram.send(.push(body))
-        try #require(answer.status / 100 == 2, "\(answer.text)")
+        try #require(answer.status == 204, "\(answer.text)")
     }
 
     private func blocks(_ arguments: [String]) throws -> String {
@@ -119,7 +119,7 @@ extension IntegrationTests.CardinalityTests {
             body.add(labels, timestamp: Moment.now - 1000, value: 1)
         }
         let push = HTTPRequest.push(body).with("X-Scope-OrgID", tenant)
-        #expect(try cluster.distributors[0].send(push).status / 100 == 2)
+        #expect(try cluster.distributors[0].send(push).status == 204)
         func ask() throws -> [String] {
             try cluster.queriers.map { querier in
                 try querier.send(
