@@ -75,24 +75,11 @@ extension IntegrationTests.MovingMetricTests {
         #expect(try engram.stop() == 0)
     }
 
-    /// What an operator of Cortex found; it is not part of the source.
-    private static let material = "../shared/moving-from-cortex.md"
-
-    @Test(.enabled(if: (try? text(of: material)) != nil, "\(material) is not there"))
-    func `each metric in the alerts for Cortex and Mimir has a row`() throws {
-        let section = try #require(
-            try Self.text(of: Self.material).split(separator: "\n## ")
-                .first { $0.hasPrefix("5. Metrics that people alert on") }
-        )
-        // A name that begins with an ellipsis repeats the one before.
-        let names = section.split(separator: "\n").filter { $0.hasPrefix("| `") }
-            .compactMap { $0.split(separator: " | ").first }
-            .flatMap { $0.matches(of: /`([a-z_]+)/).map(\.output.1) }
-        #expect(names.count > 60)
+    @Test func `each metric in the alerts for Cortex and Mimir has a row`() throws {
         let rows = try Self.rows().compactMap(\.first).flatMap {
             $0.matches(of: /`([a-z_…]+)/).map(\.output.1)
         }
-        for name in names {
+        for name in CortexMetrics.inAlerts {
             #expect(rows.contains { Self.isMeant(name, by: $0) }, "\(name)")
         }
     }
