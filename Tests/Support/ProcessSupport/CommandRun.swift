@@ -18,7 +18,7 @@ package struct CommandRun: Equatable {
             environment: environment,
             log: folder.file("log")
         )
-        status = try program.exitStatus(within: 60)
+        status = try program.exitStatus()
         text = folder.tail(of: "log")
     }
 

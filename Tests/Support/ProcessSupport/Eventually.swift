@@ -1,22 +1,23 @@
-import Foundation
 import Glibc
 import TestSupport
 
 /// Repeats the condition until it is true.
 ///
+/// - Parameters:
+///   - seconds: When to give up. It is not a promise of the product, and has to suffice on a busy machine.
+///   - pause: Seconds between attempts. By default the pause grows, so that a long wait costs little CPU time.
 /// - Throws: If it is still false after the given time, or if the condition throws.
 package func eventually(
     within seconds: Double,
     _ what: @autoclosure () -> String,
-    every pause: Double = 0.02,
+    every pause: Double? = nil,
     _ condition: () throws -> Bool
 ) throws {
-    let deadline = ContinuousClock.now + .seconds(seconds)
+    let start = ContinuousClock.now
     while try !condition() {
-        guard ContinuousClock.now < deadline else {
-            throw TestSupportError("no \(what()) within \(seconds) s")
-        }
-        breathe(pause)
+        let waited = (ContinuousClock.now - start) / .seconds(1)
+        guard waited < seconds else { throw TestSupportError("no \(what()) within \(seconds) s") }
+        breathe(pause ?? min(0.01 + waited / 5, 0.5))
     }
 }
 

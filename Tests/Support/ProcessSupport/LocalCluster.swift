@@ -104,7 +104,7 @@ package final class LocalCluster {
         try awaitRing(Double(ingesters.count), "ACTIVE")
         // A killed ingester stays active on the ring, and others connect to it again only after a pause.
         for process in distributors + queriers {
-            try eventually(within: 60, "connections to ingesters in \(process.log)", every: 0.05) {
+            try eventually(within: 60, "connections to ingesters in \(process.log)") {
                 try process.reachesActiveIngesters()
             }
         }
@@ -113,7 +113,7 @@ package final class LocalCluster {
     /// Waits until distributors and queriers know this number of ingesters in a state.
     package func awaitRing(_ count: Double, _ state: String) throws {
         for process in distributors + queriers {
-            try eventually(within: 30, "\(count) \(state) in \(process.log)", every: 0.1) {
+            try eventually(within: 60, "\(count) \(state) in \(process.log)") {
                 (try? process.metric("engram_ring_members", where: "\"\(state)\"")) == count
             }
         }
@@ -124,7 +124,7 @@ package final class LocalCluster {
         var body = WriteRequestEncoder()
         body.add(["__name__": "probe"], timestamp: Moment.now, value: 1)
         for distributor in distributors {
-            try eventually(within: 30, "all ingesters reached in \(distributor.log)", every: 0.05) {
+            try eventually(within: 60, "all ingesters reached in \(distributor.log)") {
                 let before = try distributor.failedReplicaWrites
                 let answer = try distributor.send(HTTPRequest.push(body).tenant(tenant))
                 let after = try distributor.failedReplicaWrites

@@ -49,6 +49,8 @@ package struct QueryAnswer: Decodable, Sendable {
 extension QueryAnswer {
     /// The series in a fixed order.
     package var sorted: [Series] {
-        (data?.result ?? []).sorted { $0.sortKey < $1.sortKey }
+        (data?.result ?? []).map { (key: $0.sortKey, series: $0) }.sorted { $0.key < $1.key }.map(
+            \.series
+        )
     }
 }

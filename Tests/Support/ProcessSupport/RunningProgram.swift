@@ -79,8 +79,10 @@ package final class RunningProgram {
     }
 
     /// The exit status, or 128 and the number of the signal that ended the program.
-    package func exitStatus(within seconds: Double) throws -> Int32 {
-        try eventually(within: seconds, "the end of process \(processID)") { !shell.isRunning }
+    package func exitStatus(within seconds: Double = 60) throws -> Int32 {
+        try eventually(within: seconds, "the end of process \(processID)", every: 0.01) {
+            !shell.isRunning
+        }
         return shell.terminationStatus
     }
 

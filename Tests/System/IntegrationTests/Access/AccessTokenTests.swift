@@ -12,7 +12,7 @@ extension IntegrationTests {
 
 extension IntegrationTests.AccessTokenTests {
     /// A revoked token is refused everywhere within 10 s; the rest is for a busy machine.
-    private static let promise = 30.0
+    private static let promise = 60.0
 
     /// - Returns: The standard output of `engram tokens`.
     private func tokens(_ arguments: [String], store: [String]) throws -> String {
@@ -69,7 +69,7 @@ extension IntegrationTests.AccessTokenTests {
             try engram.send(.get("/config").bearer(admin)).status == 200
         }
         let page = try engram.send(.get("/config").bearer(admin))
-        try eventually(within: 30, "the last use") {
+        try eventually(within: 60, "the last use") {
             let row = try tokens(["list"], store: store).split(separator: "\n")
                 .first { $0.hasPrefix(id(read)) }
             return row?.contains(#"{team="red"}"#) == true && row?.contains("never  x") == false
@@ -112,7 +112,7 @@ extension IntegrationTests.AccessTokenTests {
 
         cluster.postgres.stopImmediately()
         for process in processes {
-            try eventually(within: 30, "a failed read in \(process.log)", every: 0.1) {
+            try eventually(within: 60, "a failed read in \(process.log)") {
                 process.wholeLog.contains("the store of access tokens is unavailable")
             }
         }

@@ -54,7 +54,7 @@ extension IntegrationTests.HTTPSTests {
         ) throws -> [Substring] {
             let format = "%{http_version} %{http_code} %{size_download} %header{content-length}"
             return try Command.run(
-                ["curl", "-sS", "--max-time", "30", "-o", "/dev/null", "-w", format]
+                ["curl", "-sS", "--max-time", "60", "-o", "/dev/null", "-w", format]
                     + ["--cacert", (authority ?? self.authority).trustRoots]
                     + options + ["https://\(address)\(path)"]
             ).split(separator: " ")
@@ -88,7 +88,7 @@ extension IntegrationTests.HTTPSTests {
         let value = String(repeating: "x", count: 60_000)
         let paths = ["/ready", "/api/v1/series?match%5B%5D=up%7Bjob=%22\(value)%22%7D"]
         let statuses = try Command.run(
-            ["curl", "-sS", "--max-time", "30", "--http2", "--cacert", server.authority.trustRoots]
+            ["curl", "-sS", "--max-time", "60", "--http2", "--cacert", server.authority.trustRoots]
                 + ["-w", "%{http_version} %{http_code} "]
                 + paths.flatMap { ["-o", "/dev/null", "https://\(server.address)\($0)"] }
         )
@@ -99,7 +99,7 @@ extension IntegrationTests.HTTPSTests {
         let server = try Server()
         let next = try TestAuthority("next")
         try next.issue("next").replace(server.issued)
-        try eventually(within: 30, "the new certificate") {
+        try eventually(within: 60, "the new certificate") {
             (try? server.get("/ready", trusting: next)) != nil
         }
         #expect(throws: (any Error).self) { try server.get("/ready") }

@@ -68,7 +68,7 @@ extension IntegrationTests.ReverseProxyTests {
         try prometheus.start()
 
         let address = "https://127.0.0.1:\(nginx.port)"
-        let curl = ["curl", "-sS", "--max-time", "30", "--cacert", authority.trustRoots]
+        let curl = ["curl", "-sS", "--max-time", "60", "--cacert", authority.trustRoots]
         try eventually(within: 60, "samples: \(prometheus.log) \(distributor.log)", every: 0.3) {
             let answer = try Command.run(curl + ["\(address)/api/v1/query?query=up"])
             return answer.contains(#""job":"prometheus""#)

@@ -37,7 +37,7 @@ extension IntegrationTests.TLSTests {
             try authority.issue("next-\(number)", days: 5).replace(end)
         }
         for (process, old) in zip(cluster.all, before) {
-            try eventually(within: 30, "new certificate in \(process.log)", every: 0.2) {
+            try eventually(within: 60, "new certificate in \(process.log)", every: 0.2) {
                 try process.metric(Self.notAfter) > old + 3 * 86_400
             }
             #expect(try process.metric(Self.failures) == 0)
@@ -49,7 +49,7 @@ extension IntegrationTests.TLSTests {
         try "nothing".write(toFile: ends[2].certificate, atomically: true, encoding: .utf8)
         for ingester in cluster.ingesters {
             // The refusal is counted first, and then logged.
-            try eventually(within: 30, "refusal in \(ingester.log)", every: 0.2) {
+            try eventually(within: 60, "refusal in \(ingester.log)", every: 0.2) {
                 ingester.wholeLog.contains("TLS files refused")
             }
             #expect(try ingester.metric(Self.failures) == 1)
@@ -108,7 +108,7 @@ extension IntegrationTests.TLSTests {
         try ingester.start()
         let querier = try EngramProcess(.querier, common)
         try querier.launch()
-        try eventually(within: 30, "refusal in \(querier.log)", every: 0.1) {
+        try eventually(within: 60, "refusal in \(querier.log)") {
             guard let answer = try? querier.send(.get("/ready")), answer.status == 503 else {
                 return false
             }
@@ -142,12 +142,12 @@ extension IntegrationTests.TLSTests {
         let end = Self.arguments(try authority.issue("old", isOld: true), authority)
         let distributor = try EngramProcess(.distributor, common + end)
         try distributor.launch()
-        try eventually(within: 30, "the key to set in \(distributor.log)", every: 0.1) {
+        try eventually(within: 60, "the key to set in \(distributor.log)") {
             guard let answer = try? distributor.send(.get("/ready")) else { return false }
             return answer.status == 503 && answer.text.contains("0 of 1 ingesters")
                 && answer.text.contains("set rpc.tlsServerName")
         }
-        try eventually(within: 30, "warnings in \(distributor.log)", every: 0.1) {
+        try eventually(within: 60, "warnings in \(distributor.log)") {
             let log = distributor.wholeLog
             return log.contains("a certificate ends soon")
                 && log.contains("row-level security does not apply")
@@ -173,7 +173,7 @@ extension IntegrationTests.TLSTests {
             environment: [:],
             log: folder.file("log")
         )
-        #expect(try program.exitStatus(within: 30) == 78)
+        #expect(try program.exitStatus() == 78)
         let log = folder.tail(of: "log")
         for key in [
             "rpc.listen", "rpc.tlsCertificateFile", "rpc.tlsKeyFile", "rpc.tlsTrustRootsFile",
@@ -199,7 +199,7 @@ extension IntegrationTests.TLSTests {
             environment: [:],
             log: folder.file("log")
         )
-        #expect(try program.exitStatus(within: 30) == 78)
+        #expect(try program.exitStatus() == 78)
         let log = folder.tail(of: "log")
         #expect(
             log.contains("rpc.tlsKeyFile") && log.contains("has no valid private key"),

@@ -44,7 +44,7 @@ extension IntegrationTests.WebTokenTests {
         let config = ["--config", folder.file("engram.yaml")]
         let engram = try EngramProcess.single(config)
         let write = try old.token(claims(#""groups":["a","/x"],"scope":"openid write""#))
-        try eventually(within: 30, "the keys") { try engram.send(push(write)).status == 204 }
+        try eventually(within: 60, "the keys") { try engram.send(push(write)).status == 204 }
         #expect(try engram.send(push(write).tenant("b")).status == 403)
 
         provider.answer(TestIssuer.keySet(old, new))

@@ -18,7 +18,7 @@ extension IntegrationTests.CurlTests {
         -> String
     {
         try Command.run(
-            ["curl", "-sS", "--max-time", "20", "-o", "/dev/null", "-w", "%{http_code}"]
+            ["curl", "-sS", "--max-time", "60", "-o", "/dev/null", "-w", "%{http_code}"]
                 + arguments + ["http://127.0.0.1:\(engram.port)\(path)"]
         )
     }

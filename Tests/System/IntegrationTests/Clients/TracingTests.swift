@@ -163,7 +163,7 @@ extension IntegrationTests.TracingTests {
         #expect(try engram.send(Self.query("1")).status == 200)
         try eventually(within: 60, "request to the receiver") { poll(&listener, 1, 0) == 1 }
         #expect(try engram.send(Self.query("2")).status == 200)
-        #expect(try engram.stop(within: 20) == 0)
+        #expect(try engram.stop() == 0)
         #expect(engram.log.contains("spans dropped not_delivered=6 "), "\(engram.log)")
     }
 

@@ -16,19 +16,19 @@ extension IntegrationTests.RingOperationsTests {
     func `an ingester stays read-only after a restart, and leaves on request`() throws {
         let cluster = try LocalCluster()
         var load = ClusterLoad(cluster, tenant: Self.tenant)
-        try load.run(atLeast: 0.3)
+        try load.run(requests: 5)
         let ingester = cluster.ingesters[0]
 
         #expect(try ingester.send(.get("/ingester/mode")).text == "ACTIVE\n")
         #expect(try ingester.send(.post("/ingester/mode?mode=sleepy")).status == 400)
         #expect(try ingester.send(.post("/ingester/mode?mode=READONLY")).text == "READONLY\n")
         try cluster.awaitRing(1, "READONLY")
-        try load.run(atLeast: 0.3)
+        try load.run(requests: 5)
         try load.check("one is read-only")
         #expect(try ingester.stop() == 0)
         try ingester.launch()
         // Other processes may still show it as it was before it left.
-        try eventually(within: 60, "read-only ingester in the store", every: 0.1) {
+        try eventually(within: 60, "read-only ingester in the store") {
             try Self.ring(cluster).text.contains("READONLY")
         }
         try cluster.awaitRing(1, "READONLY")

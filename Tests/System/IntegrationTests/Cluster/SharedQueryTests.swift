@@ -36,7 +36,7 @@ extension IntegrationTests.SharedQueryTests {
         }
         // A query that explains itself is not divided.
         let expected = try sum([("trace", "1")])
-        try eventually(within: 30, "a part was delivered: \(first.log)", every: 0.1) {
+        try eventually(within: 60, "a part was delivered: \(first.log)") {
             #expect(try sum() == expected)
             return try parts("delivered") > 0
         }

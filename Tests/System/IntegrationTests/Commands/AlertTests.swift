@@ -52,6 +52,7 @@ extension IntegrationTests.AlertTests {
 
         // One query at a time is too few for these.
         let stop = StopFlag()
+        defer { stop.set() }
         let queries = cluster.queriers[0].queries(tenant: Self.tenant)
         let clients = (0..<6).map { _ in
             Background {
@@ -63,6 +64,7 @@ extension IntegrationTests.AlertTests {
             // A write waits for two of three ingesters.
             for ingester in cluster.ingesters[1...] { ingester.pause() }
             let slow = Background { try HTTPConnection.send(write, port: port).status }
+            // This is how slow the write is; a longer pause raises the alert too.
             breathe(3)
             for ingester in cluster.ingesters[1...] { ingester.resume() }
             _ = try slow.join()

@@ -16,14 +16,18 @@ extension IntegrationTests.CompareTests {
         let engram = try EngramProcess.single()
         let prometheus = try PrometheusProcess(targets: [], receivers: [engram.port])
         try prometheus.start()
-        // Prometheus begins to scrape some seconds after its start.
-        let wanted = Moment.now + 12_000
-        try eventually(within: 60, "samples: \(prometheus.log)", every: 0.3) {
-            let newest = "max(timestamp(up))"
-            return try engram.queries().instant(newest, at: Moment.now).contains {
-                ($0.value?.text).flatMap { Double($0) } ?? 0 > Double(wanted) / 1000
+        func newestSample(after time: Int64) throws -> Int64 {
+            var newest: Int64 = 0
+            try eventually(within: 60, "samples: \(prometheus.log)", every: 0.3) {
+                let found = try engram.queries().instant("up[1m]", at: Moment.now)
+                newest = found.first?.values?.last?.timestamp ?? 0
+                return newest > time
             }
+            return newest
         }
+        // The queries reach back 4 s from a whole second.
+        let wanted = try newestSample(after: 0) + 5000
+        _ = try newestSample(after: wanted)
         let folder = try ScratchFolder("compare")
         try folder.write(
             """

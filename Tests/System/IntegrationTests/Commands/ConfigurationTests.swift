@@ -88,7 +88,7 @@ extension IntegrationTests.ConfigurationTests {
         let querier = try EngramProcess(.querier, ["--store-url", url])
         try querier.launch()
         // Without an ingester the process does not become ready.
-        try eventually(within: 30, "configuration") {
+        try eventually(within: 60, "configuration") {
             (try? querier.send(.get("/config")))?.status == 200
         }
         let answer = try querier.send(.get("/config"))
@@ -107,7 +107,7 @@ extension IntegrationTests.ConfigurationTests {
             ["--store-url", "postgres://engram:pa55-w0rd@127.0.0.1:\(port)/none"]
         )
         try querier.launch()
-        try eventually(within: 30, "an answer: \(querier.log)") {
+        try eventually(within: 60, "an answer: \(querier.log)") {
             (try? querier.send(.get("/ready")))?.status == 503
         }
         #expect(!querier.log.contains("pa55-w0rd"))
@@ -132,7 +132,7 @@ extension IntegrationTests.ConfigurationTests {
             environment: environment,
             log: folder.file("log")
         )
-        let status = try program.exitStatus(within: 30)
+        let status = try program.exitStatus()
         return (status, try String(contentsOfFile: folder.file("log"), encoding: .utf8))
     }
 }

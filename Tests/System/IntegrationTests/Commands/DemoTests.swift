@@ -76,7 +76,7 @@ extension IntegrationTests.DemoTests {
 
         #expect(try FileManager.default.contentsOfDirectory(atPath: temporary.path).count == 1)
         demo.send(SIGHUP)
-        #expect(try demo.exitStatus(within: 60) == 0)
+        #expect(try demo.exitStatus() == 0)
         #expect(try FileManager.default.contentsOfDirectory(atPath: temporary.path).isEmpty)
         #expect(try FileManager.default.contentsOfDirectory(atPath: folder.path) == ["log"])
         let log = folder.tail(of: "log")

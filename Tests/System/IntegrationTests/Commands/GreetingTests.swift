@@ -19,7 +19,7 @@ extension IntegrationTests.GreetingTests {
     ) throws {
         let engram = try EngramProcess(.engram, ["--auth-mode", mode])
         try engram.start()
-        try eventually(within: 30, "greeting") { engram.wholeLog.contains("Grafana") }
+        try eventually(within: 60, "greeting") { engram.wholeLog.contains("Grafana") }
         let parts = engram.wholeLog.components(
             separatedBy: "\n\nOpen http://127.0.0.1:\(engram.port) in a browser.\n"
         )
@@ -41,6 +41,6 @@ extension IntegrationTests.GreetingTests {
             command: ["/bin/sh", "-c", script, engram.folder.path, programs],
             log: engram.folder.file("shell")
         )
-        #expect(try shell.exitStatus(within: 60) == 0)
+        #expect(try shell.exitStatus() == 0)
     }
 }

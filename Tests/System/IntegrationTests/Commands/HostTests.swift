@@ -18,7 +18,7 @@ extension IntegrationTests.HostTests {
         ])
         try folder.write("overrides: {a: {max_series_per_user: 4711}}", to: "limits.yml")
         engram.hangUp()
-        try eventually(within: 30, "the new limit") {
+        try eventually(within: 60, "the new limit") {
             try engram.send(.get("/runtime_config")).text.contains("4711")
         }
         #expect(try engram.stop() == 0)
@@ -35,7 +35,7 @@ extension IntegrationTests.HostTests {
             prefix: limited + (geteuid() == 0 ? ["setpriv", "--bounding-set", "-sys_nice"] : [])
         )
         try engram.launch()
-        try eventually(within: 30, "a server") { engram.wholeLog.contains("listening") }
+        try eventually(within: 60, "a server") { engram.wholeLog.contains("listening") }
         #expect(try engram.send(.get("/config")).text.contains("cores: 1\n"))
         #expect(
             engram.wholeLog.split(separator: "\n").allSatisfy { $0.hasPrefix("{") },
@@ -66,13 +66,13 @@ extension IntegrationTests.HostTests {
         )
         defer { ingester.killNow() }
         for address in ["127.0.0.1", "[fd00::7]"] {
-            try eventually(within: 30, "an answer at \(address)") {
+            try eventually(within: 60, "an answer at \(address)") {
                 let curl = ["curl", "-gs", "--noproxy", "*", "http://\(address):9020/config"]
                 return (try? Command.run(host.prefix + curl))?.contains("[fd00::7]:9021") == true
             }
         }
         for address in ["127.0.0.1", "fd00::7"] {
-            try eventually(within: 30, "the port for calls at \(address)") {
+            try eventually(within: 60, "the port for calls at \(address)") {
                 (try? Command.run(host.prefix + ["bash", "-c", ": <>/dev/tcp/\(address)/9021"]))
                     != nil
             }

@@ -12,7 +12,7 @@ extension IntegrationTests.OperationsTests {
     @Test func `a first query finds the metrics of the process itself`() throws {
         let engram = try EngramProcess(.engram, ["--telemetry-self-monitoring-interval", "1s"])
         try engram.start()
-        try eventually(within: 30, "an own metric") {
+        try eventually(within: 60, "an own metric") {
             let found = try engram.queries().instant("engram_build_info", at: Moment.now)
             return found.count == 1 && found[0].value?.text == "1"
         }

@@ -30,7 +30,7 @@ extension IntegrationTests.SignalTests {
 
         cluster.ingesters[0].killNow()
         for process in [distributor, querier] {
-            try eventually(within: 30, "UNHEALTHY in \(process.log)", every: 0.1) {
+            try eventually(within: 60, "UNHEALTHY in \(process.log)") {
                 try expectReady("one is dead")
                 return try process.metric("engram_ring_members", where: "\"UNHEALTHY\"") == 1
             }
@@ -43,7 +43,7 @@ extension IntegrationTests.SignalTests {
                 + "ingester-a: connection refused"
         )
         #expect(try Self.push(to: distributor).status == 503)
-        try eventually(within: 30, "a warning in \(distributor.log)", every: 0.1) {
+        try eventually(within: 60, "a warning in \(distributor.log)") {
             distributor.wholeLog.split(separator: "\n").contains {
                 $0.contains("warning") && $0.contains("writes refused")
                     && $0.contains("reason=unavailable") && $0.contains("tenant=signals")
@@ -59,7 +59,7 @@ extension IntegrationTests.SignalTests {
         try cluster.start()
         cluster.postgres.stopImmediately()
         for process in [distributor, querier] {
-            try eventually(within: 30, "an outage in \(process.log)", every: 0.1) {
+            try eventually(within: 60, "an outage in \(process.log)") {
                 try process.metric("engram_store_up") == 0
             }
         }
@@ -89,7 +89,7 @@ extension IntegrationTests.SignalTests {
             let requests = "path=\"\(path)\",status=\"400\""
             #expect(try engram.metric("engram_http_requests_total", where: requests) == 1)
         }
-        try eventually(within: 30, "the store", every: 0.1) {
+        try eventually(within: 60, "the store") {
             (try? engram.metric("engram_store_clock_offset_seconds")) != nil
         }
         #expect(try engram.metric("engram_store_up") == 1)
@@ -110,7 +110,7 @@ extension IntegrationTests.SignalTests {
     }
 
     private static func expectFailure(of process: EngramProcess, _ reason: String) throws {
-        try eventually(within: 30, "\(reason) in \(process.log)", every: 0.1) {
+        try eventually(within: 60, "\(reason) in \(process.log)") {
             let answer = try process.send(.get("/ready"))
             return answer.status == 503 && answer.text.contains(reason)
         }

@@ -60,7 +60,7 @@ extension IntegrationTests.FullDiskTests {
         let disk = try SmallDisk(megabytes: 200)
         let cluster = try LocalCluster(dataDirectories: ["b": disk.path + "/data"])
         var load = ClusterLoad(cluster, tenant: "disk")
-        try load.run(atLeast: 0.3)
+        try load.run(requests: 5)
         try load.run {
             try eventually(within: 60, "READONLY in \(cluster.ingesters[1].log)", every: 0.2) {
                 try breakLog(of: cluster.ingesters[1], on: disk)
@@ -71,12 +71,12 @@ extension IntegrationTests.FullDiskTests {
             try cluster.awaitRing(1, "READONLY")
         }
         // The two others are a quorum.
-        try load.run(atLeast: 0.3)
+        try load.run(requests: 5)
         try load.expectNoRefusal("while one disk is full")
         try load.check("while one disk is full")
         try disk.makeRoom()
         try cluster.awaitRing()
-        try load.run(atLeast: 0.3)
+        try load.run(requests: 5)
         try load.expectNoRefusal("with room again")
         try load.check("with room again")
     }

@@ -78,7 +78,7 @@ extension IntegrationTests.HostFaultTests {
         a.killNow()
         try Self.write(cluster)
         try a.start()
-        try eventually(within: 60, "a newer stamp in the ring", every: 0.1) {
+        try eventually(within: 60, "a newer stamp in the ring") {
             let newer = "instance = 'ingester-b' and log_stamp > \(snapshot.time)"
             let query = "select count(*) from ring_members where \(newer)"
             return try cluster.postgres.query(query, url: cluster.storeURL) == "1"
@@ -139,7 +139,7 @@ extension IntegrationTests.HostFaultTests {
         engram.killNow()
         try FileManager.default.removeItem(atPath: engram.folder.file("data/wal"))
         try engram.start()
-        try eventually(within: 60, "the loss on the disk", every: 0.1) {
+        try eventually(within: 60, "the loss on the disk") {
             let text = try? String(
                 contentsOfFile: engram.folder.file("data/losses"),
                 encoding: .utf8
@@ -149,7 +149,7 @@ extension IntegrationTests.HostFaultTests {
         #expect(try engram.stop() == 0)
         try snapshot.restore()
         let (start, end) = (snapshot.time, Moment.now)
-        try eventually(within: 60, "the loss in \(engram.log)", every: 0.1) {
+        try eventually(within: 60, "the loss in \(engram.log)") {
             let range = [("start", QueryClient.seconds(start)), ("end", QueryClient.seconds(end))]
             return try engram.queries(tenant: Self.tenant).get("/api/v1/labels", range).text
                 .contains("were lost or damaged")
@@ -166,7 +166,7 @@ extension IntegrationTests.HostFaultTests {
         #expect(try engram.stop() == 0)
         try engram.loseDisk()
         try engram.start()
-        try eventually(within: 60, "the cluster on the disk", every: 0.1) {
+        try eventually(within: 60, "the cluster on the disk") {
             FileManager.default.fileExists(atPath: engram.folder.file("data/losses"))
         }
         #expect(try engram.stop() == 0)
@@ -174,7 +174,7 @@ extension IntegrationTests.HostFaultTests {
         try postgres.queryAsSuperuser("drop database \(name) with (force)")
         try postgres.queryAsSuperuser("create database \(name) owner engram")
         try engram.start()
-        try eventually(within: 60, "the loss in \(engram.log)", every: 0.1) {
+        try eventually(within: 60, "the loss in \(engram.log)") {
             try Self.query(engram).text.contains("any tenant from 1970-01-01")
         }
     }
@@ -207,7 +207,7 @@ extension IntegrationTests.HostFaultTests {
         cause: String = "were lost or damaged"
     ) throws {
         var answer = try query(querier)
-        try eventually(within: 120, "an answer, but \(answer.text)", every: 0.1) {
+        try eventually(within: 120, "an answer, but \(answer.text)") {
             answer = try query(querier)
             return answer.status == 200
         }
@@ -222,7 +222,7 @@ extension IntegrationTests.HostFaultTests {
         #expect(try queries.get("/api/v1/query_exemplars", earlier).text.contains("data loss 1"))
         #expect(try queries.get("/api/v1/labels").text.contains("data loss 1"))
         #expect(try queries.instant("host_samples", at: Moment.now - 86_400_000).isEmpty)
-        try eventually(within: 30, "the loss in metrics and log") {
+        try eventually(within: 60, "the loss in metrics and log") {
             try querier.metric("engram_data_losses") == 1
                 && querier.log.contains("samples may be lost for good")
         }
@@ -233,7 +233,7 @@ extension IntegrationTests.HostFaultTests {
 
         #expect(try CommandRun(["losses", "acknowledge", "9"] + store).status == 1)
         #expect(try CommandRun(["losses", "acknowledge", "1"] + store).status == 0)
-        try eventually(within: 30, "an answer without a warning") {
+        try eventually(within: 60, "an answer without a warning") {
             try !query(querier).text.contains("data loss")
                 && querier.metric("engram_data_losses") == 0
         }
@@ -251,7 +251,7 @@ extension IntegrationTests.HostFaultTests {
     /// Repeats one sample until it is acknowledged.
     private static func write(_ cluster: LocalCluster) throws {
         let time = Moment.now
-        try eventually(within: 60, "an acknowledged write", every: 0.1) {
+        try eventually(within: 60, "an acknowledged write") {
             try push(to: cluster.distributors[0], at: time).status == 204
         }
     }
@@ -264,7 +264,7 @@ extension IntegrationTests.HostFaultTests {
     /// Waits for an answer, which has to have at least this many samples and no warning.
     private static func expect(_ count: Int, in querier: EngramProcess) throws {
         var answer = try query(querier)
-        try eventually(within: 60, "an answer, but \(answer.text)", every: 0.1) {
+        try eventually(within: 60, "an answer, but \(answer.text)") {
             answer = try query(querier)
             return answer.status == 200
         }

@@ -63,7 +63,7 @@ extension IntegrationTests.RestoredDumpTests {
         let distributor = try Self.process(.distributor, database, ["--auth-mode", "header"])
         var body = WriteRequestEncoder()
         body.add(["__name__": "moved_total"], timestamp: time, value: 42)
-        try eventually(within: 30, "a stored sample: \(distributor.log)", every: 0.1) {
+        try eventually(within: 60, "a stored sample: \(distributor.log)") {
             try distributor.send(HTTPRequest.push(body).tenant(Self.tenant)).status == 204
         }
         try ingester.flush()

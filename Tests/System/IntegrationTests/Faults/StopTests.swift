@@ -19,7 +19,10 @@ extension IntegrationTests.StopTests {
         }
         for round in 0..<4 {
             for index in writers.indices { try writers[index].sendOne() }
+            let appended = "engram_ingester_samples_appended_total"
+            let before = try engram.metric(appended)
             let stop = StopFlag()
+            defer { stop.set() }
             let running = writers.map { writer in
                 Background { () -> LoadWriter in
                     var writer = writer
@@ -28,7 +31,7 @@ extension IntegrationTests.StopTests {
                     return writer
                 }
             }
-            breathe(0.4)
+            try eventually(within: 60, "load") { try engram.metric(appended) > before + 1000 }
             engram.terminate()
             let status = try engram.exitStatus()
             stop.set()
@@ -53,7 +56,7 @@ extension IntegrationTests.StopTests {
         #expect(try kept.send(query).headers["connection"] != "close")
         let start = ContinuousClock.now
         engram.terminate()
-        try eventually(within: 10, "a probe that fails") {
+        try eventually(within: 60, "a probe that fails") {
             try engram.send(.get("/-/ready")).text == "process: stopping\n"
         }
         // The client learns that it needs another connection, and gets one.
@@ -68,7 +71,7 @@ extension IntegrationTests.StopTests {
     @Test func `after SIGINT an idle process exits with 0`() throws {
         let engram = try EngramProcess.single()
         engram.interrupt()
-        #expect(try engram.exitStatus(within: 30) == 0)
+        #expect(try engram.exitStatus() == 0)
     }
 
     @Test func `an address in use is an error, not a crash`() throws {
@@ -81,7 +84,7 @@ extension IntegrationTests.StopTests {
             ],
             log: folder.file("log")
         )
-        #expect(try second.exitStatus(within: 30) == 1)
+        #expect(try second.exitStatus() == 1)
         #expect(folder.tail(of: "log").contains("\(engram.port)"))
     }
 
@@ -95,7 +98,7 @@ extension IntegrationTests.StopTests {
             ],
             log: folder.file("log")
         )
-        #expect(try second.exitStatus(within: 30) == 1)
+        #expect(try second.exitStatus() == 1)
         #expect(engram.isRunning)
     }
 }

@@ -103,7 +103,7 @@ extension IntegrationTests.LimitsTests {
             environment: [:],
             log: folder.file("log")
         )
-        #expect(try program.exitStatus(within: 30) == 78)
+        #expect(try program.exitStatus() == 78)
         let log = folder.tail(of: "log")
         for part in ["overrides.team-a.late_window", "11y", "overrides.yaml, line 3", "3650d"] {
             #expect(log.contains(part), "\(log)")

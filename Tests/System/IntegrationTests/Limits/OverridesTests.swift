@@ -41,7 +41,7 @@ extension IntegrationTests.OverridesTests {
 
     private func await(_ version: Double, in processes: [EngramProcess]) throws {
         for process in processes {
-            try eventually(within: Self.promise, "version \(version)", every: 0.1) {
+            try eventually(within: Self.promise, "version \(version)") {
                 try process.metric(Self.shownVersion) == version
             }
         }
@@ -134,7 +134,7 @@ extension IntegrationTests.OverridesTests {
         }
         let before = failures()
         cluster.postgres.stopImmediately()
-        try eventually(within: Self.promise, "a read that failed", every: 0.1) {
+        try eventually(within: Self.promise, "a read that failed") {
             zip(before, failures()).allSatisfy { $0 < $1 }
         }
         let away = try push(0..<9)
@@ -158,7 +158,7 @@ extension IntegrationTests.OverridesTests {
         _ request: HTTPRequest
     ) throws -> HTTPAnswer {
         var answer: HTTPAnswer?
-        try eventually(within: 30, "change", every: 0.2) {
+        try eventually(within: 60, "change", every: 0.2) {
             let last = try querier.send(request.tenant("few"))
             answer = last
             return last.status == 200
@@ -183,7 +183,7 @@ extension IntegrationTests.OverridesTests {
                 environment: [:],
                 log: engram.folder.file(log)
             )
-            return (try program.exitStatus(within: 30), engram.folder.tail(of: log))
+            return (try program.exitStatus(), engram.folder.tail(of: log))
         }
         #expect(try tenants("set", "few", #"{"max_series_per_user": 5}"#).status == 0)
         try eventually(within: Self.promise, "the limit") {

@@ -42,7 +42,7 @@ extension IntegrationTests.QuerySettingTests {
         let request = HTTPRequest.get("/prometheus/api/v1/query", [("query", query)])
             .with("X-Dashboard-Uid", "mesh").with("X-Panel-Id", "7")
         #expect(try engram.send(request).status == 200)
-        try eventually(within: 30, "the line in the log") { engram.log.contains("slow query") }
+        try eventually(within: 60, "the line in the log") { engram.log.contains("slow query") }
         let line = try #require(
             engram.log.split(separator: "\n").first { $0.contains("slow query") }
         )

@@ -89,12 +89,12 @@ extension IntegrationTests.WriteLimitTests {
         let cluster = try LocalCluster(ingesters: ["--limits-max-global-series", "20"])
         let live = "engram_distributor_live_distributors"
         for distributor in cluster.distributors {
-            try eventually(within: 30, "two distributors in \(distributor.log)", every: 0.1) {
+            try eventually(within: 60, "two distributors in \(distributor.log)") {
                 try distributor.metric(live) == 2
             }
         }
         #expect(try cluster.distributors[1].stop() == 0)
-        try eventually(within: 30, "one distributor", every: 0.1) {
+        try eventually(within: 60, "one distributor") {
             try cluster.distributors[0].metric(live) == 1
         }
         try cluster.distributors[1].start()
@@ -143,7 +143,7 @@ extension IntegrationTests.WriteLimitTests {
         // There are as many ingesters as copies, so each has every metric and every exemplar.
         let refused = "engram_ingester_metadata_refused_total"
         for ingester in cluster.ingesters {
-            try eventually(within: 60, "refusals in \(ingester.log)", every: 0.1) {
+            try eventually(within: 60, "refusals in \(ingester.log)") {
                 try ingester.metric(refused, where: "per_user_metadata_limit") == 2
                     && ingester.metric(refused, where: "per_metric_metadata_limit") == 1
             }

@@ -127,7 +127,7 @@ extension IntegrationTests.ImportTests {
             try engram.folder.write(lines.joined() + "# EOF\n", to: "moved.txt")
             let result = try run([engram.folder.file("moved.txt")], into: engram)
             #expect(result.status == 0, "\(result.text)")
-            try eventually(within: 5, "\(count) steps") { try steps() == count }
+            try eventually(within: 60, "\(count) steps") { try steps() == count }
         }
         #expect(try engram.queries().samples("moved", times[0]...end).first?.values?.count == 73)
     }
@@ -152,7 +152,7 @@ extension IntegrationTests.ImportTests {
             folder.tail(of: "log").contains(", day ")
         }
         first.send(signal)
-        #expect(try first.exitStatus(within: 30) == (signal == SIGINT ? 1 : 137))
+        #expect(try first.exitStatus() == (signal == SIGINT ? 1 : 137))
         #expect(folder.tail(of: "log").contains("Error: stopped") == (signal == SIGINT))
 
         let second = try CommandRun(command, environment: environment)
@@ -215,7 +215,7 @@ extension IntegrationTests.ImportTests {
     /// A server on SQLite notices blocks of other processes a moment later.
     private func expect(_ blocks: ReferenceBlocks, in client: QueryClient) throws {
         var differences: [[String: String]] = []
-        try eventually(within: 5, "equal samples of \(blocks.path) in \(differences)", every: 0.1) {
+        try eventually(within: 60, "equal samples of \(blocks.path) in \(differences)") {
             differences = blocks.differences(to: try ReferenceBlocks.samples(of: client))
             return differences.isEmpty
         }

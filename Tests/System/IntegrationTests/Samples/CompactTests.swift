@@ -10,7 +10,7 @@ extension IntegrationTests.CompactTests {
     @Test(.timeLimit(.minutes(2)))
     func `engram compact beside a running engram is refused, and says who compacts`() throws {
         let engram = try EngramProcess.single()
-        #expect(try engram.compact().exitStatus(within: 30) == 1)
+        #expect(try engram.compact().exitStatus() == 1)
         let reason = engram.folder.tail(of: "compact")
         #expect(reason.contains("/compactor/status shows what is due"), "\(reason)")
         let list = try Command.run([
@@ -21,7 +21,7 @@ extension IntegrationTests.CompactTests {
 
         // Nothing that a killed process leaves behind stops the command.
         engram.killNow()
-        #expect(try engram.compact().exitStatus(within: 60) == 0)
+        #expect(try engram.compact().exitStatus() == 0)
     }
 
     @Test(.timeLimit(.minutes(2)))
@@ -33,7 +33,7 @@ extension IntegrationTests.CompactTests {
 
         let compact = try engram.compact()
         var seen: Set<Int32> = []
-        try eventually(within: 60, "end of engram compact") {
+        try eventually(within: 60, "end of engram compact", every: 0.02) {
             seen.formUnion(compact.threadNiceness())
             return !compact.isRunning
         }

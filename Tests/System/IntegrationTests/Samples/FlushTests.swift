@@ -82,22 +82,26 @@ extension IntegrationTests.FlushTests {
 
         let stop = StopFlag()
         let asking = clients.map { client in
-            Background { () -> (asked: Int, different: Int) in
+            let started = StopFlag()
+            let thread = Background { () -> (asked: Int, different: Int) in
                 var count = (asked: 0, different: 0)
-                while !stop.isSet {
+                started.set()
+                repeat {
                     let found = try answers(of: client, round: round)
                     count.asked += 1
                     if found != expected { count.different += 1 }
-                }
+                } while !stop.isSet
                 return count
             }
+            return (started: started, thread: thread)
         }
-        breathe(0.1)
-        let outcome = Result { for process in flushed { try process.flush() } }
-        breathe(0.3)
+        let outcome = Result {
+            try eventually(within: 60, "queries") { asking.allSatisfy { $0.started.isSet } }
+            for process in flushed { try process.flush() }
+        }
         stop.set()
         for client in asking {
-            let (asked, different) = try client.join()
+            let (asked, different) = try client.thread.join()
             #expect(different == 0, "round \(round): \(different) of \(asked) answers differ")
         }
         try outcome.get()

@@ -18,7 +18,7 @@ extension IntegrationTests.WholeAnswerTests {
         options: [String] = [],
         from prefix: [String] = []
     ) throws {
-        let command = ["curl", "-sS", "--max-time", "30", "-o", "/dev/null"] + options
+        let command = ["curl", "-sS", "--max-time", "60", "-o", "/dev/null"] + options
         let format = "%{http_code} %{size_download} %header{content-length}"
         let result = try Command.run(
             prefix + command + ["-w", format, "http://\(address)\(Self.path)"]
@@ -45,7 +45,7 @@ extension IntegrationTests.WholeAnswerTests {
         let path = "/api/v1/query?query=vector(1.2345678)%5B300000s:1s%5D"
         let download = Background {
             try Command.run([
-                "curl", "-sS", "--max-time", "30", "--limit-rate", "4M", "-o", body, "-w",
+                "curl", "-sS", "--max-time", "60", "--limit-rate", "4M", "-o", body, "-w",
                 "%header{content-length}", "http://127.0.0.1:\(port)\(path)",
             ])
         }
@@ -54,7 +54,7 @@ extension IntegrationTests.WholeAnswerTests {
         let length = try #require(Int(try download.join()))
         #expect(length > 7_000_000)
         #expect(try Self.size(of: body) == length)
-        #expect(try engram.exitStatus(within: 30) == 0)
+        #expect(try engram.exitStatus() == 0)
     }
 
     /// In bytes; 0 if the file does not exist.

@@ -57,7 +57,7 @@ final class AlertmanagerProcess {
             ],
             log: folder.file("log")
         )
-        try eventually(within: 30, "Alertmanager: \(log)") {
+        try eventually(within: 60, "Alertmanager: \(log)") {
             (try? HTTPConnection(port: port)) != nil
         }
     }

@@ -55,7 +55,7 @@ final class NginxProcess {
         )
         self.port = port
         self.folder = folder
-        try eventually(within: 30, "nginx: \(folder.tail(of: "log"))") {
+        try eventually(within: 60, "nginx: \(folder.tail(of: "log"))") {
             (try? HTTPConnection(port: port)) != nil
         }
     }

@@ -52,8 +52,7 @@ final class TraceReceiver: Sendable {
     @discardableResult
     func awaitSpan(_ names: String..., in trace: String? = nil) throws -> Span {
         var found: Span?
-        try eventually(within: 60, "\(names) among \(Set(spans.map { path(of: $0) }))", every: 0.1)
-        {
+        try eventually(within: 60, "\(names) among \(Set(spans.map { path(of: $0) }))") {
             found = spans.first {
                 $0.name == names.last && $0.traceId == trace ?? $0.traceId && path(of: $0) == names
             }
