@@ -6,7 +6,7 @@ import Testing
 @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
 struct SmokeTests {
     @Test func `a cluster that is killed answers with exactly the written samples`() throws {
-        let cluster = try LocalCluster()
+        let cluster = try LocalCluster(frontCount: 1)
         var load = ClusterLoad(cluster, tenant: "smoke")
 
         try load.run(requests: 3)

@@ -4,9 +4,10 @@ import MetricsModel
 import RemoteWrite
 package import TestSupport
 
-/// Two distributors, ingesters in three zones with replication factor 3, and two queriers, on a PostgreSQL of their own.
+/// Distributors, ingesters in three zones with replication factor 3, and queriers, on a database of their own.
 package final class LocalCluster {
-    package let postgres: ThrowawayPostgres
+    private let server: ThrowawayPostgres
+    private let ownsPostgres: Bool
     package let storeURL: String
     private let bouncer: ThrowawayPgBouncer?
     /// Arguments of all ingesters.
@@ -17,6 +18,12 @@ package final class LocalCluster {
 
     package var all: [EngramProcess] { ingesters + distributors + queriers }
 
+    /// The database server, for a test that stops it.
+    package var postgres: ThrowawayPostgres {
+        precondition(ownsPostgres, "other tests use this server too; pass ownsPostgres: true")
+        return server
+    }
+
     /// Starts all processes and waits until they are ready.
     ///
     /// - Parameters:
@@ -25,9 +32,11 @@ package final class LocalCluster {
     ///   - isPooled: Whether processes reach the database through a pgbouncer in transaction mode.
     ///   - dataDirectories: By zone, for ingesters whose data is not in their folder.
     ///   - ingestersPerZone: The ingesters of zone a come first.
-    ///   - databaseHost: Where the database runs; nil for this machine.
+    ///   - databaseHost: Where its own PostgreSQL runs; nil for this machine.
     ///   - heartbeatTimeout: The setting `ring.heartbeatTimeout`.
     ///   - pollInterval: The setting `ring.pollInterval`.
+    ///   - frontCount: The number of distributors, and of queriers.
+    ///   - ownsPostgres: Whether it starts a PostgreSQL instead of using the shared one.
     package init(
         _ extra: [String] = [],
         queriers querierExtra: [String] = [],
@@ -37,9 +46,13 @@ package final class LocalCluster {
         ingestersPerZone: Int = 1,
         databaseHost: IsolatedHost? = nil,
         heartbeatTimeout: String = "30s",
-        pollInterval: String = "300ms"
+        pollInterval: String = "300ms",
+        frontCount: Int = 2,
+        ownsPostgres: Bool = false
     ) throws {
-        let postgres = try ThrowawayPostgres.start(on: databaseHost)
+        let postgres =
+            try ownsPostgres
+            ? ThrowawayPostgres.start(on: databaseHost) : ThrowawayPostgres.shared.get()
         let databaseURL = try postgres.freshDatabase()
         bouncer = isPooled ? try ThrowawayPgBouncer(databaseURL: databaseURL) : nil
         let storeURL = bouncer?.url(insteadOf: databaseURL) ?? databaseURL
@@ -47,7 +60,8 @@ package final class LocalCluster {
             "--store-url", storeURL, "--ring-poll-interval", pollInterval,
             "--ring-heartbeat-timeout", heartbeatTimeout, "--telemetry-log-format", "text",
         ]
-        self.postgres = postgres
+        server = postgres
+        self.ownsPostgres = ownsPostgres
         self.storeURL = storeURL
         let places = ["a", "b", "c"].flatMap { zone in
             (1...ingestersPerZone).map { (zone, $0 == 1 ? zone : "\(zone)\($0)") }
@@ -61,10 +75,10 @@ package final class LocalCluster {
                 dataDirectory: dataDirectories[name]
             )
         }
-        distributors = try (0..<2).map { _ in
+        distributors = try (0..<frontCount).map { _ in
             try EngramProcess(.distributor, common + Self.serving + extra)
         }
-        queriers = try (0..<2).map { _ in
+        queriers = try (0..<frontCount).map { _ in
             try EngramProcess(.querier, common + Self.serving + querierExtra)
         }
         try start()
@@ -136,6 +150,12 @@ package final class LocalCluster {
     /// - Returns: The exit statuses after SIGTERM: distributors first, then queriers, then ingesters.
     package func stop() throws -> [Int32] {
         try (distributors + queriers + ingesters).map { try $0.stop() }
+    }
+
+    /// Runs SQL in its database.
+    @discardableResult
+    package func sql(_ statement: String) throws -> String {
+        try server.query(statement, url: storeURL)
     }
 
     package func flush() throws {

@@ -188,7 +188,7 @@ extension EnduranceTests.ClusterFaultTests {
 
     @Test(.timeLimit(.minutes(10)))
     func `without the database writes continue, and all samples are stored later`() throws {
-        let cluster = try LocalCluster()
+        let cluster = try LocalCluster(ownsPostgres: true)
         var load = ClusterLoad(cluster, tenant: Self.tenant)
         try load.run(atLeast: 0.3)
         try cluster.flush()

@@ -80,7 +80,8 @@ extension EnduranceTests.ClusterRuleTests {
                 "--rules-directory", folder.path, "--rules-webhooks",
                 "http://127.0.0.1:\(webhook.port)",
             ],
-            ingesters: grace
+            ingesters: grace,
+            ownsPostgres: true
         )
         func send(_ value: Double, until what: String, _ isDone: () throws -> Bool) throws {
             try eventually(

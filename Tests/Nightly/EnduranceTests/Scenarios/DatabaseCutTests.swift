@@ -29,7 +29,8 @@ extension EnduranceTests.DatabaseCutTests {
             Self.grace,
             ingesters: Self.grace,
             databaseHost: host,
-            heartbeatTimeout: "3s"
+            heartbeatTimeout: "3s",
+            ownsPostgres: true
         )
         // Nothing is known of samples from before the first start, and they may be 12 s ahead. The queries below reach
         // back 2 s.

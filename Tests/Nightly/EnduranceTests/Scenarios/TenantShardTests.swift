@@ -96,7 +96,7 @@ extension EnduranceTests.TenantShardTests {
         try eventually(within: 60, "heartbeats that tell of the flush", every: 0.1) {
             let stored = "stored_through > to_timestamp(\(settledAt))"
             let query = "select count(*) from ring_members where \(stored)"
-            return try cluster.postgres.query(query, url: cluster.storeURL) == "6"
+            return try cluster.sql(query) == "6"
         }
         // A query reads the ring itself if the querier's copy is older than three polls.
         breathe(1)

@@ -89,7 +89,7 @@ extension IntegrationTests.AccessTokenTests {
     @Test(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
     func `a revoked token is soon refused everywhere, also while the database is away`() throws {
         let mode = ["--auth-mode", "token"]
-        let cluster = try LocalCluster(ingesters: mode)
+        let cluster = try LocalCluster(ingesters: mode, frontCount: 0, ownsPostgres: true)
         let store = ["--store-url", cluster.storeURL]
         let others = try [Executable.distributor, .querier].map {
             try EngramProcess($0, mode + store + ["--ring-poll-interval", "300ms"])

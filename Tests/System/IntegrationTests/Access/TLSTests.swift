@@ -125,7 +125,7 @@ extension IntegrationTests.TLSTests {
     )
     func `what has to be changed is said before anything fails`() throws {
         let authority = try TestAuthority()
-        let postgres = try ThrowawayPostgres.start()
+        let postgres = try ThrowawayPostgres.shared.get()
         let url = try postgres.freshDatabase()
             .replacing("//\(ThrowawayPostgres.role)@", with: "//postgres@")
         let common = [

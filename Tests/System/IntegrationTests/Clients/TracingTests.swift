@@ -109,7 +109,7 @@ extension IntegrationTests.TracingTests {
             "--tracing-endpoint", receiver.url, "--tracing-format", "zipkin",
             "--tracing-sample-ratio", "0",
         ]
-        let cluster = try LocalCluster(flags, queriers: flags, ingesters: flags)
+        let cluster = try LocalCluster(flags, queriers: flags, ingesters: flags, frontCount: 1)
         try cluster.awaitConnections(tenant: "probe")
         #expect(try cluster.send(Self.write(at: [Moment.now]).tenant("team-a")).status == 204)
         let write = "engram.Ingester/Write"

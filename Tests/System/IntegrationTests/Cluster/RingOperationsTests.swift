@@ -14,7 +14,7 @@ extension IntegrationTests.RingOperationsTests {
 
     @Test(.timeLimit(.minutes(10)))
     func `an ingester stays read-only after a restart, and leaves on request`() throws {
-        let cluster = try LocalCluster()
+        let cluster = try LocalCluster(frontCount: 1)
         var load = ClusterLoad(cluster, tenant: Self.tenant)
         try load.run(requests: 5)
         let ingester = cluster.ingesters[0]
@@ -56,7 +56,7 @@ extension IntegrationTests.RingOperationsTests {
 
     @Test(.timeLimit(.minutes(10)))
     func `only a dead ingester can be removed from the ring`() throws {
-        let cluster = try LocalCluster()
+        let cluster = try LocalCluster(frontCount: 1)
         let form = HTTPRequest.post("/ingester/ring", Array("forget=ingester-b".utf8))
             .with("Content-Type", "application/x-www-form-urlencoded")
         for process in [cluster.distributors[0], cluster.queriers[0], cluster.ingesters[0]] {
@@ -96,7 +96,7 @@ extension IntegrationTests.RingOperationsTests {
 
     @Test(.timeLimit(.minutes(10)))
     func `scripts for Cortex find the statistics of tenants, and make an ingester leave`() throws {
-        let cluster = try LocalCluster()
+        let cluster = try LocalCluster(frontCount: 1)
         try cluster.awaitConnections(tenant: "probe")
         var body = WriteRequestEncoder()
         for number in 0..<10 {

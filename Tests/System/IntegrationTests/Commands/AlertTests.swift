@@ -31,7 +31,9 @@ extension IntegrationTests.AlertTests {
             tls,
             queriers: tls + ["--querier-max-concurrent", "1"],
             ingesters: tls + ["--limits-max-global-series", "20"],
-            heartbeatTimeout: "5s"
+            heartbeatTimeout: "5s",
+            frontCount: 1,
+            ownsPostgres: true
         )
         let prometheus = try PrometheusProcess(
             targets: cluster.distributors.map { ("engram-distributor", $0.port) }

@@ -16,7 +16,7 @@ extension IntegrationTests.DoctorTests {
         .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
     )
     func `a cluster is well, and then its flushes fail and its processes die`() throws {
-        let cluster = try LocalCluster()
+        let cluster = try LocalCluster(ownsPostgres: true)
         let arguments = [
             "doctor", "--store-url", cluster.storeURL,
             // Nothing is asked there, because the ring is not empty.
@@ -39,16 +39,14 @@ extension IntegrationTests.DoctorTests {
         body.add(["__name__": "up"], timestamp: Moment.now, value: 1)
         try cluster.awaitConnections(tenant: "red")
         #expect(try cluster.send(HTTPRequest.push(body).tenant("red")).status == 204)
-        _ = try cluster.postgres.query(
-            "alter table blocks add constraint no_room check (false)",
-            url: cluster.storeURL
+        try cluster.sql(
+            "alter table blocks add constraint no_room check (false)"
         )
         #expect(throws: (any Error).self) { try cluster.flush() }
         try awaitText("has failed to flush samples of tenant red for ")
         try awaitText("no_room")
-        _ = try cluster.postgres.query(
-            "alter table blocks drop constraint no_room",
-            url: cluster.storeURL
+        try cluster.sql(
+            "alter table blocks drop constraint no_room"
         )
         try cluster.flush()
         try awaitText(well, status: 0)
@@ -83,7 +81,7 @@ extension IntegrationTests.DoctorTests {
         .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
     )
     func `the replication factor is that of the processes`() throws {
-        let postgres = try ThrowawayPostgres.start()
+        let postgres = try ThrowawayPostgres.shared.get()
         let store = ["--store-url", try postgres.freshDatabase()]
         let rpc = "127.0.0.1:\(try LoopbackPort.free())"
         let own = [
@@ -99,7 +97,6 @@ extension IntegrationTests.DoctorTests {
         let told = try CommandRun(doctor + ["--replication-factor", "3"]).text
         #expect(told.contains("Too few ingesters accept writes"), "\(told)")
         #expect(try ingester.stop() == 0)
-        withExtendedLifetime(postgres) {}
     }
 
     @Test(.timeLimit(.minutes(2)))

@@ -15,7 +15,7 @@ extension IntegrationTests.SignalTests {
 
     @Test(.timeLimit(.minutes(10)))
     func `processes are ready exactly as long as they can do their job`() throws {
-        let cluster = try LocalCluster(heartbeatTimeout: "5s")
+        let cluster = try LocalCluster(heartbeatTimeout: "5s", frontCount: 1, ownsPostgres: true)
         let (distributor, querier) = (cluster.distributors[0], cluster.queriers[0])
         func expectReady(_ stage: String) throws {
             for process in [distributor, querier] {

@@ -58,7 +58,7 @@ extension IntegrationTests.FullDiskTests {
         throws
     {
         let disk = try SmallDisk(megabytes: 200)
-        let cluster = try LocalCluster(dataDirectories: ["b": disk.path + "/data"])
+        let cluster = try LocalCluster(dataDirectories: ["b": disk.path + "/data"], frontCount: 1)
         var load = ClusterLoad(cluster, tenant: "disk")
         try load.run(requests: 5)
         try load.run {

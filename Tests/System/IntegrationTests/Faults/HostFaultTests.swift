@@ -18,7 +18,7 @@ extension IntegrationTests.HostFaultTests {
 
     @Test(.timeLimit(.minutes(5)))
     func `an ingester at the address of a dead one does not count as two`() throws {
-        let cluster = try LocalCluster()
+        let cluster = try LocalCluster(frontCount: 1)
         let (a, b, c) = (cluster.ingesters[0], cluster.ingesters[1], cluster.ingesters[2])
         b.killNow()
         try Self.write(cluster)
@@ -38,7 +38,7 @@ extension IntegrationTests.HostFaultTests {
 
     @Test(.timeLimit(.minutes(5)))
     func `an ingester with an empty disk counts as missing until the others have flushed`() throws {
-        let cluster = try LocalCluster(ingesters: Self.quickGaps)
+        let cluster = try LocalCluster(ingesters: Self.quickGaps, frontCount: 1)
         let (a, b, c) = (cluster.ingesters[0], cluster.ingesters[1], cluster.ingesters[2])
         a.killNow()
         try Self.write(cluster)
@@ -72,7 +72,7 @@ extension IntegrationTests.HostFaultTests {
 
     @Test(.timeLimit(.minutes(5)))
     func `an ingester with an older copy of its disk counts as missing`() throws {
-        let cluster = try LocalCluster(ingesters: Self.quickGaps)
+        let cluster = try LocalCluster(ingesters: Self.quickGaps, frontCount: 1)
         let (a, b, c) = (cluster.ingesters[0], cluster.ingesters[1], cluster.ingesters[2])
         let snapshot = try Snapshot(of: "data", in: b)
         a.killNow()
@@ -81,7 +81,7 @@ extension IntegrationTests.HostFaultTests {
         try eventually(within: 60, "a newer stamp in the ring") {
             let newer = "instance = 'ingester-b' and log_stamp > \(snapshot.time)"
             let query = "select count(*) from ring_members where \(newer)"
-            return try cluster.postgres.query(query, url: cluster.storeURL) == "1"
+            return try cluster.sql(query) == "1"
         }
         c.killNow()
         try snapshot.restore()
@@ -109,7 +109,7 @@ extension IntegrationTests.HostFaultTests {
     @Test(.timeLimit(.minutes(5)))
     func `samples that are lost with all disks are said until an operator acknowledges it`() throws
     {
-        let cluster = try LocalCluster(ingesters: Self.quickGaps)
+        let cluster = try LocalCluster(ingesters: Self.quickGaps, frontCount: 1)
         try Self.write(cluster)
         for ingester in cluster.ingesters { ingester.killNow() }
         for ingester in cluster.ingesters { try ingester.loseDisk() }
@@ -158,7 +158,7 @@ extension IntegrationTests.HostFaultTests {
 
     @Test(.timeLimit(.minutes(5)))
     func `a new database lacks the blocks from before the disk, and that is said`() throws {
-        let postgres = try ThrowawayPostgres.start(settings: ["fsync=off"])
+        let postgres = try ThrowawayPostgres.shared.get()
         let url = try postgres.freshDatabase()
         let engram = try EngramProcess.single(["--store-url", url])
         #expect(try Self.push(to: engram).status == 204)

@@ -19,7 +19,7 @@ extension IntegrationTests.RestoredDumpTests {
 
     @Test(.timeLimit(.minutes(10)))
     func `a dump is restored into a new database and queried`() throws {
-        let postgres = try ThrowawayPostgres.start()
+        let postgres = try ThrowawayPostgres.shared.get()
         let (old, new) = (try postgres.freshDatabase(), try postgres.freshDatabase())
         let time = Moment.now / 1000 * 1000 - 60_000
         let folder = try ScratchFolder("dump")

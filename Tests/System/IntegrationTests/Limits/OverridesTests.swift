@@ -59,9 +59,12 @@ extension IntegrationTests.OverridesTests {
             """,
             to: "overrides.yaml"
         )
-        let cluster = try LocalCluster(queriers: [
-            "--limits-overrides-file", folder.file("overrides.yaml"),
-        ])
+        let cluster = try LocalCluster(
+            queriers: [
+                "--limits-overrides-file", folder.file("overrides.yaml"),
+            ],
+            ownsPostgres: true
+        )
         let querier = cluster.queriers[0]
         try cluster.awaitConnections(tenant: "probe")
         func push(_ series: Range<Int>) throws -> HTTPAnswer {

@@ -122,7 +122,8 @@ extension IntegrationTests.WriteLimitTests {
             ingesters: [
                 "--limits-max-global-metadata", "2", "--limits-max-global-exemplars", "4",
                 "--limits-max-global-metadata-per-metric", "1",
-            ]
+            ],
+            frontCount: 1
         )
         try cluster.awaitConnections(tenant: "probe")
         let now = Moment.now

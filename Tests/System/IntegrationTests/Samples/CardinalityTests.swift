@@ -141,11 +141,10 @@ extension IntegrationTests.CardinalityTests {
         let verified = try blocks(["verify", "--tenant", tenant] + store)
         #expect(verified.hasSuffix(" verified, 0 damaged\n") && !verified.hasPrefix("0 "))
         #expect(try blocks(["verify"] + store).hasSuffix(" verified, 0 damaged\n"))
-        try cluster.postgres.query(
+        try cluster.sql(
             "begin; set local engram.all_tenants = 'on'; "
                 + "update block_pages set data = set_byte(data, octet_length(data) - 1, "
-                + "(get_byte(data, octet_length(data) - 1) + 1) % 256); commit",
-            url: cluster.storeURL
+                + "(get_byte(data, octet_length(data) - 1) + 1) % 256); commit"
         )
         let (output, status) = try failing(["verify"] + store)
         #expect(status == "exit 1")

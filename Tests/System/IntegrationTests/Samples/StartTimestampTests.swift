@@ -110,7 +110,7 @@ extension IntegrationTests.StartTimestampTests {
         .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
     )
     func `start timestamps are used in a cluster, from replicas and blocks`() throws {
-        let cluster = try LocalCluster(queriers: Self.features)
+        let cluster = try LocalCluster(queriers: Self.features, frontCount: 1)
         let first = Moment.windowBorder + 60_000
         let request = HTTPRequest.push(Self.request(at: first)).tenant(Self.tenant)
         let answer = try cluster.distributors[0].send(request)
