@@ -2,4 +2,4 @@ import Testing
 
 // Real executables, a real PostgreSQL and a real Prometheus, one test at a time.
 
-@Suite(.serialized) enum IntegrationTests {}
+@Suite(.serialized, StopsSharedServers()) enum IntegrationTests {}

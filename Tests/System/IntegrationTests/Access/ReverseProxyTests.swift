@@ -44,7 +44,7 @@ extension IntegrationTests.ReverseProxyTests {
         let authority = try TestAuthority()
         // nginx compares names only, never addresses.
         let issued = try authority.issue("engram", alternativeNames: "IP:127.0.0.1,DNS:engram")
-        let cluster = try LocalCluster()
+        let cluster = try LocalCluster(frontCount: 0)
         let distributor = try Self.secure(.distributor, cluster, issued, authority)
         let querier = try Self.secure(.querier, cluster, issued, authority)
         let nginx = try NginxProcess(

@@ -13,18 +13,20 @@ extension IntegrationTests.CurlTests {
     private func status(
         _ arguments: [String],
         _ path: String,
-        of engram: EngramProcess
+        of engram: TenantClient
     ) throws
         -> String
     {
         try Command.run(
             ["curl", "-sS", "--max-time", "60", "-o", "/dev/null", "-w", "%{http_code}"]
-                + arguments + ["http://127.0.0.1:\(engram.port)\(path)"]
+                + ["-H", "X-Scope-OrgID: \(engram.tenant)"] + arguments + [
+                    "http://127.0.0.1:\(engram.port)\(path)"
+                ]
         )
     }
 
     @Test func `each request has the status that its client expects`() throws {
-        let engram = try EngramProcess.single()
+        let engram = try SharedServers.engram()
         let json = ["-H", "Content-Type: application/json", "-d", "{}"]
         let foreign = ["-H", "Sec-Fetch-Site: cross-site", "-X", "POST"]
         for (arguments, path, expected) in [
@@ -42,7 +44,7 @@ extension IntegrationTests.CurlTests {
     }
 
     @Test func `a large body is asked for at once`() throws {
-        let engram = try EngramProcess.single()
+        let engram = try SharedServers.engram()
         let folder = try ScratchFolder("curl")
         try folder.write("query=1&x=" + String(repeating: "x", count: 2 << 20), to: "form")
         // Without permission, curl would wait longer than the whole request may take.

@@ -48,9 +48,9 @@ extension IntegrationTests.MovingTests {
         .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
     )
     func `the gateway of a Cortex works in front of a cluster`() throws {
-        let cluster = try LocalCluster()
+        let cluster = try SharedServers.cluster()
         let folder = try ScratchFolder("gateway")
-        try folder.write("team-a:{PLAIN}secret\n", to: "teams")
+        try folder.write("\(cluster.tenant):{PLAIN}secret\n", to: "teams")
         let path = IntegrationTests.LimitsTests.cortexFile("nginx.conf")
         // Only the addresses are others.
         let distributor = "127.0.0.1:\(cluster.distributors[0].port)"
@@ -63,27 +63,27 @@ extension IntegrationTests.MovingTests {
             text.replacing("listen 8080", with: "listen 127.0.0.1:\($0)")
         }
         func send(_ request: HTTPRequest) throws -> HTTPAnswer {
-            let password = Data("team-a:secret".utf8).base64EncodedString()
+            let password = Data("\(cluster.tenant):secret".utf8).base64EncodedString()
             return try HTTPConnection.send(
                 request.with("Authorization", "Basic \(password)"),
                 port: nginx.port
             )
         }
-        try cluster.awaitConnections(tenant: "probe")
         var body = WriteRequestEncoder()
         body.add(["__name__": "moved"], timestamp: Moment.now, value: 1)
         #expect(try HTTPConnection.send(.push(body), port: nginx.port).status == 401)
         for path in ["/api/v1/push", "/api/prom/push"] {
             #expect(try send(.push(body.compressed(), path: path)).status == 204)
         }
-        let group = "name: g\nrules:\n- record: r\n  expr: vector(1)\n"
+        // The rule records nothing, so the tenant keeps its one series.
+        let group = "name: g\nrules:\n- record: r\n  expr: vector(1) > 1\n"
         #expect(try send(.post("/api/v1/rules/space", Array(group.utf8))).status == 202)
         for (path, part) in [
             ("/healthz", "alive"), ("/prometheus/api/v1/query?query=moved", #""1""#),
             ("/api/prom/api/v1/labels", "__name__"),
             ("/api/v1/rules", "record:"), ("/prometheus/api/v1/rules", #""name":"g""#),
             ("/api/v1/user_stats", #""numSeries":1,"#),
-            ("/distributor/all_user_stats", #""userID":"team-a""#),
+            ("/distributor/all_user_stats", #""userID":"\#(cluster.tenant)""#),
             ("/distributor/ha_tracker", "HA"), ("/ring", #""state":"ACTIVE""#),
             ("/store-gateway/ring", "`/compactor/status` of queriers"),
         ] {

@@ -21,12 +21,11 @@ extension IntegrationTests.PythonClientTests {
     @Test func `the SDK writes by HTTP and gRPC, and the increase of its deltas is their sum`()
         throws
     {
-        let cluster = try LocalCluster()
         for transport in ["http", "grpc"] {
             for temporality in ["cumulative", "delta"] {
-                let tenant = "\(transport)-\(temporality)"
-                try run("send_otlp.py", [transport, temporality, tenant], on: cluster)
-                let (queries, now) = (cluster.queriers[0].queries(tenant: tenant), Moment.now)
+                let cluster = try SharedServers.cluster()
+                try run("send_otlp.py", [transport, temporality, cluster.tenant], on: cluster)
+                let (queries, now) = (cluster.queriers[0].queries(), Moment.now)
                 func total(_ selector: String) -> String {
                     temporality == "delta" ? "increase(\(selector)[5m])" : selector
                 }
@@ -43,17 +42,17 @@ extension IntegrationTests.PythonClientTests {
                     (#"target_info{job="shop",instance="pod-1",host_name="node-1"}"#, "1"),
                 ] {
                     let values = try queries.instant(expression, at: now).map { $0.value?.text }
-                    #expect(values == [expected], "\(tenant): \(expression)")
+                    #expect(values == [expected], "\(transport), \(temporality): \(expression)")
                 }
             }
         }
     }
 
     @Test func `the Influx client writes lines and points`() throws {
-        let cluster = try LocalCluster()
+        let cluster = try SharedServers.cluster()
         let now = Moment.now / 1000 * 1000
-        try run("send_influx.py", ["plant", String(now / 1000)], on: cluster)
-        let series = try cluster.queriers[0].queries(tenant: "plant").samples(
+        try run("send_influx.py", [cluster.tenant, String(now / 1000)], on: cluster)
+        let series = try cluster.queriers[0].queries().samples(
             #"{__name__=~"cpu.*"}"#,
             now - 9999...now
         )
@@ -72,7 +71,11 @@ extension IntegrationTests.PythonClientTests {
     }
 
     /// Runs a script with the addresses of the distributors as its last arguments.
-    private func run(_ script: String, _ arguments: [String], on cluster: LocalCluster) throws {
+    private func run(
+        _ script: String,
+        _ arguments: [String],
+        on cluster: SharedServers.Cluster
+    ) throws {
         let path = Checkout.file("Tests/System/IntegrationTests/Clients/Python/\(script)").path
         let addresses = cluster.distributors.map { "127.0.0.1:\($0.port)" }
         // The clients of OTLP would send even to loopback through a proxy that the environment names.

@@ -79,9 +79,8 @@ extension IntegrationTests.CommandTests {
         #expect(migrated.status == 0 && migrated.text.contains("has version "), "\(migrated)")
         #expect(try CommandRun(store + ["blocks", "list"]).text.contains("total"))
 
-        let engram = try EngramProcess.single()
-        let answer = try CommandRun(["query", "-1 + 3", "--url", "http://127.0.0.1:\(engram.port)"])
+        let engram = try SharedServers.engram()
+        let answer = try CommandRun(["query", "-1 + 3"] + engram.flags)
         #expect(answer.status == 0 && answer.text == "2\n")
-        #expect(try engram.stop() == 0)
     }
 }

@@ -128,7 +128,7 @@ extension IntegrationTests.DemoTests {
     }
 
     @Test func `a demo whose address is in use leaves no folder`() throws {
-        let (engram, temporary) = (try EngramProcess.single(), try ScratchFolder("temporary"))
+        let (engram, temporary) = (try SharedServers.engram(), try ScratchFolder("temporary"))
         let end = try CommandRun(
             ["demo", "--http-listen", "127.0.0.1:\(engram.port)"],
             environment: ["TMPDIR": temporary.path]

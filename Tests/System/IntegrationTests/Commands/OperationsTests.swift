@@ -48,7 +48,7 @@ extension IntegrationTests.OperationsTests {
 
     @Test(arguments: ["/prometheus", "/api/prom", ""])
     func `the query API answers under each prefix, by GET and by POST`(prefix: String) throws {
-        let engram = try EngramProcess.single()
+        let engram = try SharedServers.engram()
         var body = WriteRequestEncoder()
         let labels = Labels([("__name__", "m"), ("job", "j")])
         body.add(labels, timestamp: Moment.now - 1000, value: 7)
@@ -92,7 +92,7 @@ extension IntegrationTests.OperationsTests {
         status: Int,
         type: String
     ) throws {
-        let engram = try EngramProcess.single()
+        let engram = try SharedServers.engram()
         let answer = try engram.send(
             HTTPRequest.post("/prometheus/api/v1/query", Array(form.utf8))
                 .with("Content-Type", "application/x-www-form-urlencoded")

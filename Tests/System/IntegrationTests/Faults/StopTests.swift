@@ -75,7 +75,7 @@ extension IntegrationTests.StopTests {
     }
 
     @Test func `an address in use is an error, not a crash`() throws {
-        let engram = try EngramProcess.single()
+        let engram = try SharedServers.engram()
         let folder = try ScratchFolder("second")
         let second = try RunningProgram(
             command: [

@@ -11,7 +11,7 @@ extension IntegrationTests {
 extension IntegrationTests.HostileRequestTests {
     @Test(.timeLimit(.minutes(10)))
     func `malformed bodies are refused, and store nothing`() throws {
-        let engram = try EngramProcess.single()
+        let engram = try SharedServers.engram()
         try #require(try engram.send(.push(request(series: "good", count: 3))).status == 204)
         for write in MalformedWrite.all {
             let answer = try engram.send(.push(write.body))
@@ -47,7 +47,7 @@ extension IntegrationTests.HostileRequestTests {
         value: String?,
         status: Int
     ) throws {
-        let engram = try EngramProcess.single()
+        let engram = try SharedServers.engram()
         let answer = try engram.send(
             HTTPRequest.push(request(series: "good", count: 1)).with(name, value)
         )
@@ -56,9 +56,10 @@ extension IntegrationTests.HostileRequestTests {
     }
 
     @Test func `a body with broken chunks is answered 400, as it would break again`() throws {
-        let engram = try EngramProcess.single()
+        let engram = try SharedServers.engram()
         let connection = try HTTPConnection(port: engram.port)
-        let head = "POST /api/v1/push HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n"
+        let head =
+            "POST /api/v1/push HTTP/1.1\r\nHost: a\r\nX-Scope-OrgID: \(engram.tenant)\r\nTransfer-Encoding: chunked\r\n\r\n"
         try connection.write(Array((head + "no size\r\n").utf8))
         let answer = try connection.readAnswer()
         #expect(answer.status == 400)
@@ -116,7 +117,7 @@ extension IntegrationTests.HostileRequestTests {
     }
 
     @Test func `a sample too far in the future is refused by name`() throws {
-        let engram = try EngramProcess.single()
+        let engram = try SharedServers.engram()
         let answer = try engram.send(.push(sample("m", now + 660_000, 1)))
         #expect(answer.status == 400)
         #expect(answer.samplesWritten == 0)

@@ -48,7 +48,7 @@ extension IntegrationTests.ProcessMemoryTests {
     }
 
     @Test func `a write that is too large for a message to an ingester is stored`() throws {
-        let cluster = try LocalCluster()
+        let cluster = try SharedServers.cluster()
         var request = WriteRequestEncoder()
         let text = (0..<10).map { ("text_\($0)", String(repeating: "x", count: 2000)) }
         for number in 0..<900 {
@@ -58,9 +58,9 @@ extension IntegrationTests.ProcessMemoryTests {
                 value: 1
             )
         }
-        let answer = try cluster.send(HTTPRequest.push(request).tenant("a"))
+        let answer = try cluster.distributors[0].send(.push(request))
         #expect(answer.status == 204, "\(answer.text)")
-        let queries = cluster.queriers[0].queries(tenant: "a")
+        let queries = cluster.queriers[0].queries()
         #expect(try queries.instant("count(m) == 900", at: Moment.now).count == 1)
     }
 

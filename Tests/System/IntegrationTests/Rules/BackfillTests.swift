@@ -40,17 +40,17 @@ extension IntegrationTests.BackfillTests {
 
     @Test(.timeLimit(.minutes(2)))
     func `the past of recordings is written in order, and can be written again`() throws {
-        let engram = try EngramProcess.single()
+        let engram = try SharedServers.engram()
         let folder = try ScratchFolder("backfill")
         try folder.write(Self.rules, to: "new.yml")
         let now = Moment.now / Self.minute * Self.minute
         let start = now - 300 * Self.minute
         #expect(try engram.send(Self.load(from: start, minutes: 300)).status == 204)
-        let command = [
-            "rules", "backfill", folder.file("new.yml"), "--url",
-            "http://127.0.0.1:\(engram.port)", "--start", "\(start / 1000)", "--end",
-            "\((now - 1) / 1000)",
-        ]
+        let command =
+            [
+                "rules", "backfill", folder.file("new.yml"), "--start", "\(start / 1000)", "--end",
+                "\((now - 1) / 1000)",
+            ] + engram.flags
         let client = engram.queries()
         var before: [QueryAnswer.Series] = []
         for round in 1...2 {
@@ -79,7 +79,6 @@ extension IntegrationTests.BackfillTests {
         // In the middle of the hour there is nothing, not even from before.
         let middle = start + 68 * Self.minute
         #expect(try client.instant("total{job=\"b\"}", at: middle).isEmpty)
-        #expect(try engram.stop() == 0)
     }
 
     @Test(.timeLimit(.minutes(5)))

@@ -22,8 +22,8 @@ extension IntegrationTests.RuleTests {
         """
 
     /// When the alert began, as the API says; nil if it does not fire.
-    private static func start(of alert: String, in engram: EngramProcess) throws -> String? {
-        let body = try engram.send(.get("/prometheus/api/v1/alerts")).text
+    private static func start(of alert: String, in client: QueryClient) throws -> String? {
+        let body = try client.get("/api/v1/alerts").text
         guard body.contains("\"alertname\":\"\(alert)\""),
             let match = body.firstMatch(of: /"state":"firing","activeAt":"([^"]+)"/)
         else { return nil }
@@ -39,8 +39,10 @@ extension IntegrationTests.RuleTests {
             "--rules-directory", folder.path, "--rules-alertmanagers",
             "http://127.0.0.1:\(alertmanager.port)",
         ])
-        try eventually(within: 60, "alert") { try Self.start(of: "Fires", in: engram) != nil }
-        let start = try Self.start(of: "Fires", in: engram)
+        try eventually(within: 60, "alert") {
+            try Self.start(of: "Fires", in: engram.queries()) != nil
+        }
+        let start = try Self.start(of: "Fires", in: engram.queries())
         try eventually(within: 60, "notification") { alertmanager.requests > 0 }
         #expect(alertmanager.lastBody.contains(#""summary":"is 1""#))
 
@@ -48,7 +50,7 @@ extension IntegrationTests.RuleTests {
         try engram.start()
         let evaluations = "engram_rules_evaluations_total"
         try eventually(within: 60, "evaluations") { (try? engram.metric(evaluations)) ?? 0 > 1 }
-        #expect(try Self.start(of: "Fires", in: engram) == start)
+        #expect(try Self.start(of: "Fires", in: engram.queries()) == start)
         let answer = try engram.send(
             .get("/prometheus/api/v1/query", [("query", "one[10m]")])
         ).text
@@ -62,9 +64,9 @@ extension IntegrationTests.RuleTests {
 
     @Test(.timeLimit(.minutes(2)))
     func `rules are pushed to a server, evaluated there, and pulled again`() throws {
-        let engram = try EngramProcess.single()
+        let engram = try SharedServers.engram()
         let folder = try ScratchFolder("rules")
-        let url = ["--url", "http://127.0.0.1:\(engram.port)"]
+        let url = engram.flags
         try folder.write(Self.rules, to: "mine.yml")
         let file = folder.file("mine.yml")
         let difference = try CommandRun(["rules", "diff", file] + url)
@@ -75,7 +77,9 @@ extension IntegrationTests.RuleTests {
             try CommandRun(["rules", "push", file] + url).text
                 == "The server has these rules already.\n"
         )
-        try eventually(within: 60, "alert") { try Self.start(of: "Fires", in: engram) != nil }
+        try eventually(within: 60, "alert") {
+            try Self.start(of: "Fires", in: engram.queries()) != nil
+        }
 
         #expect(try CommandRun(["rules", "pull", folder.file("pulled")] + url).status == 0)
         let pulled = folder.file("pulled/mine.yml")
@@ -84,8 +88,9 @@ extension IntegrationTests.RuleTests {
         #expect(
             try CommandRun(["rules", "push", file] + url).text == "- mine/g\n1 group deleted\n"
         )
-        try eventually(within: 60, "end") { try Self.start(of: "Fires", in: engram) == nil }
-        #expect(try engram.stop() == 0)
+        try eventually(within: 60, "end") {
+            try Self.start(of: "Fires", in: engram.queries()) == nil
+        }
     }
 
     @Test(.timeLimit(.minutes(2)))
@@ -112,9 +117,9 @@ extension IntegrationTests.RuleTests {
     func `resources are pushed into their namespaces, and pulled into files that can be pushed`()
         throws
     {
-        let engram = try EngramProcess.single()
+        let engram = try SharedServers.engram()
         let folder = try ScratchFolder("rules")
-        let url = ["--url", "http://127.0.0.1:\(engram.port)"]
+        let url = engram.flags
         let groups = "groups: [{name: g, rules: [{record: a, expr: up}]}, {name: empty, rules: []}]"
         try folder.write(
             "{kind: PrometheusRule, metadata: {name: x, namespace: shop}, spec: {\(groups)}}",
@@ -136,7 +141,6 @@ extension IntegrationTests.RuleTests {
             try CommandRun(["rules", "diff", folder.file("pulled/shop%2Fx.yml")] + url)
                 == CommandRun(status: 0, text: "")
         )
-        #expect(try engram.stop() == 0)
     }
 
     @Test(.timeLimit(.minutes(2)))
@@ -164,7 +168,7 @@ extension IntegrationTests.RuleTests {
                 "count_over_time(x{n='7'}[5m]) > 2",
                 at: Moment.now
             )
-            return try Self.start(of: "Fires", in: engram) != nil && counts.count == 1
+            return try Self.start(of: "Fires", in: engram.queries()) != nil && counts.count == 1
         }
         #expect(try engram.stop() == 0)
     }

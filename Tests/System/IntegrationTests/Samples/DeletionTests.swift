@@ -113,12 +113,11 @@ extension IntegrationTests.DeletionTests {
         parameters: [(String, String)],
         reason: String
     ) throws {
-        let engram = try EngramProcess.single(["--auth-mode", "header"])
+        let engram = try SharedServers.engram()
         let answer = try engram.send(
             post("/prometheus/api/v1/admin/tsdb/delete_series", parameters)
         )
         #expect(answer.status == 400 && answer.text.contains(reason), "\(answer.text)")
-        #expect(try engram.stop() == 0)
     }
 
     private func post(_ path: String, _ parameters: [(String, String)]) -> HTTPRequest {

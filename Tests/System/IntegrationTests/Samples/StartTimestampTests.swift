@@ -126,7 +126,7 @@ extension IntegrationTests.StartTimestampTests {
 
     @Test(.timeLimit(.minutes(10)))
     func `without the feature start timestamps are stored, and change no result`() throws {
-        let engram = try EngramProcess.single()
+        let engram = try SharedServers.engram()
         let first = Moment.windowBorder + 60_000
         let last = first + Int64(Self.sampleCount - 1) * Self.step
         #expect(try engram.send(.push(Self.request(at: first))).status == 204)

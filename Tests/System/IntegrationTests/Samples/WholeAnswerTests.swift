@@ -32,9 +32,14 @@ extension IntegrationTests.WholeAnswerTests {
 
     @Test(.enabled(if: NginxProcess.isInstalled, "nginx is not installed"))
     func `nginx with its default settings passes whole responses on`() throws {
-        let engram = try EngramProcess.single()
+        let engram = try SharedServers.engram()
         let nginx = try NginxProcess(upstream: engram.port)
-        for _ in 0..<10 { try Self.expectWhole("127.0.0.1:\(nginx.port)") }
+        for _ in 0..<10 {
+            try Self.expectWhole(
+                "127.0.0.1:\(nginx.port)",
+                options: ["-H", "X-Scope-OrgID: \(engram.tenant)"]
+            )
+        }
     }
 
     @Test func `a process that is told to stop still sends whole responses`() throws {
