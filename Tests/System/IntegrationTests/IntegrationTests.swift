@@ -1,5 +1,6 @@
 import Testing
 
-// Real executables, a real PostgreSQL and a real Prometheus, one test at a time.
-
-@Suite(.serialized, StopsSharedServers()) enum IntegrationTests {}
+/// Tests of real executables, with PostgreSQL, Prometheus and other real peers.
+///
+/// The suites in it run side by side, and the tests of each suite one after the other.
+@Suite(SideBySide(), StopsSharedServers(), .timeLimit(.minutes(10))) enum IntegrationTests {}

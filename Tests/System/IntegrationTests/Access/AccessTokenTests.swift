@@ -7,7 +7,7 @@ import Testing
 
 extension IntegrationTests {
     /// Access tokens, from the command that creates them to the processes that ask for them.
-    @Suite(.timeLimit(.minutes(10))) struct AccessTokenTests {}
+    @Suite(.tags(.startsClusters)) struct AccessTokenTests {}
 }
 
 extension IntegrationTests.AccessTokenTests {

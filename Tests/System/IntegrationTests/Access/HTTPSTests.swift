@@ -4,10 +4,7 @@ import Testing
 
 extension IntegrationTests {
     /// The HTTP server with TLS, as curl sees it.
-    @Suite(
-        .enabled(if: TestAuthority.unavailableReason == nil, "openssl is not installed"),
-        .timeLimit(.minutes(10))
-    )
+    @Suite(.enabled(if: TestAuthority.unavailableReason == nil, "openssl is not installed"))
     struct HTTPSTests {}
 }
 

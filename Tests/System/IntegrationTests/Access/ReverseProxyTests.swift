@@ -6,11 +6,11 @@ import Testing
 extension IntegrationTests {
     /// A cluster behind nginx, with TLS on both sides of the proxy.
     @Suite(
+        .tags(.startsClusters),
         .enabled(if: TestAuthority.unavailableReason == nil, "openssl is not installed"),
         .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"),
         .enabled(if: NginxProcess.isInstalled, "nginx is not installed"),
-        .enabled(if: PrometheusProcess.isInstalled, "prometheus is not installed"),
-        .timeLimit(.minutes(10))
+        .enabled(if: PrometheusProcess.isInstalled, "prometheus is not installed")
     )
     struct ReverseProxyTests {}
 }

@@ -6,7 +6,10 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    @Suite(.enabled(if: TestAuthority.unavailableReason == nil, "openssl is not installed"))
+    @Suite(
+        .tags(.startsClusters),
+        .enabled(if: TestAuthority.unavailableReason == nil, "openssl is not installed")
+    )
     struct TLSTests {}
 }
 
@@ -15,10 +18,7 @@ extension IntegrationTests.TLSTests {
     private static let failures = "engram_rpc_tls_reload_failures_total"
     private static let notAfter = "engram_rpc_tls_certificate_not_after_seconds"
 
-    @Test(
-        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"),
-        .timeLimit(.minutes(10))
-    )
+    @Test(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
     func `a cluster with TLS works, also after its certificates were changed`()
         throws
     {
@@ -70,10 +70,7 @@ extension IntegrationTests.TLSTests {
         }
     }
 
-    @Test(
-        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"),
-        .timeLimit(.minutes(10))
-    )
+    @Test(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
     func `a running cluster changes to TLS, ingesters first`() throws {
         let authority = try TestAuthority()
         let end = try authority.issue("engram")
@@ -86,10 +83,7 @@ extension IntegrationTests.TLSTests {
         try Self.writeAndRead(cluster, 1)
     }
 
-    @Test(
-        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"),
-        .timeLimit(.minutes(10))
-    )
+    @Test(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
     func `a querier does not call another machine without TLS, and says so`() throws {
         let common = [
             "--store-url", try ThrowawayPostgres.shared.get().freshDatabase(),
@@ -119,10 +113,7 @@ extension IntegrationTests.TLSTests {
         #expect(try ingester.stop() == 0)
     }
 
-    @Test(
-        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"),
-        .timeLimit(.minutes(10))
-    )
+    @Test(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
     func `what has to be changed is said before anything fails`() throws {
         let authority = try TestAuthority()
         let postgres = try ThrowawayPostgres.shared.get()

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    @Suite struct TenantTests {}
+    @Suite(.tags(.startsClusters)) struct TenantTests {}
 }
 
 extension IntegrationTests.TenantTests {
@@ -14,8 +14,7 @@ extension IntegrationTests.TenantTests {
     private static let range = start...(start + 20_000)
     private static let tenants = [(name: "team-a", value: 1.0), (name: "team-b", value: 2.0)]
 
-    @Test(.timeLimit(.minutes(10)))
-    func `tenants with the same series see only their own, on the embedded store`() throws {
+    @Test func `tenants with the same series see only their own, on the embedded store`() throws {
         let engram = try EngramProcess.single(["--auth-mode", "header"])
         try write(to: engram)
         try checkSeparation(in: engram, "memory")
@@ -31,10 +30,7 @@ extension IntegrationTests.TenantTests {
         try checkFederation(in: engram)
     }
 
-    @Test(
-        .timeLimit(.minutes(10)),
-        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
-    )
+    @Test(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
     func `tenants with the same series see only their own, in a cluster`() throws {
         let cluster = try LocalCluster()
         try write(to: cluster.distributors[0])

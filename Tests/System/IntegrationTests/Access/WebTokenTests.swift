@@ -7,7 +7,7 @@ import Testing
 
 extension IntegrationTests {
     /// JSON Web Tokens and mesh identities at a whole server.
-    @Suite(.timeLimit(.minutes(3))) struct WebTokenTests {}
+    @Suite struct WebTokenTests {}
 }
 
 extension IntegrationTests.WebTokenTests {

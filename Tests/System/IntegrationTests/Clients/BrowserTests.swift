@@ -8,8 +8,7 @@ extension IntegrationTests {
     /// Web pages of other origins, in a real browser.
     @Suite(
         .enabled(if: Browser.path != nil, "chromium is not installed"),
-        .enabled(if: NginxProcess.isInstalled, "nginx is not installed"),
-        .timeLimit(.minutes(3))
+        .enabled(if: NginxProcess.isInstalled, "nginx is not installed")
     )
     struct BrowserTests {}
 }

@@ -34,8 +34,7 @@ extension IntegrationTests.MovingMetricTests {
         var query: String { text.replacing(/=~?"[^"]*"/, with: "!=\"\"") }
     }
 
-    @Test(.timeLimit(.minutes(2)))
-    func `a server has each metric that replaces one of Cortex`() throws {
+    @Test func `a server has each metric that replaces one of Cortex`() throws {
         let wanted = try Self.rows().flatMap { row in
             row.dropFirst().prefix(1).flatMap { $0.matches(of: /`((?:engram|process)_[^`]+)`/) }
                 .map { Selector(text: String($0.output.1)) }

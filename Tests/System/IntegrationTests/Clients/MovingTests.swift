@@ -11,8 +11,7 @@ extension IntegrationTests {
 }
 
 extension IntegrationTests.MovingTests {
-    @Test(.timeLimit(.minutes(10)))
-    func `nginx copies each write to a second server, and does not need it`() throws {
+    @Test func `nginx copies each write to a second server, and does not need it`() throws {
         let file = Checkout.file("deploy/moving/nginx.conf")
         let text = try String(contentsOf: file, encoding: .utf8)
         let servers = try (0..<2).map { _ in
@@ -43,10 +42,7 @@ extension IntegrationTests.MovingTests {
         #expect(try HTTPConnection.send(.get("/engram"), port: nginx.port).status == 404)
     }
 
-    @Test(
-        .timeLimit(.minutes(10)),
-        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
-    )
+    @Test(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
     func `the gateway of a Cortex works in front of a cluster`() throws {
         let cluster = try SharedServers.cluster()
         let folder = try ScratchFolder("gateway")

@@ -4,14 +4,13 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    @Suite struct PrometheusTests {}
+    @Suite(.tags(.startsClusters)) struct PrometheusTests {}
 }
 
 extension IntegrationTests.PrometheusTests {
     private static let tenant = "prometheus"
 
     @Test(
-        .timeLimit(.minutes(10)),
         .enabled(if: PrometheusProcess.isInstalled, "prometheus is not installed"),
         .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
     )

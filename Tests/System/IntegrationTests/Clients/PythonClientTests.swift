@@ -11,8 +11,7 @@ extension IntegrationTests {
         .enabled(
             if: FileManager.default.isExecutableFile(atPath: python),
             "the Python of `make test-clients` is not installed"
-        ),
-        .timeLimit(.minutes(3))
+        )
     )
     struct PythonClientTests {}
 }

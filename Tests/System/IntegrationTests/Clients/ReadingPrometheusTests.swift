@@ -13,10 +13,7 @@ extension IntegrationTests.ReadingPrometheusTests {
     private static let month: Int64 = 30 * 86_400_000
     private static let step: Int64 = 1_800_000
 
-    @Test(
-        .timeLimit(.minutes(10)),
-        .enabled(if: PrometheusProcess.isInstalled, "prometheus is not installed")
-    )
+    @Test(.enabled(if: PrometheusProcess.isInstalled, "prometheus is not installed"))
     func `Prometheus answers from a month of samples, and scrapes the newest ones`() throws {
         let engram = try EngramProcess.single(["--auth-mode", "header"])
         let now = Moment.now

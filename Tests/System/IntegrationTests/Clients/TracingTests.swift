@@ -7,7 +7,7 @@ import Testing
 
 extension IntegrationTests {
     /// The traces that processes send about themselves.
-    @Suite struct TracingTests {}
+    @Suite(.tags(.startsClusters)) struct TracingTests {}
 }
 
 extension IntegrationTests.TracingTests {
@@ -29,8 +29,7 @@ extension IntegrationTests.TracingTests {
             .with("traceparent", "00-\(queryTrace)-\(caller)-01")
     }
 
-    @Test(.timeLimit(.minutes(5)))
-    func `writes, flushes, merges, queries and rules of one process are traces`() throws {
+    @Test func `writes, flushes, merges, queries and rules of one process are traces`() throws {
         let (receiver, rules) = (try TraceReceiver(), try ScratchFolder("rules"))
         let group = "{name: g, interval: 1s, rules: [{record: one, expr: vector(1)}]}"
         try rules.write("groups: [\(group)]", to: "a.yml")
@@ -99,10 +98,7 @@ extension IntegrationTests.TracingTests {
         #expect(!receiver.spans.contains { $0.name == "POST" })
     }
 
-    @Test(
-        .timeLimit(.minutes(5)),
-        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
-    )
+    @Test(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
     func `a write and a query of a cluster are one trace each, down to the statement`() throws {
         let receiver = try TraceReceiver()
         let flags = [
@@ -151,8 +147,7 @@ extension IntegrationTests.TracingTests {
         #expect(Set(receiver.spans.map(\.traceId)) == [Self.writeTrace, Self.queryTrace])
     }
 
-    @Test(.timeLimit(.minutes(2)))
-    func `a receiver that hangs holds up neither requests nor the stop`() throws {
+    @Test func `a receiver that hangs holds up neither requests nor the stop`() throws {
         // The system takes the connection and the request, and nobody reads them.
         let port = try LoopbackPort.free()
         var listener = pollfd(fd: try LoopbackPort.listen(port), events: Int16(POLLIN), revents: 0)
@@ -167,8 +162,7 @@ extension IntegrationTests.TracingTests {
         #expect(engram.log.contains("spans dropped not_delivered=6 "), "\(engram.log)")
     }
 
-    @Test(.timeLimit(.minutes(2)))
-    func `a protocol that is not supported is a warning, and leaves the metrics as they are`()
+    @Test func `a protocol that is not supported is a warning, and leaves the metrics as they are`()
         throws
     {
         let engram = try EngramProcess.single(environment: [

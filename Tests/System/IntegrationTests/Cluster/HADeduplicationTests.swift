@@ -7,7 +7,7 @@ import Testing
 
 extension IntegrationTests {
     /// What an operator sees of HA replicas, and can change.
-    @Suite(.timeLimit(.minutes(10))) struct HADeduplicationTests {}
+    @Suite struct HADeduplicationTests {}
 }
 
 extension IntegrationTests.HADeduplicationTests {

@@ -5,15 +5,17 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
+    @Suite(
+        .tags(.startsClusters),
+        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
+    )
     struct RingOperationsTests {}
 }
 
 extension IntegrationTests.RingOperationsTests {
     private static let tenant = "operators"
 
-    @Test(.timeLimit(.minutes(10)))
-    func `an ingester stays read-only after a restart, and leaves on request`() throws {
+    @Test func `an ingester stays read-only after a restart, and leaves on request`() throws {
         let cluster = try LocalCluster(frontCount: 1)
         var load = ClusterLoad(cluster, tenant: Self.tenant)
         try load.run(requests: 5)
@@ -54,8 +56,7 @@ extension IntegrationTests.RingOperationsTests {
         #expect(try leaving.stop() == 0)
     }
 
-    @Test(.timeLimit(.minutes(10)))
-    func `only a dead ingester can be removed from the ring`() throws {
+    @Test func `only a dead ingester can be removed from the ring`() throws {
         let cluster = try LocalCluster(frontCount: 1)
         let form = HTTPRequest.post("/ingester/ring", Array("forget=ingester-b".utf8))
             .with("Content-Type", "application/x-www-form-urlencoded")
@@ -94,8 +95,9 @@ extension IntegrationTests.RingOperationsTests {
         try cluster.awaitRing()
     }
 
-    @Test(.timeLimit(.minutes(10)))
-    func `scripts for Cortex find the statistics of tenants, and make an ingester leave`() throws {
+    @Test func `scripts for Cortex find the statistics of tenants, and make an ingester leave`()
+        throws
+    {
         let cluster = try LocalCluster(frontCount: 1)
         try cluster.awaitConnections(tenant: "probe")
         var body = WriteRequestEncoder()

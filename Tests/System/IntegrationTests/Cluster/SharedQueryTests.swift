@@ -6,13 +6,15 @@ import Testing
 
 extension IntegrationTests {
     /// Large queries on the two queriers of a cluster.
-    @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
+    @Suite(
+        .tags(.startsClusters),
+        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
+    )
     struct SharedQueryTests {}
 }
 
 extension IntegrationTests.SharedQueryTests {
-    @Test(.timeLimit(.minutes(5)))
-    func `the answer is the same while the other querier helps, hangs and is dead`() throws {
+    @Test func `the answer is the same while the other querier helps, hangs and is dead`() throws {
         let cluster = try LocalCluster(queriers: ["--querier-large-query-samples", "1000"])
         try cluster.awaitConnections(tenant: "other")
         let now = Moment.now

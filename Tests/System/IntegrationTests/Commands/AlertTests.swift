@@ -8,6 +8,7 @@ import Testing
 extension IntegrationTests {
     /// The rules of `deploy/alerts` in a real Prometheus.
     @Suite(
+        .tags(.startsClusters),
         .enabled(if: PrometheusProcess.isInstalled, "prometheus is not installed"),
         .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"),
         .enabled(if: TestAuthority.unavailableReason == nil, "openssl is not installed")
@@ -18,8 +19,7 @@ extension IntegrationTests {
 extension IntegrationTests.AlertTests {
     private static let tenant = "crowded"
 
-    @Test(.timeLimit(.minutes(10)))
-    func `each thing that breaks in a cluster raises its alert`() throws {
+    @Test func `each thing that breaks in a cluster raises its alert`() throws {
         let authority = try TestAuthority()
         // Valid for a day.
         let issued = try authority.issue("engram")
@@ -95,7 +95,6 @@ extension IntegrationTests.AlertTests {
     }
 
     @Test(
-        .timeLimit(.minutes(10)),
         .enabled(if: SmallDisk.isPossible, "the machine allows no mount of a small disk"),
         .enabled(if: PostgresExporter.isInstalled, "postgres_exporter is not installed")
     )

@@ -11,8 +11,7 @@ extension IntegrationTests {
 
 /// `engram compare` between Engram and the Prometheus that writes to it.
 extension IntegrationTests.CompareTests {
-    @Test(.timeLimit(.minutes(10)))
-    func `two servers with the same samples agree, and a difference is named`() throws {
+    @Test func `two servers with the same samples agree, and a difference is named`() throws {
         let engram = try EngramProcess.single()
         let prometheus = try PrometheusProcess(targets: [], receivers: [engram.port])
         try prometheus.start()

@@ -7,14 +7,11 @@ import Testing
 
 extension IntegrationTests {
     /// `engram doctor`.
-    @Suite struct DoctorTests {}
+    @Suite(.tags(.startsClusters)) struct DoctorTests {}
 }
 
 extension IntegrationTests.DoctorTests {
-    @Test(
-        .timeLimit(.minutes(5)),
-        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
-    )
+    @Test(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
     func `a cluster is well, and then its flushes fail and its processes die`() throws {
         let cluster = try LocalCluster(ownsPostgres: true)
         let arguments = [
@@ -76,10 +73,7 @@ extension IntegrationTests.DoctorTests {
         #expect(away.text.contains("Not examined, because the store cannot be read"))
     }
 
-    @Test(
-        .timeLimit(.minutes(5)),
-        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
-    )
+    @Test(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
     func `the replication factor is that of the processes`() throws {
         let postgres = try ThrowawayPostgres.shared.get()
         let store = ["--store-url", try postgres.freshDatabase()]
@@ -99,8 +93,7 @@ extension IntegrationTests.DoctorTests {
         #expect(try ingester.stop() == 0)
     }
 
-    @Test(.timeLimit(.minutes(2)))
-    func `a single engram is well, and then away`() throws {
+    @Test func `a single engram is well, and then away`() throws {
         let folder = try ScratchFolder("doctor")
         let engram = try EngramProcess.single(dataDirectory: folder.file("data"), keepsPort: true)
         let address = "127.0.0.1:\(engram.port)"
@@ -116,8 +109,7 @@ extension IntegrationTests.DoctorTests {
         #expect(away.text.contains("cannot connect to \(address): connection refused"), "\(away)")
     }
 
-    @Test(.timeLimit(.minutes(2)))
-    func `alerts that no Alertmanager takes and a rule that fails are named`() throws {
+    @Test func `alerts that no Alertmanager takes and a rule that fails are named`() throws {
         let (folder, rules) = (try ScratchFolder("doctor"), try ScratchFolder("rules"))
         try rules.write(
             """
@@ -150,10 +142,7 @@ extension IntegrationTests.DoctorTests {
         #expect(try engram.stop() == 0)
     }
 
-    @Test(
-        .timeLimit(.minutes(2)),
-        .enabled(if: TestAuthority.unavailableReason == nil, "openssl is not installed")
-    )
+    @Test(.enabled(if: TestAuthority.unavailableReason == nil, "openssl is not installed"))
     func `pages with TLS and access tokens can be read`() throws {
         let authority = try TestAuthority()
         let issued = try authority.issue("engram", days: 5)

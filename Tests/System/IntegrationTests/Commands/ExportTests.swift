@@ -5,10 +5,7 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    @Suite(
-        .enabled(if: PrometheusProcess.isInstalled, "prometheus is not installed"),
-        .timeLimit(.minutes(10))
-    )
+    @Suite(.enabled(if: PrometheusProcess.isInstalled, "prometheus is not installed"))
     struct ExportTests {}
 }
 

@@ -5,7 +5,7 @@ import Testing
 
 extension IntegrationTests {
     /// What a supervisor and a host expect of a process.
-    @Suite(.timeLimit(.minutes(5))) struct HostTests {}
+    @Suite struct HostTests {}
 }
 
 extension IntegrationTests.HostTests {

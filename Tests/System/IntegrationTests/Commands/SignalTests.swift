@@ -6,15 +6,17 @@ import Testing
 
 extension IntegrationTests {
     /// What operators are told.
-    @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
+    @Suite(
+        .tags(.startsClusters),
+        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
+    )
     struct SignalTests {}
 }
 
 extension IntegrationTests.SignalTests {
     private static let tenant = "signals"
 
-    @Test(.timeLimit(.minutes(10)))
-    func `processes are ready exactly as long as they can do their job`() throws {
+    @Test func `processes are ready exactly as long as they can do their job`() throws {
         let cluster = try LocalCluster(heartbeatTimeout: "5s", frontCount: 1, ownsPostgres: true)
         let (distributor, querier) = (cluster.distributors[0], cluster.queriers[0])
         func expectReady(_ stage: String) throws {

@@ -4,7 +4,7 @@ import Testing
 
 extension IntegrationTests {
     /// What commands print of texts that others have written.
-    @Suite(.timeLimit(.minutes(3))) struct TerminalOutputTests {}
+    @Suite struct TerminalOutputTests {}
 }
 
 extension IntegrationTests.TerminalOutputTests {

@@ -9,7 +9,7 @@ extension IntegrationTests {
 }
 
 extension IntegrationTests.BucketKillTests {
-    @Test(.timeLimit(.minutes(5)), arguments: ThrowawayS3.Product.allCases)
+    @Test(arguments: ThrowawayS3.Product.allCases)
     func `kill -9 at any step and a restored database lose nothing and leave nothing`(
         product: ThrowawayS3.Product
     ) throws {

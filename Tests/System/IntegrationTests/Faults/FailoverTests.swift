@@ -7,7 +7,10 @@ import Testing
 
 extension IntegrationTests {
     /// Processes whose database is replaced by a standby that lags.
-    @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil))
+    @Suite(
+        .tags(.startsClusters),
+        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
+    )
     struct FailoverTests {
         private let primary: ThrowawayPostgres
         private let standby: ThrowawayPostgres
@@ -83,8 +86,8 @@ extension IntegrationTests.FailoverTests {
         }
     }
 
-    @Test(.timeLimit(.minutes(6)))
-    func `a cluster loses nothing in a failover, and does not return to the former primary`() throws
+    @Test func `a cluster loses nothing in a failover, and does not return to the former primary`()
+        throws
     {
         let common = store + ["--ring-poll-interval", "300ms", "--ring-heartbeat-timeout", "120s"]
         let ingesters = try ["a", "b", "c"].map { name in
@@ -167,7 +170,7 @@ extension IntegrationTests.FailoverTests {
         try awaitLog("but this process knows of timeline 2", in: ingesters[1])
     }
 
-    @Test(.timeLimit(.minutes(6)))
+    @Test
     func
         `after a failover revoked tokens stay refused, and rules and limits are those of the database`()
         throws
@@ -219,8 +222,7 @@ extension IntegrationTests.FailoverTests {
         #expect(try !command(["tokens", "list"]).contains(id))
     }
 
-    @Test(.timeLimit(.minutes(6)))
-    func `a command that ends while it connects with a password does not crash`() throws {
+    @Test func `a command that ends while it connects with a password does not crash`() throws {
         try primary.queryAsSuperuser("alter role engram password 'secret'")
         let rules = try primary.queryAsSuperuser("show hba_file")
         try "host all postgres 127.0.0.1/32 trust\nhost all all 127.0.0.1/32 scram-sha-256\n"

@@ -3,12 +3,15 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    @Suite(.enabled(if: SmallDisk.isPossible, "the machine allows no mount of a small disk"))
+    @Suite(
+        .tags(.startsClusters),
+        .enabled(if: SmallDisk.isPossible, "the machine allows no mount of a small disk")
+    )
     struct FullDiskTests {}
 }
 
 extension IntegrationTests.FullDiskTests {
-    @Test(.timeLimit(.minutes(10)))
+    @Test
     func
         `a full disk stops writes with a reason, loses nothing, and writes go on once there is room`()
         throws
@@ -50,10 +53,7 @@ extension IntegrationTests.FullDiskTests {
         #expect(engram.log.contains("log is written again"))
     }
 
-    @Test(
-        .timeLimit(.minutes(10)),
-        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
-    )
+    @Test(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
     func `an ingester with a full disk is READONLY in the ring, and ACTIVE once there is room`()
         throws
     {

@@ -7,7 +7,10 @@ import Testing
 
 extension IntegrationTests {
     /// Ingesters on hosts that come and go as pods do.
-    @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
+    @Suite(
+        .tags(.startsClusters),
+        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
+    )
     struct HostFaultTests {}
 }
 
@@ -16,8 +19,7 @@ extension IntegrationTests.HostFaultTests {
     /// A gap is closed no sooner than a write times out.
     private static let quickGaps = ["--distributor-push-timeout", "1s"]
 
-    @Test(.timeLimit(.minutes(5)))
-    func `an ingester at the address of a dead one does not count as two`() throws {
+    @Test func `an ingester at the address of a dead one does not count as two`() throws {
         let cluster = try LocalCluster(frontCount: 1)
         let (a, b, c) = (cluster.ingesters[0], cluster.ingesters[1], cluster.ingesters[2])
         b.killNow()
@@ -36,8 +38,9 @@ extension IntegrationTests.HostFaultTests {
         try Self.expect(2, in: cluster.queriers[0])
     }
 
-    @Test(.timeLimit(.minutes(5)))
-    func `an ingester with an empty disk counts as missing until the others have flushed`() throws {
+    @Test func `an ingester with an empty disk counts as missing until the others have flushed`()
+        throws
+    {
         let cluster = try LocalCluster(ingesters: Self.quickGaps, frontCount: 1)
         let (a, b, c) = (cluster.ingesters[0], cluster.ingesters[1], cluster.ingesters[2])
         a.killNow()
@@ -70,8 +73,7 @@ extension IntegrationTests.HostFaultTests {
         try Self.expect(1, in: cluster.queriers[0])
     }
 
-    @Test(.timeLimit(.minutes(5)))
-    func `an ingester with an older copy of its disk counts as missing`() throws {
+    @Test func `an ingester with an older copy of its disk counts as missing`() throws {
         let cluster = try LocalCluster(ingesters: Self.quickGaps, frontCount: 1)
         let (a, b, c) = (cluster.ingesters[0], cluster.ingesters[1], cluster.ingesters[2])
         let snapshot = try Snapshot(of: "data", in: b)
@@ -91,8 +93,7 @@ extension IntegrationTests.HostFaultTests {
         try Self.expect(1, in: cluster.queriers[0])
     }
 
-    @Test(.timeLimit(.minutes(5)))
-    func `a single engram whose database is an older copy says so`() throws {
+    @Test func `a single engram whose database is an older copy says so`() throws {
         let engram = try EngramProcess.single()
         #expect(try engram.stop() == 0)
         let snapshot = try Snapshot(of: "data/engram.db", in: engram)
@@ -106,8 +107,8 @@ extension IntegrationTests.HostFaultTests {
         )
     }
 
-    @Test(.timeLimit(.minutes(5)))
-    func `samples that are lost with all disks are said until an operator acknowledges it`() throws
+    @Test func `samples that are lost with all disks are said until an operator acknowledges it`()
+        throws
     {
         let cluster = try LocalCluster(ingesters: Self.quickGaps, frontCount: 1)
         try Self.write(cluster)
@@ -117,8 +118,7 @@ extension IntegrationTests.HostFaultTests {
         try Self.expectLoss(in: cluster.queriers[0], store: ["--store-url", cluster.storeURL])
     }
 
-    @Test(.timeLimit(.minutes(5)))
-    func `a single engram that has lost its log says so`() throws {
+    @Test func `a single engram that has lost its log says so`() throws {
         let engram = try EngramProcess.single()
         #expect(try Self.push(to: engram).status == 204)
         engram.killNow()
@@ -130,8 +130,7 @@ extension IntegrationTests.HostFaultTests {
         try Self.expectLoss(in: engram, store: ["--data-directory", engram.folder.file("data")])
     }
 
-    @Test(.timeLimit(.minutes(5)))
-    func `a loss outlasts a database that goes back to before it`() throws {
+    @Test func `a loss outlasts a database that goes back to before it`() throws {
         let engram = try EngramProcess.single()
         #expect(try engram.stop() == 0)
         let snapshot = try Snapshot(of: "data/engram.db", in: engram)
@@ -156,8 +155,7 @@ extension IntegrationTests.HostFaultTests {
         }
     }
 
-    @Test(.timeLimit(.minutes(5)))
-    func `a new database lacks the blocks from before the disk, and that is said`() throws {
+    @Test func `a new database lacks the blocks from before the disk, and that is said`() throws {
         let postgres = try ThrowawayPostgres.shared.get()
         let url = try postgres.freshDatabase()
         let engram = try EngramProcess.single(["--store-url", url])

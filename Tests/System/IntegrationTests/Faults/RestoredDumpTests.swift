@@ -17,8 +17,7 @@ extension IntegrationTests {
 extension IntegrationTests.RestoredDumpTests {
     private static let tenant = "moved"
 
-    @Test(.timeLimit(.minutes(10)))
-    func `a dump is restored into a new database and queried`() throws {
+    @Test func `a dump is restored into a new database and queried`() throws {
         let postgres = try ThrowawayPostgres.shared.get()
         let (old, new) = (try postgres.freshDatabase(), try postgres.freshDatabase())
         let time = Moment.now / 1000 * 1000 - 60_000

@@ -7,8 +7,7 @@ extension IntegrationTests {
 }
 
 extension IntegrationTests.StopTests {
-    @Test(.timeLimit(.minutes(10)))
-    func `after SIGTERM under load the process exits with 0, and nothing is lost`() throws {
+    @Test func `after SIGTERM under load the process exits with 0, and nothing is lost`() throws {
         let engram = try EngramProcess.single(keepsPort: true)
         var writers = (0..<3).map { number in
             LoadWriter(
@@ -46,8 +45,9 @@ extension IntegrationTests.StopTests {
         }
     }
 
-    @Test(.timeLimit(.minutes(10)))
-    func `after SIGTERM the process says so, and serves requests until the delay is over`() throws {
+    @Test func `after SIGTERM the process says so, and serves requests until the delay is over`()
+        throws
+    {
         let engram = try EngramProcess.single(["--http-drain-delay", "10s"])
         let (kept, idle) = (
             try HTTPConnection(port: engram.port), try HTTPConnection(port: engram.port)

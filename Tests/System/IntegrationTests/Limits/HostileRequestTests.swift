@@ -9,8 +9,7 @@ extension IntegrationTests {
 }
 
 extension IntegrationTests.HostileRequestTests {
-    @Test(.timeLimit(.minutes(10)))
-    func `malformed bodies are refused, and store nothing`() throws {
+    @Test func `malformed bodies are refused, and store nothing`() throws {
         let engram = try SharedServers.engram()
         try #require(try engram.send(.push(request(series: "good", count: 3))).status == 204)
         for write in MalformedWrite.all {
@@ -21,8 +20,8 @@ extension IntegrationTests.HostileRequestTests {
         #expect(names.map(\.metric) == [["__name__": "good"]])
     }
 
-    @Test(.timeLimit(.minutes(10)))
-    func `a body above the limit is answered 413, also if it only declares its size`() throws {
+    @Test func `a body above the limit is answered 413, also if it only declares its size`() throws
+    {
         let engram = try EngramProcess.single(OversizedWrite.flags)
         for write in OversizedWrite.allCases {
             #expect(try write.send(to: engram).status == 413, "\(write)")

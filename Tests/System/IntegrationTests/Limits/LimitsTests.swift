@@ -7,7 +7,7 @@ import Testing
 
 extension IntegrationTests {
     /// Limits of single tenants in a file that changes while the process runs.
-    @Suite(.timeLimit(.minutes(10))) struct LimitsTests {}
+    @Suite struct LimitsTests {}
 }
 
 extension IntegrationTests.LimitsTests {

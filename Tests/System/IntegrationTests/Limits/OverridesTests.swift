@@ -7,7 +7,7 @@ import Testing
 
 extension IntegrationTests {
     /// Limits that are changed over HTTP while the processes run.
-    @Suite(.timeLimit(.minutes(10))) struct OverridesTests {}
+    @Suite(.tags(.startsClusters)) struct OverridesTests {}
 }
 
 extension IntegrationTests.OverridesTests {

@@ -6,7 +6,7 @@ import Testing
 
 extension IntegrationTests {
     /// Requests that are too large for a process with little memory.
-    @Suite(.timeLimit(.minutes(10))) struct ProcessMemoryTests {}
+    @Suite struct ProcessMemoryTests {}
 }
 
 extension IntegrationTests.ProcessMemoryTests {

@@ -12,8 +12,7 @@ extension IntegrationTests {
 extension IntegrationTests.QuerySettingTests {
     private static let hour: Int64 = 3_600_000
 
-    @Test(.timeLimit(.minutes(2)))
-    func `samples before a tenant's lookback are left out, and stay stored`() throws {
+    @Test func `samples before a tenant's lookback are left out, and stay stored`() throws {
         let now = Moment.now
         let engram = try EngramProcess.single(["--limits-max-query-lookback", "2h"])
         var body = WriteRequestEncoder()
@@ -34,8 +33,7 @@ extension IntegrationTests.QuerySettingTests {
         #expect(try unlimited.stop() == 0 && !engram.isRunning)
     }
 
-    @Test(.timeLimit(.minutes(2)))
-    func `a slow query is logged with what took the time, and with its dashboard`() throws {
+    @Test func `a slow query is logged with what took the time, and with its dashboard`() throws {
         let engram = try EngramProcess.single(["--querier-slow-query", "1ms"])
         // A third of a million steps take longer than that on every machine.
         let query = "sum_over_time(vector(time())[4d:1s])"

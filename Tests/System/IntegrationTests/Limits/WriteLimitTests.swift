@@ -7,7 +7,7 @@ import Testing
 
 extension IntegrationTests {
     /// Rates, counts of series and relabelling in real processes.
-    @Suite(.timeLimit(.minutes(10))) struct WriteLimitTests {}
+    @Suite(.tags(.startsClusters)) struct WriteLimitTests {}
 }
 
 extension IntegrationTests.WriteLimitTests {

@@ -21,7 +21,7 @@ extension IntegrationTests.ImportTests {
         "PostgreSQL is not installed"
     )
 
-    @Test(Self.hasBlocks, .timeLimit(.minutes(3)))
+    @Test(Self.hasBlocks)
     func `blocks of Prometheus give its samples, beside a running server and repeated`() throws {
         let engram = try EngramProcess.single(["--auth-mode", "header"])
         let names = [
@@ -44,7 +44,7 @@ extension IntegrationTests.ImportTests {
         #expect(verified.status == 0, "\(verified.text)")
     }
 
-    @Test(Self.hasBlocks, Self.hasPostgres, .timeLimit(.minutes(2)))
+    @Test(Self.hasBlocks, Self.hasPostgres)
     func `an empty PostgreSQL gets each tenant of a folder, with external labels`() throws {
         let store = [
             "--store-url", try ThrowawayPostgres.shared.get().freshDatabase(), "--auth-mode",
@@ -80,7 +80,7 @@ extension IntegrationTests.ImportTests {
         #expect(found.first?.values?.map(\.text) == ["1", "2"])
     }
 
-    @Test(Self.hasBlocks, .timeLimit(.minutes(1)))
+    @Test(Self.hasBlocks)
     func `a damaged block is named, and nothing wrong is stored`() throws {
         let engram = try EngramProcess.single()
         let blocks = try ReferenceBlocks("compacted")
@@ -107,8 +107,7 @@ extension IntegrationTests.ImportTests {
         try expect(blocks, in: engram.queries())
     }
 
-    @Test(.timeLimit(.minutes(1)))
-    func `cached results and samples in memory are joined by imported ones`() throws {
+    @Test func `cached results and samples in memory are joined by imported ones`() throws {
         let engram = try EngramProcess.single()
         let end = Moment.now / 60_000 * 60_000
         let times = Array(stride(from: end - 72 * Self.hour, through: end, by: 3_600_000))
@@ -132,7 +131,7 @@ extension IntegrationTests.ImportTests {
         #expect(try engram.queries().samples("moved", times[0]...end).first?.values?.count == 73)
     }
 
-    @Test(.timeLimit(.minutes(3)), arguments: [SIGINT, SIGKILL])
+    @Test(arguments: [SIGINT, SIGKILL])
     func `an import that is stopped goes on, and stores nothing twice`(signal: Int32) throws {
         let folder = try ScratchFolder("import")
         let (days, seriesCount) = (40, 200)

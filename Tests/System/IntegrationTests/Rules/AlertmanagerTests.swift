@@ -64,10 +64,7 @@ extension IntegrationTests.AlertmanagerTests {
         }
     }
 
-    @Test(
-        .timeLimit(.minutes(10)),
-        .enabled(if: AlertmanagerProcess.isInstalled, "Alertmanager is not installed")
-    )
+    @Test(.enabled(if: AlertmanagerProcess.isInstalled, "Alertmanager is not installed"))
     func `two workers raise one alert, and a webhook gets what Alertmanager sends`() throws {
         let (throughAlertmanager, direct) = (try DocumentServer(""), try DocumentServer(""))
         let alertmanager = try AlertmanagerProcess(webhook: throughAlertmanager.port)
@@ -131,7 +128,6 @@ extension IntegrationTests.AlertmanagerTests {
     }
 
     @Test(
-        .timeLimit(.minutes(10)),
         .enabled(if: AlertmanagerProcess.isInstalled, "Alertmanager is not installed"),
         .enabled(if: TestAuthority.unavailableReason == nil, "openssl is not installed")
     )

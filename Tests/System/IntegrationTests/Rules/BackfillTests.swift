@@ -38,8 +38,7 @@ extension IntegrationTests.BackfillTests {
         return .push(request)
     }
 
-    @Test(.timeLimit(.minutes(2)))
-    func `the past of recordings is written in order, and can be written again`() throws {
+    @Test func `the past of recordings is written in order, and can be written again`() throws {
         let engram = try SharedServers.engram()
         let folder = try ScratchFolder("backfill")
         try folder.write(Self.rules, to: "new.yml")
@@ -81,8 +80,7 @@ extension IntegrationTests.BackfillTests {
         #expect(try client.instant("total{job=\"b\"}", at: middle).isEmpty)
     }
 
-    @Test(.timeLimit(.minutes(5)))
-    func `too old samples and rules that read themselves are explained`() throws {
+    @Test func `too old samples and rules that read themselves are explained`() throws {
         let engram = try EngramProcess.single(["--limits-late-window", "10m"])
         let folder = try ScratchFolder("backfill")
         let now = Moment.now

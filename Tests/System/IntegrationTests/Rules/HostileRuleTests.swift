@@ -8,7 +8,7 @@ import Testing
 
 extension IntegrationTests {
     /// Rules of one tenant that must not harm the others, or outlive their tenant.
-    @Suite(.timeLimit(.minutes(5))) struct HostileRuleTests {}
+    @Suite struct HostileRuleTests {}
 }
 
 extension IntegrationTests.HostileRuleTests {

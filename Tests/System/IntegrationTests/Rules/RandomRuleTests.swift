@@ -10,10 +10,7 @@ import Testing
 
 extension IntegrationTests.RuleTests {
     /// Prometheus evaluates in real time, at times of its choice; our evaluator then repeats exactly these.
-    @Test(
-        .timeLimit(.minutes(10)),
-        .enabled(if: PrometheusProcess.isInstalled, "prometheus is not installed")
-    )
+    @Test(.enabled(if: PrometheusProcess.isInstalled, "prometheus is not installed"))
     func `random rules over random series give the results of Prometheus, also across edits`()
         async throws
     {

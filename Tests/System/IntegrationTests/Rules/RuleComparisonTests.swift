@@ -108,10 +108,7 @@ extension IntegrationTests.RuleTests {
         return request.compressed()
     }
 
-    @Test(
-        .timeLimit(.minutes(10)),
-        .enabled(if: PrometheusProcess.isInstalled, "prometheus is not installed")
-    )
+    @Test(.enabled(if: PrometheusProcess.isInstalled, "prometheus is not installed"))
     func `recordings and alerts are those of Prometheus with the same data`() throws {
         // No sample is at the border of a range, which only some versions of Prometheus include.
         let end = Moment.now / 1000 * 1000 - 500

@@ -30,8 +30,7 @@ extension IntegrationTests.RuleTests {
         return String(match.output.1)
     }
 
-    @Test(.timeLimit(.minutes(2)))
-    func `rules of a folder go on after a kill, without a gap`() throws {
+    @Test func `rules of a folder go on after a kill, without a gap`() throws {
         let folder = try ScratchFolder("rules")
         try folder.write(Self.rules, to: "a.yml")
         let alertmanager = try DocumentServer("")
@@ -62,8 +61,7 @@ extension IntegrationTests.RuleTests {
         #expect(try engram.stop() == 0)
     }
 
-    @Test(.timeLimit(.minutes(2)))
-    func `rules are pushed to a server, evaluated there, and pulled again`() throws {
+    @Test func `rules are pushed to a server, evaluated there, and pulled again`() throws {
         let engram = try SharedServers.engram()
         let folder = try ScratchFolder("rules")
         let url = engram.flags
@@ -93,8 +91,7 @@ extension IntegrationTests.RuleTests {
         }
     }
 
-    @Test(.timeLimit(.minutes(2)))
-    func `a file hides a stored group, which the log and the next push say`() throws {
+    @Test func `a file hides a stored group, which the log and the next push say`() throws {
         let (mine, folder) = (try ScratchFolder("mine"), try ScratchFolder("rules"))
         let engram = try EngramProcess.single(["--rules-directory", folder.path])
         let push = [
@@ -113,7 +110,7 @@ extension IntegrationTests.RuleTests {
         #expect(try engram.stop() == 0)
     }
 
-    @Test(.timeLimit(.minutes(2)))
+    @Test
     func `resources are pushed into their namespaces, and pulled into files that can be pushed`()
         throws
     {
@@ -143,8 +140,7 @@ extension IntegrationTests.RuleTests {
         )
     }
 
-    @Test(.timeLimit(.minutes(2)))
-    func `a tenant above its ingestion rate keeps its recordings and alerts`() throws {
+    @Test func `a tenant above its ingestion rate keeps its recordings and alerts`() throws {
         let folder = try ScratchFolder("rules")
         try folder.write(
             "groups: [{name: g, interval: 1s, rules: [{record: x, expr: m * 2}, {alert: Fires, expr: m == 0}]}]",

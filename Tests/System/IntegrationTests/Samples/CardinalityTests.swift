@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    @Suite struct CardinalityTests {}
+    @Suite(.tags(.startsClusters)) struct CardinalityTests {}
 }
 
 extension IntegrationTests.CardinalityTests {
@@ -39,8 +39,8 @@ extension IntegrationTests.CardinalityTests {
         return (lines.dropLast().joined(separator: "\n"), String(lines.last ?? ""))
     }
 
-    @Test(.timeLimit(.minutes(10)))
-    func `counts are exact and the same before and after a flush, and blocks verify`() throws {
+    @Test func `counts are exact and the same before and after a flush, and blocks verify`() throws
+    {
         let engram = try EngramProcess.single()
         try push(to: engram)
         let path = "/prometheus/api/v1/status/tsdb?start=\((Moment.now - 3_600_000) / 1000)"
@@ -103,10 +103,7 @@ extension IntegrationTests.CardinalityTests {
         #expect(try failing(["list", "--store-url", "mysql:x"]).status == "exit 78")
     }
 
-    @Test(
-        .timeLimit(.minutes(10)),
-        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
-    )
+    @Test(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
     func `replicas count once, before and after a flush of a cluster, and its blocks verify`()
         throws
     {

@@ -7,8 +7,7 @@ extension IntegrationTests {
 }
 
 extension IntegrationTests.CompactTests {
-    @Test(.timeLimit(.minutes(2)))
-    func `engram compact beside a running engram is refused, and says who compacts`() throws {
+    @Test func `engram compact beside a running engram is refused, and says who compacts`() throws {
         let engram = try EngramProcess.single()
         #expect(try engram.compact().exitStatus() == 1)
         let reason = engram.folder.tail(of: "compact")
@@ -24,8 +23,7 @@ extension IntegrationTests.CompactTests {
         #expect(try engram.compact().exitStatus() == 0)
     }
 
-    @Test(.timeLimit(.minutes(2)))
-    func `engram compact does not lower the priority of its merges`() throws {
+    @Test func `engram compact does not lower the priority of its merges`() throws {
         let engram = try EngramProcess.single(["--compactor-interval", "24h"])
         try OldDays.write(day: 0, to: engram)
         try engram.flush()

@@ -7,7 +7,7 @@ import Testing
 
 extension IntegrationTests {
     /// Deletion of series through the HTTP interface of the real process.
-    @Suite(.timeLimit(.minutes(3))) struct DeletionTests {}
+    @Suite struct DeletionTests {}
 }
 
 extension IntegrationTests.DeletionTests {

@@ -4,7 +4,7 @@ import Testing
 
 extension IntegrationTests {
     /// Deltas of OpenTelemetry in a cluster.
-    @Suite(.timeLimit(.minutes(5))) struct DeltaTests {}
+    @Suite(.tags(.startsClusters)) struct DeltaTests {}
 }
 
 extension IntegrationTests.DeltaTests {

@@ -25,8 +25,9 @@ extension IntegrationTests.ExemplarTests {
         return writer.compressed
     }
 
-    @Test(.timeLimit(.minutes(10)))
-    func `exemplars and metadata survive kill -9, and answers are the same from blocks`() throws {
+    @Test func `exemplars and metadata survive kill -9, and answers are the same from blocks`()
+        throws
+    {
         let engram = try EngramProcess.single(["--limits-max-exemplars", "1000"])
         let start = Moment.now - 60_000
         func send(_ rounds: Range<Int>) throws {
@@ -80,10 +81,7 @@ extension IntegrationTests.ExemplarTests {
         #expect(try engram.metric("engram_ingester_wal_damaged_records") == 0)
     }
 
-    @Test(
-        .timeLimit(.minutes(10)),
-        .enabled(if: PrometheusProcess.isInstalled, "prometheus is not installed")
-    )
+    @Test(.enabled(if: PrometheusProcess.isInstalled, "prometheus is not installed"))
     func `exemplars and metadata that a Prometheus forwards are the same in queries`() throws {
         let engram = try EngramProcess.single(["--limits-max-exemplars", "10000"], keepsPort: true)
         let page = try OpenMetricsPage()
@@ -142,8 +140,7 @@ extension IntegrationTests.ExemplarTests {
         )
     }
 
-    @Test(.timeLimit(.minutes(10)))
-    func `invalid exemplars and metadata are refused, and samples are stored`() throws {
+    @Test func `invalid exemplars and metadata are refused, and samples are stored`() throws {
         let engram = try EngramProcess.single(["--limits-max-exemplars", "100"])
         let now = Moment.now
         var writer = WireWriter()

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    @Suite struct FlushTests {}
+    @Suite(.tags(.startsClusters)) struct FlushTests {}
 }
 
 extension IntegrationTests.FlushTests {
@@ -22,8 +22,8 @@ extension IntegrationTests.FlushTests {
     /// The border between two windows is in the third round.
     private static let start = Moment.windowBorder - Int64(samplesPerRound) * step * 5 / 2
 
-    @Test(.timeLimit(.minutes(10)))
-    func `a query answers the same before, during and after a flush to the embedded store`() throws
+    @Test func `a query answers the same before, during and after a flush to the embedded store`()
+        throws
     {
         let engram = try EngramProcess.single(["--auth-mode", "header"])
         for round in 0..<Self.rounds {
@@ -33,16 +33,12 @@ extension IntegrationTests.FlushTests {
         #expect(try engram.metric("engram_ingester_blocks_flushed_total") >= Double(Self.rounds))
     }
 
-    @Test(
-        .timeLimit(.minutes(10)),
-        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
-    )
+    @Test(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
     func `a query answers the same before, during and after a flush of a cluster`() throws {
         try checkCluster(LocalCluster())
     }
 
     @Test(
-        .timeLimit(.minutes(10)),
         .enabled(
             if: ThrowawayPgBouncer.unavailableReason == nil,
             "pgbouncer or PostgreSQL is not installed"

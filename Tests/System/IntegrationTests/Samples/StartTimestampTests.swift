@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    @Suite struct StartTimestampTests {}
+    @Suite(.tags(.startsClusters)) struct StartTimestampTests {}
 }
 
 /// Start timestamps of remote write 2.0, and the queries that they change.
@@ -81,8 +81,7 @@ extension IntegrationTests.StartTimestampTests {
         )
     }
 
-    @Test(.timeLimit(.minutes(10)))
-    func `start timestamps are used from memory and blocks, also after kill -9`() throws {
+    @Test func `start timestamps are used from memory and blocks, also after kill -9`() throws {
         let engram = try EngramProcess.single(Self.features)
         let first = Moment.windowBorder + 60_000
         let answer = try engram.send(.push(Self.request(at: first)))
@@ -105,10 +104,7 @@ extension IntegrationTests.StartTimestampTests {
         #expect(try engram.queries().metadata("load_total")["load_total"]?.first?.help == "Load.")
     }
 
-    @Test(
-        .timeLimit(.minutes(10)),
-        .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
-    )
+    @Test(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
     func `start timestamps are used in a cluster, from replicas and blocks`() throws {
         let cluster = try LocalCluster(queriers: Self.features, frontCount: 1)
         let first = Moment.windowBorder + 60_000
@@ -124,8 +120,7 @@ extension IntegrationTests.StartTimestampTests {
         for client in clients { try Self.check(client, first: first, "from blocks") }
     }
 
-    @Test(.timeLimit(.minutes(10)))
-    func `without the feature start timestamps are stored, and change no result`() throws {
+    @Test func `without the feature start timestamps are stored, and change no result`() throws {
         let engram = try SharedServers.engram()
         let first = Moment.windowBorder + 60_000
         let last = first + Int64(Self.sampleCount - 1) * Self.step
