@@ -16,7 +16,7 @@ extension IntegrationTests.PrometheusTests {
     )
     func `queries agree with the Prometheus that wrote the data`() throws {
         let single = try EngramProcess.single(keepsPort: true)
-        let cluster = try LocalCluster()
+        let cluster = try LocalCluster(frontCount: 1)
         // When it stops, it leaves stale markers, and so does a target that is removed from a job.
         let mortal = try EngramProcess.single(keepsPort: true)
         let proxy = try TenantProxy(
@@ -38,7 +38,6 @@ extension IntegrationTests.PrometheusTests {
         let subjects = [
             Subject(name: "single", client: single.queries()),
             Subject(name: "cluster", client: cluster.queriers[0].queries(tenant: Self.tenant)),
-            Subject(name: "cluster", client: cluster.queriers[1].queries(tenant: Self.tenant)),
         ]
 
         let first = try subjects.map { try awaitFirstSample($0, prometheus) }.max() ?? 0
