@@ -1,153 +1,122 @@
 import Foundation
-import TestSupport
 import Testing
 
-/// Runs `scripts/run-tests` with a fake test program.
+/// Checks what `scripts/run-tests` makes of the events and the end of a test process.
 @Suite struct TestRunnerTests {
-    private static let script = Checkout.file("scripts/run-tests").path
+    private static let hang = "exec tail -f /dev/null"
+    private let package: FakePackage
 
-    private static let passed = """
-        ◇ Test run started.
-        ◇ Test "good" started.
-        ✔ Test "good" passed after 0.001 seconds.
+    init() throws { package = try FakePackage() }
 
-        """
-    private static let end = "✔ Test run with 1 test in 1 suite passed after 0.001 seconds.\n"
-
-    private struct Run {
-        var status: Int
-        var lines: [String]
-        /// How often the test program was started.
-        var startCount: Int
-
-        /// The last line without the time.
-        var verdict: String? { lines.last?.replacing(#/ in [0-9]+ s$/#, with: "") }
-    }
-
-    /// - Parameters:
-    ///   - output: What the program prints for the group of `PrometheusAPITests`; in the others one test passes.
-    ///   - ending: The command that it ends with then.
-    private func run(
-        _ output: String,
-        ending: String = "exit 0",
-        pattern: String? = nil,
-        isCI: Bool = false
-    ) throws -> Run {
-        let manager = FileManager.default
-        let folder = manager.temporaryDirectory.appending(path: "engram-\(UUID().uuidString)")
-        try manager.createDirectory(at: folder, withIntermediateDirectories: true)
-        defer { try? manager.removeItem(at: folder) }
-        let program = """
-            echo >>'\(folder.path)/starts'
-            if [[ $3 == --filter && $4 == *PrometheusAPITests* ]]; then
-            cat <<'END'
-            \(output)
-            END
-            \(ending)
-            fi
-            echo '\(Self.passed + Self.end)'
-            """
-        for (name, text) in [
-            ("engramPackageTests.xctest", program), ("swift", "echo '\(folder.path)'"),
-        ] {
-            let file = folder.appending(path: name)
-            try Data("#!/usr/bin/env bash\n\(text)\n".utf8).write(to: file)
-            try manager.setAttributes([.posixPermissions: 0o755], ofItemAtPath: file.path)
-        }
-        let path = folder.path + ":" + (ProcessInfo.processInfo.environment["PATH"] ?? "")
-        let command = [
-            "PATH=\(path)", "CI=\(isCI ? "true" : "")", "bash", "-c", #""$@"; echo $?"#, "-",
-            Self.script,
-        ]
-        var lines = try Command.run(command + (pattern.map { [$0] } ?? [])).split(separator: "\n")
-            .map(String.init)
-        let status = try #require(lines.popLast().flatMap { Int($0) })
-        return Run(
-            status: status,
-            lines: lines,
-            startCount: try Data(contentsOf: folder.appending(path: "starts")).count
+    @Test func `a test that fails is counted once, is not run again, and stops no other`() throws {
+        try package.add(
+            events: [.started("bad"), .issue("bad"), .issue("bad"), .ended("bad"), .runEnded],
+            ending: "exit 1"
         )
-    }
-
-    @Test func `the last line counts each test once`() throws {
-        let run = try run(Self.passed + Self.end)
-        #expect(run.status == 0)
-        #expect(run.verdict == "Passed: \(run.startCount) passed, 0 failed, 0 skipped")
-    }
-
-    @Test func `a test that fails is not run again, and fails the run`() throws {
-        let output = """
-            ◇ Test "bad" started.
-            ✘ Test "bad" recorded an issue at A.swift:1:1: Expectation failed
-            ✘ Test "bad" with 2 test cases failed after 0.001 seconds with 1 issue.
-            ✘ Test run with 1 test in 1 suite failed after 0.001 seconds with 1 issue.
-            """
-        let groupCount = try run(Self.passed + Self.end).startCount
-        let run = try run(output, ending: "exit 1")
-        #expect(run.status == 1 && run.startCount == groupCount)
-        #expect(run.verdict == "FAILED: \(groupCount - 1) passed, 1 failed, 0 skipped")
-        #expect(run.lines.suffix(2).first == #"  "bad""#)
-    }
-
-    @Test(arguments: [("kill -KILL $$", 137), ("exit 1", 1), ("exit 0", 0)])
-    func `a group that ends early is never counted as 0 failed`(ending: String, status: Int) throws
-    {
-        let run = try run(Self.passed + "◇ Test \"fatal\" started.", ending: ending)
+        try package.add("BTests")
+        let run = try package.run()
         #expect(run.status == 1)
-        #expect(
-            run.verdict
-                == "FAILED: \(run.startCount) passed, 1 failed, 0 skipped; requests ended early with status \(status)"
+        #expect(run.targets == ["ATests", "BTests"])
+        #expect(run.verdict == "FAILED: 1 passed, 1 failed, 0 skipped")
+        let message = "ATests/A.swift:7:9: Expectation failed"
+        #expect(run.lines.starts(with: ["✘ ATests.bad", message]))
+        #expect(run.lines(below: "Failed:", count: 2) == ["ATests.bad", message])
+    }
+
+    @Test func `known issues and warnings are not failures`() throws {
+        try package.add(events: [
+            .started("a"), .issue("a", symbol: "passWithKnownIssue"),
+            .issue("a", symbol: "warning"), .ended("a"), .runEnded,
+        ])
+        #expect(try package.run().verdict == "Passed: 1 passed, 0 failed, 0 skipped")
+    }
+
+    @Test(arguments: [
+        ("kill -KILL $$", "signal 9"), ("exit 1", "status 1"), ("exit 0", "status 0"),
+    ])
+    func `a crash names the unfinished tests and shows the output`(
+        ending: String,
+        cause: String
+    ) throws {
+        try package.add(
+            events: [.started("a"), .started("b"), .started("waiting")],
+            ending: "echo Fatal error: oops >&2; " + ending
         )
-        #expect(run.lines.suffix(2).first == #"  "fatal" (did not end)"#)
-        #expect(!run.lines.contains { $0.hasPrefix("== requests") && $0.contains(" 0 failed") })
+        let run = try package.run()
+        #expect(run.status == 1)
+        let message = "did not end: ATests ended unexpectedly with \(cause)"
+        let expected = ["ATests.a", message, "ATests.b", message]
+        #expect(run.lines(below: "Failed:", count: 4) == expected)
+        #expect(run.lines.contains("ATests.waiting"))
+        #expect(run.lines.contains("Fatal error: oops"))
     }
 
     @Test(arguments: [false, true])
-    func `a crash outside of any test counts as a failure`(isAfterLastLine: Bool) throws {
-        let output = Self.passed + (isAfterLastLine ? Self.end : "")
-        let run = try run(output, ending: "kill -KILL $$", pattern: "PrometheusAPITests")
+    func `a crash outside of any test counts as a failure`(isAfterLastEvent: Bool) throws {
+        let events: [FakeEvent] = [.started("a"), .ended("a"), .runEnded]
+        try package.add(events: events.dropLast(isAfterLastEvent ? 0 : 1), ending: "kill -KILL $$")
+        let run = try package.run()
         #expect(run.status == 1)
-        #expect(
-            run.verdict?.hasPrefix("FAILED: 1 passed, 1 failed, 0 skipped; tests ended") == true
-        )
+        #expect(run.verdict == "FAILED: 1 passed, 1 failed, 0 skipped")
     }
 
-    @Test func `a pattern that matches no test fails`() throws {
-        let output = "✔ Test run with 0 tests in 0 suites passed after 0.001 seconds."
-        let run = try run(output, ending: "exit 69", pattern: "PrometheusAPITests")
-        #expect(run.status == 1 && run.verdict?.hasSuffix("tests matched no test") == true)
+    @Test func `a process that hangs is killed`() throws {
+        try package.add(events: [], ending: Self.hang)
+        let run = try package.run("--timeout", "0")
+        #expect(run.status == 1)
+        #expect(run.lines.contains("ATests made no progress for 0 s"))
+    }
+
+    @Test func `an interruption starts no further target and leaves no process`() throws {
+        let server = "setsid sh -c '\(Self.hang)' & printf '%s\\n' $! $$ >processes"
+        try package.add(events: [.started("a")], ending: "\(server); kill -INT $PPID; \(Self.hang)")
+        try package.add("BTests")
+        let run = try package.run("--grace", "0")
+        #expect(run.status == 130)
+        #expect(run.targets == ["ATests"])
+        let exist = try package.lines(of: "processes")
+            .map { FileManager.default.fileExists(atPath: "/proc/" + $0) }
+        #expect(exist == [false, false])
+    }
+
+    @Test func `the slowest tests are listed without the time that they were queued`() throws {
+        try package.add(events: [
+            .started("a"), .started("b"), .started("cases"), .started("c"),
+            .ended("b", at: 2),
+            FakeEvent(kind: "testCaseStarted", test: "cases", second: 2),
+            FakeEvent(kind: "testCaseEnded", test: "cases", second: 7),
+            .ended("cases", at: 7), .ended("c", at: 8), .ended("a", at: 9), .runEnded,
+        ])
+        let expected = [
+            "9.0 s  ATests.a", "5.0 s  ATests.cases", "2.0 s  ATests.b", "1.0 s  ATests.c",
+        ]
+        #expect(try package.run().lines(below: "Slowest tests:", count: 4) == expected)
     }
 
     @Test(arguments: [false, true])
     func `skipped tests are counted, and named below their reasons`(isCI: Bool) throws {
-        let output = """
-            ➜ Suite References skipped: "no reference files"
-            ➜ Test "a" skipped: "no reference files"
-            ➜ Test "b" skipped: "no reference files"
-            ◇ Test "c" started.
-            ➜ Test "c" was cancelled after 0.001 seconds: "no network of its own"
-
-            """
-        let run = try run(output + Self.end, pattern: "PrometheusAPITests", isCI: isCI)
-        #expect(run.status == 0 && run.verdict == "Passed: 0 passed, 0 failed, 3 skipped")
-        #expect(
-            run.lines.dropLast().suffix(5) == [
-                "Skipped (no network of its own):", #"  "c""#,
-                "Skipped (no reference files):", #"  "a""#, #"  "b""#,
-            ]
-        )
+        try package.add(events: [
+            .skipped("Suite", because: "no files"), .skipped("a", because: "no files"),
+            .skipped("b", because: "no files"),
+            .started("c"), .cancelled("c", because: "no network"), .runEnded,
+        ])
+        let run = try package.run(isCI: isCI)
+        #expect(run.status == 0)
+        #expect(run.verdict == "Passed: 0 passed, 0 failed, 3 skipped")
+        let expected = ["ATests.a", "ATests.b", "Skipped (no network):", "ATests.c"]
+        #expect(run.lines(below: "Skipped (no files):", count: 4) == expected)
     }
 
-    @Test(arguments: [
-        (#": "nginx is not installed""#, "nginx is not installed"), (".", "no reason given"),
-    ])
-    func `a missing program is a skip, and a failure in CI`(comment: String, reason: String) throws
-    {
-        let output = "➜ Test \"a\" skipped\(comment)\n" + Self.end
-        let local = try run(output, pattern: "PrometheusAPITests")
-        #expect(local.status == 0 && local.lines.contains("Skipped (\(reason)):"))
-        let strict = try run(output, pattern: "PrometheusAPITests", isCI: true)
-        #expect(strict.status == 1 && strict.verdict == "FAILED: 0 passed, 1 failed, 0 skipped")
-        #expect(strict.lines.suffix(2).first == "  \"a\" (must not be skipped in CI: \(reason))")
+    @Test(arguments: ["nginx is not installed", nil])
+    func `a missing program or reason is a skip, and a failure in CI`(comment: String?) throws {
+        try package.add(events: [.skipped("a", because: comment), .runEnded])
+        let reason = comment ?? "no reason given"
+        let local = try package.run()
+        #expect(local.status == 0)
+        #expect(local.lines.contains("Skipped (\(reason)):"))
+        let strict = try package.run(isCI: true)
+        #expect(strict.status == 1)
+        #expect(strict.verdict == "FAILED: 0 passed, 1 failed, 0 skipped")
+        #expect(strict.lines.contains("must not be skipped in CI: \(reason)"))
     }
 }
