@@ -4,7 +4,9 @@ SHELL := /bin/bash
 JOBS ?= $(shell nproc)
 DATA ?= ./data
 PREFIX ?= /usr/local
-FILTER ?= .*
+# Filters reach their programs through the environment, so that they may have quotes and dollar signs.
+override FILTER := $(if $(filter command line,$(origin FILTER)),$(value FILTER))
+export FILTER
 SEED ?= 7
 SEEDS ?= 300
 # bash has a variable SECONDS of its own, hence no ?= from the environment.
@@ -29,17 +31,34 @@ SWIFT_FILES := Sources Tests Examples/Thermometer/Package.swift Examples/Thermom
 	Benchmarks/EngineBenchmarks Benchmarks/HotPaths Benchmarks/Measuring migrations \
 	Package.swift Benchmarks/Package.swift
 
-# What checks the web interface: formatter, linter, types, and a driver for Chromium.
-WEB_TOOLS := .build/web-tools/bin
+# Deno formats, checks and tests JavaScript.
+DENO := .build-tools/deno/bin/deno
+# The Python environment that drives Chromium.
+BROWSER_TOOLS := .build-tools/browser
 WEB_FILES := Sources/Network/WebInterface/page Tests/System/WebInterfaceTests deno.json
 # The Python environment of scripts/run-linters.
 LINTERS := .build-tools/linters
 
-.PHONY: help dependencies test-dependencies web-tools build run demo build-tests test test-web docs cluster cluster-stop \
-	build-shared install package test-package test-kubernetes \
-	nightly example fuzz simulate chaos outage sanitize lint lint-swift lint-web lint-others format bench bench-web bench-costs \
-	bench-secure bench-neighbour bench-flood bench-ingest bench-queries bench-series bench-months bench-year bench-bucket bench-rules \
-	bench-tracing bench-import bench-otlp bench-cluster bench-sharing bench-tenant test-clients
+# The parts of `make nightly`. NO_KUBERNETES=1 leaves out the one that needs a cluster.
+PARTS := tiers example package $(if $(NO_KUBERNETES),,kubernetes) simulation chaos sanitizers fuzzing
+THOROUGH := ENGRAM_TEST_THOROUGH=1 ENGRAM_TEST_CEPH=1
+# Each word is the arguments of one call of make.
+NIGHTLY_tiers := nightly-dependencies 'test $(THOROUGH)' 'test-system $(THOROUGH)' 'test-nightly $(THOROUGH)'
+NIGHTLY_example := example
+NIGHTLY_package := test-package
+NIGHTLY_kubernetes := test-kubernetes
+NIGHTLY_simulation := 'simulate SEEDS=3000' 'simulate SEEDS=300 ROLLOUTS=1' 'simulate SEEDS=500 BUCKET=1'
+NIGHTLY_chaos := 'chaos MINUTES=30' 'outage MINUTES=15'
+NIGHTLY_sanitizers := sanitize
+# There are about 40 fuzz tests, and each takes this time.
+NIGHTLY_fuzzing := 'fuzz SECONDS=120'
+# These runs last as long as their caller asks, and print reports.
+RUN_LONG_TESTS := scripts/run-tests --tier all --width 1 --timeout inf --show-output
+
+.PHONY: help dependencies test-dependencies system-dependencies nightly-dependencies deno browser-tools test-clients \
+	build run demo build-shared install package build-tests test test-system test-web test-nightly test-package \
+	test-kubernetes nightly example fuzz chaos outage simulate sanitize lint lint-swift lint-web lint-others format \
+	cluster cluster-stop bench docs
 
 help:
 	@grep -E '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -49,6 +68,21 @@ dependencies:
 
 test-dependencies:
 	@scripts/install-dependencies --test
+
+system-dependencies:
+	@scripts/install-dependencies --system
+
+nightly-dependencies:
+	@scripts/install-dependencies --nightly
+
+deno:
+	@scripts/install-python-packages .build-tools/deno scripts/deno-requirements.txt
+
+browser-tools: system-dependencies
+	@scripts/install-python-packages $(BROWSER_TOOLS) Tests/System/WebInterfaceTests/requirements.txt
+
+test-clients:
+	@scripts/install-python-packages .build-tools/clients Tests/System/IntegrationTests/Clients/Python/requirements.txt
 
 build: dependencies ## release build of all executables
 	@for product in $(EXECUTABLES); do \
@@ -88,48 +122,49 @@ test-package: package ## install, use, upgrade and purge the package in a clean 
 test-kubernetes: build-shared ## play the life cycle of the chart on the cluster of kubectl; STEPS='…' plays some steps
 	ENGRAM_OUT=$(CURDIR)/$(SHARED) Tests/System/KubernetesTests/run.py $(STEPS)
 
-test-clients: test-dependencies
-	@scripts/install-python-packages .build-tools/clients Tests/System/IntegrationTests/Clients/Python/requirements.txt
-
-build-tests: test-clients
+build-tests: dependencies
 	swift build --build-tests $(DEBUG)
 
-test: build-tests ## build and run all tests; FILTER='PromQLTests' runs some
-	@scripts/run-tests $(if $(filter command line,$(origin FILTER)),'$(FILTER)')
+test: test-dependencies build-tests ## the tests that need only PostgreSQL; FILTER=PromQLTests runs some
+	@scripts/run-tests --tier $@ -- "$$FILTER"
 
-web-tools:
-	@scripts/install-web-tools
+# The browser tests run even if a Swift test has failed, but not after an interruption or with a filter.
+test-system: system-dependencies test-clients build-tests ## the tests with real processes, peers, MinIO and the browser; takes FILTER
+	@scripts/run-tests --tier $@ -- "$$FILTER"; status=$$?; \
+	if [ $$status -le 1 ] && [ -z "$$FILTER" ]; then \
+		$(MAKE) --no-print-directory --old-file=build-tests test-web || status=1; \
+	fi; exit $$status
 
-test-web: web-tools ## test the web interface in Chromium, with the debug build
-	$(WEB_TOOLS)/deno test --quiet --no-check --allow-read Tests/System/WebInterfaceTests
-	$(WEB_TOOLS)/python Tests/System/WebInterfaceTests/run.py
+test-web: deno browser-tools build-tests ## only the tests of the web interface; FILTER='alerts and not link' runs some
+	$(DENO) test --quiet --no-check --allow-read Tests/System/WebInterfaceTests
+	$(BROWSER_TOOLS)/bin/python Tests/System/WebInterfaceTests/run.py -k "$$FILTER"
 
-# What takes too long for each change. All of it runs, whatever fails. NO_KUBERNETES=1 leaves out what needs a cluster.
-nightly: ## the example, packages, Kubernetes, long simulation, chaos, outage, sanitizers and fuzzing
-	@for part in test example test-package $(if $(NO_KUBERNETES),,test-kubernetes) 'simulate SEEDS=3000' \
-		'simulate SEEDS=300 ROLLOUTS=1' 'simulate SEEDS=500 BUCKET=1' 'chaos MINUTES=30' 'outage MINUTES=15' sanitize fuzz; do \
+test-nightly: nightly-dependencies build-tests ## the tests that take too long for each change; takes FILTER
+	@ENGRAM_TEST_CEPH=1 scripts/run-tests --tier $@ -- "$$FILTER"
+
+# All parts run, whatever fails.
+nightly: ## all tiers with Ceph, and all long runs; PARTS='simulation fuzzing' runs some
+	@for part in $(foreach part,$(PARTS),$(or $(NIGHTLY_$(part)),$(error "$(part)" is not a part of make nightly))); do \
 		started=$$SECONDS; \
-		$(MAKE) $$part || failed=1; \
-		times+="$$((SECONDS - started)) s for make $$part"$$'\n'; \
+		if $(MAKE) $$part; then outcome=passed; else outcome=FAILED failed=1; fi; \
+		times+="$$outcome: $$((SECONDS - started)) s for make $$part"$$'\n'; \
 	done; printf '%s' "$$times"; [ -z "$$failed" ]
 
 example: dependencies ## build and run Examples/Thermometer against a git URL of the last commit
 	@scripts/run-example
 
-fuzz: test-dependencies ## random queries and damaged bytes for SECONDS=600 from SEED=7, each
+fuzz: system-dependencies ## random queries and damaged bytes from SEED=7, for SECONDS=600 in each test
 	swift build -c release --build-tests -Xswiftc -enable-testing -j $(JOBS) --scratch-path .build-fuzz
-	@for suite in FuzzTests QueryFuzzingTests DifferentialTests; do \
-		ENGRAM_FUZZ_SECONDS=$(SECONDS_OF_FUZZ) ENGRAM_FUZZ_SEED=$(SEED) swift test -c release \
-			-Xswiftc -enable-testing --skip-build --scratch-path .build-fuzz --no-parallel --filter "^$$suite\." || failed=1; \
-	done; [ -z "$$failed" ]
+	ENGRAM_FUZZ_SECONDS=$(SECONDS_OF_FUZZ) ENGRAM_FUZZ_SEED=$(SEED) \
+		$(RUN_LONG_TESTS) --build .build-fuzz/release '^(Fuzz|QueryFuzzing|Differential)Tests\.'
 
-chaos: build build-tests ## break a cluster under load for MINUTES=10, from SEED=7
+chaos: system-dependencies build build-tests ## break a cluster under load for MINUTES=10, from SEED=7
 	ENGRAM_BIN_DIR=$(CURDIR)/.build/release ENGRAM_CHAOS_MINUTES=$(MINUTES) ENGRAM_CHAOS_SEED=$(SEED) \
-		swift test --skip-build --filter 'ChaosTests.*whatever breaks'
+		$(RUN_LONG_TESTS) 'ChaosTests.*whatever breaks'
 
-outage: build build-tests ## take the database away from a cluster under load for MINUTES=10
+outage: system-dependencies build build-tests ## take the database away from a cluster under load for MINUTES=10
 	ENGRAM_BIN_DIR=$(CURDIR)/.build/release ENGRAM_OUTAGE_MINUTES=$(MINUTES) \
-		swift test --skip-build --filter 'ChaosTests.*without the database'
+		$(RUN_LONG_TESTS) 'ChaosTests.*without the database'
 
 # One seed with all that happened in it where SEED is given, else SEEDS of them from FIRST on.
 simulate: dependencies ## a cluster on virtual time with faults and checks: SEEDS=300 from FIRST=1, or SEED=7 alone; FAULTS=crashes,outages
@@ -140,35 +175,35 @@ simulate: dependencies ## a cluster on virtual time with faults and checks: SEED
 
 # Races vanish under the optimiser, hence debug builds; each sanitizer has a folder of its own. One test at a time: slowed down,
 # tests that wait for each other would pass their time limits.
-sanitize: test-dependencies ## core and role tests under the thread and the address sanitizer (SANITIZERS='thread')
+sanitize: system-dependencies ## core and role tests under the thread and the address sanitizer (SANITIZERS='thread')
 	@for sanitizer in $(SANITIZERS); do \
-		flags="--sanitize=$$sanitizer --scratch-path .build-$$sanitizer"; \
-		swift build --build-tests -j $(JOBS) $$flags || { failed=1; continue; }; \
-		for target in $(SANITIZED); do \
-			TSAN_OPTIONS="suppressions=$(CURDIR)/scripts/thread-sanitizer-suppressions.txt" \
-			LSAN_OPTIONS="suppressions=$(CURDIR)/scripts/leak-sanitizer-suppressions.txt" \
-			swift test --skip-build --no-parallel $$flags --filter "^$${target}Tests\." || failed=1; \
-		done; \
+		swift build --build-tests --disable-index-store -j $(JOBS) --sanitize=$$sanitizer --scratch-path .build-$$sanitizer && \
+		TSAN_OPTIONS="suppressions=$(CURDIR)/scripts/thread-sanitizer-suppressions.txt" \
+		LSAN_OPTIONS="suppressions=$(CURDIR)/scripts/leak-sanitizer-suppressions.txt" \
+		scripts/run-tests --build .build-$$sanitizer/debug --width 1 --timeout 3600 \
+			"^($$(tr ' ' '|' <<<'$(SANITIZED)'))Tests\." || failed=1; \
 	done; [ -z "$$failed" ]
 
 # All parts run, whatever fails.
-lint: web-tools ## check all code, workflows, links and deploy/, as CI does
-	@$(MAKE) --no-print-directory --keep-going --output-sync -j $(JOBS) lint-swift lint-web lint-others
+lint: ## check all code, workflows, links and deploy/, as CI does
+	@$(MAKE) --no-print-directory --keep-going --output-sync $(if $(filter -j%,$(MAKEFLAGS)),,-j $(JOBS)) \
+		lint-swift lint-web lint-others
 
 lint-swift:
 	swift format lint --strict --parallel -r $(SWIFT_FILES)
 
-lint-web: web-tools
-	$(WEB_TOOLS)/deno fmt --quiet --check $(WEB_FILES)
-	$(WEB_TOOLS)/deno lint --quiet $(WEB_FILES)
-	$(WEB_TOOLS)/deno check --quiet $$(find $(WEB_FILES) -name '*.js')
+lint-web: deno
+	$(DENO) fmt --quiet --check $(WEB_FILES)
+	$(DENO) lint --quiet $(WEB_FILES)
+	$(DENO) check --quiet $$(find $(WEB_FILES) -name '*.js')
 
 lint-others:
+	@scripts/install-dependencies --lint
 	@scripts/run-linters
 
-format: web-tools ## format Swift, JavaScript and Python
+format: deno ## format Swift, JavaScript and Python
 	swift format format -i -r $(SWIFT_FILES)
-	$(WEB_TOOLS)/deno fmt --quiet $(WEB_FILES)
+	$(DENO) fmt --quiet $(WEB_FILES)
 	@scripts/install-python-packages $(LINTERS) scripts/requirements.txt Benchmarks/Serving/requirements.txt
 	$(LINTERS)/bin/ruff format --quiet
 
@@ -178,43 +213,8 @@ cluster: test-dependencies build ## start a local cluster: PostgreSQL and seven 
 cluster-stop: ## stop the local cluster
 	@scripts/cluster stop
 
-bench: dependencies ## benchmarks of hot paths and queries; FILTER='Engine.*' runs some
-	swift package --package-path Benchmarks benchmark --no-progress --filter '$(FILTER)'
-
-bench-secure: ## what TLS and access tokens cost
-bench-tracing: ## what Engram's own traces cost
-bench-neighbour: ## small queries beside heavy ones of another tenant
-bench-flood: ## small writes beside another tenant's flood of new series
-bench-series: ## tenants with few and with millions of series
-bench-queries: ## 30 queries beside VictoriaMetrics and Prometheus; VICTORIA_METRICS=… and PROMETHEUS=… name their programs
-bench-ingest: ## writes beside the same servers
-bench-otlp: ## OTLP beside remote write, and beside VictoriaMetrics
-bench-import: ## what engram import costs for each kind of source
-bench-months: ## range queries over a month of 20,000 series
-bench-year: ## long windows over a year of a mesh; VICTORIA_METRICS=… and BASELINE=… name programs to compare with
-bench-bucket: test-dependencies ## a month of one service from a bucket with 30 ms for each request
-bench-rules: ## 10,000 recording rules beside the writes that they read
-bench-secure bench-neighbour bench-flood bench-series bench-months bench-ingest bench-queries bench-rules \
-    bench-tracing bench-import bench-otlp bench-year bench-bucket: dependencies
-	swift build $(RELEASE) --product engram
-	Benchmarks/Serving/run $(@:bench-%=%)
-
-bench-costs: test-dependencies build ## the CPU time of each role of a cluster, for `engram capacity`
-	Benchmarks/Serving/run costs
-
-bench-cluster: test-dependencies build ## queries and writes of a cluster beside one process; VICTORIA_METRICS_CLUSTER=… names the folder of a peer's programs
-	Benchmarks/Serving/run cluster_speed
-
-bench-sharing: test-dependencies build ## large queries on four, two and one queriers
-	Benchmarks/Serving/run sharing
-
-bench-tenant: test-dependencies build ## how many cores an ingester uses for one tenant
-	Benchmarks/Serving/run one_tenant
-
-bench-web: web-tools ## how quick the pages of the web interface are, in Chromium
-	swift build $(RELEASE) --product engram
-	ENGRAM_BIN_DIR=$(CURDIR)/.build/release ENGRAM_TEST_GOALS=1 \
-		$(WEB_TOOLS)/python Tests/System/WebInterfaceTests/run.py -k '_times.py or rules_are_listed'
+bench: ## run the benchmark NAME=… with OPTIONS='…'; without NAME, list the benchmarks
+	@Benchmarks/run '$(NAME)' $(OPTIONS)
 
 docs: build-tests ## write the generated pages of docs/
-	ENGRAM_WRITE_DOCS=1 scripts/run-tests "ConfigurationReference|FunctionReference|LimitsPage|APIReference|CapacityModelTests"
+	ENGRAM_WRITE_DOCS=1 scripts/run-tests --tier all "ConfigurationReference|FunctionReference|LimitsPage|APIReference|CapacityModelTests"
