@@ -26,12 +26,16 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      - name: Let git read the checkout, which belongs to another user
-        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - name: Install micromamba, which installs actionlint, Helm and MinIO
-        uses: mamba-org/setup-micromamba@v2
+      - id: prepare
+        uses: ./.github/actions/prepare
         with:
-          micromamba-binary-path: /usr/local/bin/micromamba
-          init-shell: none
-          generate-run-shell: false
+          cache: changes
       - run: .ci/run
+      - name: Save the build, even if a test has failed
+        if: ${{ !cancelled() && steps.prepare.outputs.key }}
+        uses: actions/cache/save@v4
+        with:
+          key: ${{ steps.prepare.outputs.key }}
+          path: |
+            .build
+            Package.resolved

@@ -13,6 +13,16 @@ concurrency:
 
 jobs:
   long-tests:
+    # Together the parts would exceed the six hours that a job may take.
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { parts: tiers, cache: tiers }
+          - { parts: example package simulation chaos, cache: optimized }
+          # These parts build in folders of their own, which would push the other builds out of the cache.
+          - { parts: sanitizers }
+          - { parts: fuzzing }
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     container:
@@ -25,17 +35,20 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      - name: Let git read the checkout, which belongs to another user
-        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - name: Install micromamba, which installs MinIO
-        uses: mamba-org/setup-micromamba@v2
+      - id: prepare
+        uses: ./.github/actions/prepare
         with:
-          micromamba-binary-path: /usr/local/bin/micromamba
-          init-shell: none
-          generate-run-shell: false
-      - name: Install make and the other system packages
-        run: scripts/install-dependencies --test
-      - run: make nightly NO_KUBERNETES=1
+          cache: ${{ matrix.cache }}
+      - run: make nightly PARTS='${{ matrix.parts }}'
+      - &save
+        name: Save the build, even if a test has failed
+        if: ${{ !cancelled() && steps.prepare.outputs.key }}
+        uses: actions/cache/save@v4
+        with:
+          key: ${{ steps.prepare.outputs.key }}
+          path: |
+            .build
+            Package.resolved
 
   # Not in a container, because kind needs the runner's Docker, which also builds the images.
   kubernetes:
@@ -65,7 +78,10 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      - name: Install make and the other system packages
-        run: scripts/install-dependencies
+      - id: prepare
+        uses: ./.github/actions/prepare
+        with:
+          cache: products
       - name: Build all products
         run: swift build -c release --static-swift-stdlib
+      - *save

@@ -37,6 +37,7 @@ jobs:
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: Install make and the other system packages
         run: scripts/install-dependencies --package
+      # A release uses no cache, so that it holds nothing but this commit.
       - run: make test-package
       - name: Check that the tag is the version of the executables
         run: .build/shared/engram --version | grep "^engram ${GITHUB_REF_NAME#v} "
