@@ -1,6 +1,6 @@
 """What a month of one service costs if its blocks are in a bucket and nothing is cached.
 
-    make build && Benchmarks/Serving/run bucket
+    make bench NAME=bucket
     Benchmarks/Serving/run bucket --days 4 --series 2000
 
 The bucket is a MinIO behind a proxy that delays each request. The service has a tenth of the series, with a sample a

@@ -1,6 +1,6 @@
 """A cluster beside one process: the time of 30 queries, and the CPU time and traffic of each role.
 
-    make bench-cluster
+    make bench NAME=cluster
 
 Both get six hours of 20,000 series of a mesh, twice: once to be flushed to blocks, with 20 scrapes in a request, and
 once in the future, where the samples stay in memory, with one. They take turns at each query, and their answers must
@@ -25,6 +25,7 @@ import query_set
 import usage
 from connection import Connection
 from local_cluster import ROLES, LocalCluster, Use
+from medians import of_columns
 from peers import engram
 from queries import by_rank
 from query_set import Query
@@ -95,17 +96,17 @@ def compare(workload: Workload, later: Workload | None, options: argparse.Namesp
             "its context switches in the querier",
             [switches(queries[0], url, process, workload) for url, process in zip(urls, processes, strict=False)],
         )
-        print_row("CPU s to take the samples", cpu)
+        print_row("CPU s to take the samples (once)", cpu)
 
         span = workload.start, workload.end
         asked = cluster.use_during(lambda: [query_set.run(one, cluster.queries, *span, 1) for one in queries])
         if later:
             with arriving(later, [single.writes, cluster.writes]):
-                rows = [
-                    [query_set.run(one, url, *span, options.repeats)[0] for url in urls]
-                    for one in queries * options.turns
+                turns = [
+                    [[query_set.run(one, url, *span, options.repeats)[0] for url in urls] for one in queries]
+                    for _ in range(options.turns)
                 ]
-            print_sum("sum while samples arrive, ms", [[each / options.turns for each in row] for row in rows])
+            print_sum("sum while samples arrive, ms", [of_columns(own) for own in zip(*turns, strict=True)])
         print_uses({"the writes": written, "three rounds of queries": asked})
 
 
@@ -182,7 +183,7 @@ def print_row(title: str, figures: list[float]) -> None:
 
 
 def print_uses(phases: dict[str, dict[str, Use]]) -> None:
-    print(f"\n{'':36}" + "".join(f"{role:>12}" for role in ROLES))
+    print(f"\n{'totals (once)':36}" + "".join(f"{role:>12}" for role in ROLES))
     for phase, uses in phases.items():
         print(f"{phase + ', CPU s':36}" + "".join(f"{uses[role].cpu_seconds:12.2f}" for role in ROLES))
         print(f"{phase + ', MB sent':36}" + "".join(f"{uses[role].bytes_sent / 1e6:12.1f}" for role in ROLES))

@@ -1,8 +1,9 @@
 """How long small writes of one tenant take beside another one's flood of new series.
 
-    make build && Benchmarks/Serving/run flood
+    make bench NAME=flood
 
 Prints the times of 200 small writes alone and beside the flood, and how many new series are stored in a second.
+The figures are the medians of three rounds.
 """
 
 import argparse
@@ -13,8 +14,10 @@ import time
 
 from cramjam import snappy
 
+import medians
 from server import Mesh, Server
 
+ROUNDS = 3
 PATH = "/api/v1/push"
 # Has the same length in each request, so that a request is made from the one before by replacing it.
 MARK = "run-%08d"
@@ -24,11 +27,11 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--series", type=int, default=2000, help="new series in each request of the flood")
     parser.add_argument("--connections", type=int, default=16, help="connections of the flood")
-    parser.add_argument("--seconds", type=int, default=10, help="duration of each part")
+    parser.add_argument("--seconds", type=int, default=4, help="duration of each round")
     options = parser.parse_args()
     with Server(["--auth-mode", "header", "--telemetry-self-monitoring-interval", "0"]) as server:
-        write(server, 2, "warm up")
-        write(server, options.seconds, "small writes alone")
+        write(server, 2)
+        report("small writes alone", medians.of_columns(write(server, options.seconds) for _ in range(ROUNDS)))
         stored = multiprocessing.Value("q", 0)
         flood = [
             multiprocessing.Process(target=send, args=(server, number, options.series, stored), daemon=True)
@@ -37,18 +40,23 @@ def main() -> None:
         for process in flood:
             process.start()
         time.sleep(3)
-        began, before, cpu = time.monotonic(), stored.value, server.cpu
-        write(server, options.seconds, f"small writes beside {options.connections} connections with new series")
-        count, elapsed = stored.value - before, time.monotonic() - began
-        cost = (server.cpu - cpu) / count * 1e6
-        print(f"new series in a second: {count / elapsed:.0f}, CPU s for a million: {cost:.1f}")
+
+        def beside_flood() -> list[float]:
+            began, before, cpu = time.monotonic(), stored.value, server.cpu
+            times = write(server, options.seconds)
+            count = stored.value - before
+            return [count / (time.monotonic() - began), (server.cpu - cpu) / count * 1e6, *times]
+
+        rate, cost, *times = medians.of_columns(beside_flood() for _ in range(ROUNDS))
+        report(f"small writes beside {options.connections} connections with new series", times)
+        print(f"new series in a second: {rate:.0f}, CPU s for a million: {cost:.1f}")
         for process in flood:
             process.terminate()
             process.join()
 
 
-def write(server: Server, seconds: int, title: str) -> None:
-    """Sends 200 requests with a sample of each of 100 series, evenly over the time, and prints how long they took."""
+def write(server: Server, seconds: int) -> list[float]:
+    """Sends 200 requests with a sample of each of 100 series, evenly over the time; returns the figures of `report`."""
     client = server.client(**{"X-Scope-OrgID": "small"})
     mesh = Mesh(100)
     times = []
@@ -57,7 +65,12 @@ def write(server: Server, seconds: int, title: str) -> None:
         times.append(client.request(PATH, body) * 1000)
         time.sleep(seconds / 200)
     times.sort()
-    print(f"{title}: median {times[100]:.1f} ms, 99th {times[198]:.1f} ms, worst {times[199]:.1f} ms", flush=True)
+    return [times[100], times[198], times[199]]
+
+
+def report(title: str, times: list[float]) -> None:
+    median, high, worst = times
+    print(f"{title}: median {median:.1f} ms, 99th {high:.1f} ms, worst {worst:.1f} ms", flush=True)
 
 
 def send(server: Server, number: int, series: int, stored: "multiprocessing.sharedctypes.Synchronized[int]") -> None:

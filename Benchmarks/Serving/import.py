@@ -1,9 +1,9 @@
 """What `engram import` costs: CPU time and peak memory for each kind of source, at two sizes.
 
-    make bench-import
+    make bench NAME=import
 
 The series are counters with a sample every 30 s. Each import goes into a new SQLite store. The blocks of Prometheus
-come from `engram export`.
+come from `engram export`. The table has the medians of three imports.
 """
 
 import argparse
@@ -17,12 +17,14 @@ import subprocess
 import tempfile
 from collections.abc import Iterator
 
+import medians
 from server import PROGRAM, Server
 
 # Seconds.
 START = 1_700_006_400
 INTERVAL = 30
 PER_DAY = 86_400 // INTERVAL
+RUNS = 3
 
 
 def main() -> None:
@@ -70,6 +72,12 @@ def json_lines(series: int, days: int) -> Iterator[str]:
 
 
 def measure(title: str, source: str, samples: int) -> None:
+    seconds, peak, repeated = medians.of_columns(import_twice(source, samples) for _ in range(RUNS))
+    print(f"{title:24}{samples:12,}{seconds / samples * 1e6:20.3f}{peak / 2**20:10.0f}{repeated:16.2f}", flush=True)
+
+
+def import_twice(source: str, samples: int) -> tuple[float, int, float]:
+    """The CPU seconds and the peak bytes of an import into a new store, and the CPU seconds of repeating it."""
     with tempfile.TemporaryDirectory(prefix="engram-bench-") as name:
         folder = pathlib.Path(name)
         command = ["import", source, "--data-directory", f"{folder}/data"]
@@ -77,7 +85,7 @@ def measure(title: str, source: str, samples: int) -> None:
         if not re.search(rf"^stored {samples} samples", output, re.MULTILINE):
             raise RuntimeError(f"expected {samples} samples: {output}")
         _, repeated, _ = run(command, folder)
-    print(f"{title:24}{samples:12,}{seconds / samples * 1e6:20.3f}{peak >> 20:10}{repeated:16.2f}", flush=True)
+    return seconds, peak, repeated
 
 
 def run(arguments: list[str], folder: pathlib.Path) -> tuple[str, float, int]:

@@ -1,6 +1,6 @@
 """What a written sample costs and what a crash does, beside other servers.
 
-    make bench-ingest VICTORIA_METRICS=…/victoria-metrics PROMETHEUS=…/prometheus
+    make bench NAME=ingest VICTORIA_METRICS=…/victoria-metrics PROMETHEUS=…/prometheus
 
 The servers take turns, each time in an empty directory, so that a host whose speed changes slows all of them. Each is
 killed after its last response, and started again. The last table has the medians.

@@ -1,6 +1,6 @@
 """What a range query over a month costs: computed, with the results that were kept, and when its range has moved on.
 
-    make build && Benchmarks/Serving/run months    # 20 minutes
+    make bench NAME=months    # 20 minutes
     Benchmarks/Serving/run months --days 2
 
 A sample every 30 s for each series. The queries wait until the blocks are merged, and each answer is checked.
@@ -38,7 +38,7 @@ def main() -> None:
             # Scrapes are numbered every 15 s.
             for first in range(day * DAY // 15, (day + 1) * DAY // 15, 2 * TOGETHER):
                 scrape(server, options.series, range(first, first + 2 * TOGETHER, 2), start * 1000)
-        print(f"flush: {server.client().request('/ingester/flush', b''):.0f} s", flush=True)
+        print(f"flush (once): {server.client().request('/ingester/flush', b''):.0f} s", flush=True)
         wait_for_merges(server)
         for selector, operations in (('{operation=~"operation-0[01]"}', 2), ("", 20)):
             growth = sum(number % SPEEDS + 1 for number in range(options.series) if number % 20 < operations)
@@ -59,12 +59,12 @@ def measure(server: Server, query: str, start: int, end: int, rate: float) -> No
         return seconds
 
     fresh, *computed = (ask(nocache=1) for _ in range(8))
-    # As a dashboard that is shown again an hour later.
-    ask(earlier=HOUR)
-    moved = ask()
+    # As a dashboard that is shown again each hour.
+    ask(earlier=5 * HOUR)
+    moved = statistics.median(ask(earlier=hours * HOUR) for hours in reversed(range(5)))
     kept = (ask() for _ in range(3))
     print(
-        f"{query}: first {fresh:.2f} s, computed again {statistics.median(computed):.2f} s,"
+        f"{query}: first (once) {fresh:.2f} s; medians: computed again {statistics.median(computed):.2f} s,"
         f" moved on by an hour {moved * 1000:.0f} ms, kept {statistics.median(kept) * 1000:.0f} ms",
         flush=True,
     )

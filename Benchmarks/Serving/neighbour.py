@@ -1,9 +1,9 @@
 """How long small queries of one tenant take beside 100 heavy ones of another.
 
-    make build && Benchmarks/Serving/run neighbour
+    make bench NAME=neighbour
 
-Prints the times of 100 small queries alone and beside the heavy ones, and how many heavy ones end in a minute with and
-without the small ones.
+Prints the times of 100 small queries alone and beside the heavy ones, and how many heavy ones end in a second with and
+without the small ones. The figures are the medians of three rounds.
 """
 
 import argparse
@@ -12,8 +12,10 @@ import threading
 import time
 import urllib.parse
 
+import medians
 from server import Mesh, Server
 
+ROUNDS = 3
 HOURS = 6
 INTERVAL = 30
 
@@ -32,15 +34,19 @@ def main() -> None:
         heavy = path("sum by (pod) (rate(requests_total[5m]))", end, HOURS * 3600)
         one = statistics.median(server.client(**{"X-Scope-OrgID": "heavy"}).request(heavy) for _ in range(3))
         print(f"a heavy query alone: {one * 1000:.0f} ms")
-        ask(server, small, 2, "warm up")
-        ask(server, small, 5, "small queries alone")
+        ask(server, small, 2)
+        report("small queries alone", medians.of_columns(ask(server, small, 5) for _ in range(ROUNDS)))
         load = Load(server, heavy, options.heavy)
         time.sleep(5)
-        alone = load.rate(options.seconds)
-        before = load.ended
-        started = time.monotonic()
-        ask(server, small, options.seconds, f"small queries beside {options.heavy} heavy ones")
-        beside = (load.ended - before) / (time.monotonic() - started)
+
+        def beside_load() -> list[float]:
+            alone = load.rate(options.seconds)
+            before, started = load.ended, time.monotonic()
+            times = ask(server, small, options.seconds)
+            return [alone, (load.ended - before) / (time.monotonic() - started), *times]
+
+        alone, beside, *times = medians.of_columns(beside_load() for _ in range(ROUNDS))
+        report(f"small queries beside {options.heavy} heavy ones", times)
         print(f"heavy queries in a second: {alone:.2f} alone, {beside:.2f} beside small ones ({beside / alone:.2f})")
         load.stop()
 
@@ -59,15 +65,20 @@ def write(server: Server, tenant: str, series: int, end: int) -> None:
         client.request("/api/v1/push", mesh.request(range(first, min(series, first + 100)), times))
 
 
-def ask(server: Server, query: str, seconds: int, title: str) -> None:
-    """Sends 100 queries, evenly over the time, and prints how long they took."""
+def ask(server: Server, query: str, seconds: int) -> list[float]:
+    """Sends 100 queries, evenly over the time, and returns the figures of `report`."""
     client = server.client(**{"X-Scope-OrgID": "small"})
     times = []
     for _ in range(100):
         times.append(client.request(query) * 1000)
         time.sleep(seconds / 100)
     times.sort()
-    print(f"{title}: median {times[50]:.1f} ms, 99th {times[98]:.1f} ms, worst {times[99]:.1f} ms", flush=True)
+    return [times[50], times[98], times[99]]
+
+
+def report(title: str, times: list[float]) -> None:
+    median, high, worst = times
+    print(f"{title}: median {median:.1f} ms, 99th {high:.1f} ms, worst {worst:.1f} ms", flush=True)
 
 
 class Load:

@@ -1,9 +1,10 @@
 """How many cores an ingester uses for the writes of one tenant.
 
-    make bench-tenant
+    make bench NAME=tenant
 
 A distributor needs more CPU time than an ingester, so that none can keep an ingester busy on the same machine. This
 sends the messages of `docs/formats/rpc.md` itself instead, over two streams.
+The figures are the medians of five rounds.
 """
 
 import argparse
@@ -15,12 +16,14 @@ from concurrent.futures import ThreadPoolExecutor
 
 import numpy as np
 
+import medians
 import usage
 from local_cluster import LocalCluster
 from server import field
 
 TENANT = b"tenant-1"
 STREAMS = 2
+ROUNDS = 5
 ROWS = 2000
 # Batches of a stream without a reply; together they are smaller than the window of HTTP/2.
 IN_FLIGHT = 32
@@ -35,11 +38,11 @@ class Hash128(ctypes.Structure):
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--series", type=int, default=200_000)
-    parser.add_argument("--scrapes", type=int, default=400)
+    parser.add_argument("--scrapes", type=int, default=80, help="scrapes in each round")
     parser.add_argument("--port-base", type=int, default=19000)
     options = parser.parse_args()
     groups = [Rows(first) for first in range(0, options.series, ROWS)]
-    start = int(time.time() * 1000) - options.scrapes * INTERVAL
+    start = int(time.time() * 1000) - ROUNDS * options.scrapes * INTERVAL
     with LocalCluster(options.port_base) as cluster, ThreadPoolExecutor(STREAMS) as threads:
         ingester = cluster.process_id("ingester-1")
         streams = [Stream(options.port_base + 120) for _ in range(STREAMS)]
@@ -49,13 +52,17 @@ def main() -> None:
             for share in shares:
                 share.result()
 
+        def measure(first: int) -> tuple[float, float, float]:
+            before = time.perf_counter(), usage.cpu_seconds(ingester), time.process_time()
+            send(range(first, first + options.scrapes))
+            after = time.perf_counter(), usage.cpu_seconds(ingester), time.process_time()
+            elapsed, server, client = (end - begin for begin, end in zip(before, after, strict=True))
+            return len(groups) * ROWS * options.scrapes / elapsed, server / elapsed, client / elapsed
+
         send(range(1))
-        before = time.perf_counter(), usage.cpu_seconds(ingester), time.process_time()
-        send(range(1, options.scrapes + 1))
-        after = time.perf_counter(), usage.cpu_seconds(ingester), time.process_time()
-        elapsed, server, client = (end - begin for begin, end in zip(before, after, strict=True))
-        print(f"{len(groups) * ROWS * options.scrapes / elapsed / 1e6:.1f} million samples/s")
-        print(f"the ingester used {server / elapsed:.2f} cores, this client {client / elapsed:.2f}")
+        rate, server, client = medians.of_columns(measure(1 + number * options.scrapes) for number in range(ROUNDS))
+        print(f"{rate / 1e6:.1f} million samples/s")
+        print(f"the ingester used {server:.2f} cores, this client {client:.2f}")
         for stream in streams:
             stream.socket.close()
 

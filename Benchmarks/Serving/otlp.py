@@ -1,6 +1,6 @@
 """What a sample costs by OTLP, beside the same samples by remote write and beside VictoriaMetrics.
 
-    make bench-otlp VICTORIA_METRICS=…/victoria-metrics
+    make bench NAME=otlp VICTORIA_METRICS=…/victoria-metrics
 
 The servers take turns, each time in an empty directory. The last table has the medians. VictoriaMetrics takes OTLP
 from version 1.92 on.

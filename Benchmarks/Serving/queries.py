@@ -1,6 +1,6 @@
 """How fast 30 queries are answered, beside other servers.
 
-    make bench-queries VICTORIA_METRICS=…/victoria-metrics PROMETHEUS=…/prometheus
+    make bench NAME=queries VICTORIA_METRICS=…/victoria-metrics PROMETHEUS=…/prometheus
 
 Each server gets a day of 20,000 series of a mesh, and one request at a time. The servers take turns at each query, so
 that a host whose speed changes slows all of them. The table has medians in ms, and their ratio to the first server.

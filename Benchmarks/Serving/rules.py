@@ -1,9 +1,10 @@
 """What recording rules cost beside the writes of the series that they read.
 
-    make build && Benchmarks/Serving/run rules
+    make bench NAME=rules
 
-Series are scraped every 15 seconds. After a minute without rules, all rules are put in force, each with an interval of
-a minute. Prints for both the CPU time and the times of the writes, and for the rules how evenly they are spread.
+Series are scraped every 15 seconds. After some minutes without rules, all rules are put in force, each with an interval
+of a minute. Prints for both the CPU time and the times of the writes, and for the rules how evenly they are spread.
+CPU times are the medians of the minutes.
 """
 
 import argparse
@@ -25,7 +26,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--series", type=int, default=100_000)
     parser.add_argument("--rules", type=int, default=10_000)
-    parser.add_argument("--minutes", type=int, default=2, help="duration with rules")
+    parser.add_argument("--minutes", type=int, default=3, help="duration without rules, and with them")
     options = parser.parse_args()
     with (
         tempfile.TemporaryDirectory(prefix="engram-bench-rules-") as folder,
@@ -33,12 +34,12 @@ def main() -> None:
     ):
         scrapes = Scrapes(server, options.series)
         print(f"{options.series:,} series every {INTERVAL} s")
-        measure(server, scrapes, 60, "without rules")
+        measure(server, scrapes, options.minutes, "without rules")
         pathlib.Path(folder, "rules.yml").write_text(document(options.rules, options.series))
         # The first evaluation of a group is the next one that is due.
         wait(60 + 10)
         before = metrics(server)
-        measure(server, scrapes, 60 * options.minutes, f"with {options.rules:,} rules")
+        measure(server, scrapes, options.minutes, f"with {options.rules:,} rules")
         after = metrics(server)
         for name in ["evaluations_total", "evaluations_made_up_total", "evaluations_missed_total", "failures_total"]:
             print(f"  {name.replace('_', ' ')}: {after[name] - before[name]:.0f}")
@@ -96,22 +97,25 @@ class Scrapes:
         self.thread.join()
 
 
-def measure(server: Server, scrapes: Scrapes, seconds: int, title: str) -> None:
+def measure(server: Server, scrapes: Scrapes, minutes: int, title: str) -> None:
     """Prints the CPU time of the server, in each second of the minute too, and the times of the writes."""
     first = len(scrapes.times)
     # By second of the minute, over all minutes.
     cores: dict[int, list[float]] = {}
-    started, began = server.cpu, time.time()
-    for _ in range(seconds):
-        second, before, start = int(time.time()) % 60, server.cpu, time.time()
-        wait(int(start) + 1 - start)
-        cores.setdefault(second, []).append((server.cpu - before) / (time.time() - start))
-    total = (server.cpu - started) / (time.time() - began)
-    busiest = max(cores, key=lambda second: statistics.mean(cores[second]))
+    totals = []
+    for _ in range(minutes):
+        started, began = server.cpu, time.time()
+        for _ in range(60):
+            second, before, start = int(time.time()) % 60, server.cpu, time.time()
+            wait(int(start) + 1 - start)
+            cores.setdefault(second, []).append((server.cpu - before) / (time.time() - start))
+        totals.append((server.cpu - started) / (time.time() - began))
+    total = statistics.median(totals)
+    busiest = max(cores, key=lambda second: statistics.median(cores[second]))
     times = sorted(scrapes.times[first:])
     print(
-        f"{title}: {total:.2f} cores; in the first second of a minute {statistics.mean(cores[0]):.2f}, at most"
-        f" {statistics.mean(cores[busiest]):.2f} in second {busiest}\n"
+        f"{title}: {total:.2f} cores; in the first second of a minute {statistics.median(cores[0]):.2f}, at most"
+        f" {statistics.median(cores[busiest]):.2f} in second {busiest}\n"
         f"  writes of {PER_REQUEST} samples: median {times[len(times) // 2]:.1f} ms,"
         f" 99th {times[len(times) * 99 // 100]:.1f} ms; memory {server.memory / 1e6:,.0f} MB",
         flush=True,

@@ -1,19 +1,23 @@
 """What TLS and an access token cost, beside a server without them.
 
-    make build && Benchmarks/Serving/run secure
+    make bench NAME=secure
 
-Three servers get the same requests in turns: plain HTTP, TLS, and TLS with a token.
+Three servers get the same requests in turns: plain HTTP, TLS, and TLS with a token. Times are the medians of all
+requests, and CPU times the medians of five rounds.
 """
 
 import ssl
-import statistics
 import subprocess
 import tempfile
 import time
+from collections.abc import Sequence
 
+import medians
+import usage
 from server import Mesh, Server
 
 SERIES = 2000
+ROUNDS = 5
 QUERIES = {
     "one series": 'query?query=requests_total{pod="service-0-7c9f8b00000",code="200",method="GET"}',
     "1000 points": "query_range?query=vector(1)&start=1000&end=1999&step=1",
@@ -48,30 +52,31 @@ def measure(servers: dict[str, Server]) -> None:
     mesh = Mesh(SERIES)
     now = int(time.time() * 1000) - 3_600_000
     bodies = [mesh.request(range(SERIES), [now + 15_000 * scrape]) for scrape in range(240)]
-    clients = {name: server.client() for name, server in servers.items()}
     print(f"{'':24}" + "".join(f"{name:>16}" for name in servers))
-    times: dict[str, list[float]] = {name: [] for name in servers}
-    before = {name: server.cpu for name, server in servers.items()}
-    for body in bodies:
-        for name, client in clients.items():
-            times[name].append(client.request("/api/v1/push", body))
-    report("write, 2000 samples: ms", times)
-    samples = SERIES * len(bodies) / 1e6
-    cpu = {name: (server.cpu - before[name]) / samples for name, server in servers.items()}
-    print(f"{'… CPU s a million':24}" + "".join(f"{value:16.2f}" for value in cpu.values()))
+    times, cpu = send(list(servers.values()), [("/api/v1/push", body) for body in bodies])
+    report("write, 2000 samples: ms", times, 1000)
+    report("… CPU s a million", cpu, 1e6 / SERIES)
     for query, path in QUERIES.items():
-        times = {name: [] for name in servers}
-        before = {name: server.cpu for name, server in servers.items()}
-        for _ in range(3000):
-            for name, client in clients.items():
-                times[name].append(client.request(f"/prometheus/api/v1/{path}&nocache=1"))
-        report(f"{query}: ms", times)
-        cpu = {name: (server.cpu - before[name]) / 3 for name, server in servers.items()}
-        print(f"{'… CPU ms':24}" + "".join(f"{value:16.3f}" for value in cpu.values()))
+        times, cpu = send(list(servers.values()), [(f"/prometheus/api/v1/{path}&nocache=1", None)] * 3000)
+        report(f"{query}: ms", times, 1000)
+        report("… CPU ms", cpu, 1000)
 
 
-def report(title: str, times: dict[str, list[float]]) -> None:
-    print(f"{title:24}" + "".join(f"{statistics.median(row) * 1000:16.3f}" for row in times.values()))
+def send(servers: list[Server], requests: Sequence[tuple[str, bytes | None]]) -> tuple[list[float], list[float]]:
+    """The median seconds of a request to each server, and its median CPU seconds."""
+    clients = [server.client() for server in servers]
+    count = len(requests) // ROUNDS
+    times, cpu = [], []
+    for first in range(0, ROUNDS * count, count):
+        before = [usage.exact_cpu_seconds(server.process.pid) for server in servers]
+        times += [[client.request(*request) for client in clients] for request in requests[first : first + count]]
+        after = [usage.exact_cpu_seconds(server.process.pid) for server in servers]
+        cpu.append([(end - begin) / count for begin, end in zip(before, after, strict=True)])
+    return medians.of_columns(times), medians.of_columns(cpu)
+
+
+def report(title: str, figures: list[float], factor: float) -> None:
+    print(f"{title:24}" + "".join(f"{figure * factor:16.3f}" for figure in figures))
 
 
 if __name__ == "__main__":

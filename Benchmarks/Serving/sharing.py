@@ -1,6 +1,6 @@
 """What large queries cost on four, two and one queriers, each of which has one core.
 
-    make bench-sharing
+    make bench NAME=sharing
 
 Two queries read merged blocks, which the queriers have in their caches, and one reads five minutes of many series from
 the ingesters. On two cores, four queriers show how the work is divided, and only two show the time. All answers must
@@ -9,12 +9,12 @@ have the same bytes.
 
 import argparse
 import os
-import statistics
 import sys
 import time
 import urllib.parse
 
 import counters
+import medians
 import usage
 from connection import Connection
 from local_cluster import LocalCluster
@@ -78,20 +78,22 @@ def main() -> None:
 
 
 def measure(name: str, url: str, path: str, queriers: list[int], ingesters: list[int]) -> bytes:
-    """Prints what a query costs, and returns its answer."""
-    times = []
+    """Prints the medians of what a query costs, and returns its answer."""
+    runs = []
     with Connection(url) as connection:
         for _ in range(2):
             answer = connection.request("GET", path)
-        before = list(map(usage.cpu_seconds, queriers + ingesters))
         for _ in range(REPEATS):
+            before = list(map(usage.exact_cpu_seconds, queriers + ingesters))
             started = time.perf_counter()
             connection.request("GET", path)
-            times.append(time.perf_counter() - started)
-    after = map(usage.cpu_seconds, queriers + ingesters)
-    used = [(end - begin) / REPEATS for begin, end in zip(before, after, strict=True)]
-    cpu, sending = used[: len(queriers)], sum(used[len(queriers) :])
-    figures = f"{statistics.median(times) * 1000:10.0f}{sum(cpu) * 1000:10.0f}{max(cpu) / sum(cpu):16.2f}"
+            elapsed = time.perf_counter() - started
+            after = map(usage.exact_cpu_seconds, queriers + ingesters)
+            used = [end - begin for begin, end in zip(before, after, strict=True)]
+            shares = used[: len(queriers)]
+            runs.append((elapsed, sum(shares), max(shares) / sum(shares), sum(used[len(queriers) :])))
+    elapsed, cpu, largest_share, sending = medians.of_columns(runs)
+    figures = f"{elapsed * 1000:10.0f}{cpu * 1000:10.0f}{largest_share:16.2f}"
     print(f"{name:12}{len(queriers):10}{figures}{sending * 1000:20.0f}", flush=True)
     return answer
 

@@ -88,11 +88,12 @@ def cpu_seconds(server: Server) -> float:
 
 
 def report(title: str, rounds: list[list[float]]) -> None:
-    """Prints the time of the first server, and the ratios of the others with their standard errors."""
+    """Prints the median time of the first server, and the others' median ratios with their median deviations."""
     cells = [f"{statistics.median(row[0] for row in rounds) / PER_ROUND * 1e6:.0f} µs"]
     for index in range(1, len(rounds[0])):
         ratios = [row[index] / row[0] for row in rounds]
-        cells.append(f"{statistics.mean(ratios):.3f} ± {statistics.stdev(ratios) / len(ratios) ** 0.5:.3f}")
+        median = statistics.median(ratios)
+        cells.append(f"{median:.3f} ± {statistics.median(abs(ratio - median) for ratio in ratios):.3f}")
     print(f"{title:20}" + "".join(f"{cell:>18}" for cell in cells))
 
 

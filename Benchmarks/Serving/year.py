@@ -1,6 +1,6 @@
 """What questions about a year of a mesh cost, as Grafana and error budgets ask them.
 
-    make build && Benchmarks/Serving/run year    # 30 minutes
+    make bench NAME=year    # 30 minutes
     Benchmarks/Serving/run year --days 40 --pods 40
 
 VICTORIA_METRICS=… names a peer's program. BASELINE=… names an `engram` without summaries: it then gets the samples and

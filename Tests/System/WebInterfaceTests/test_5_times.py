@@ -12,16 +12,12 @@ def test_the_first_content_appears_soon_after_that_of_an_empty_page(engram, open
     page = opened(open_page, engram.base, "explore")
 
     def first_content(path):
-        def once():
-            page.goto("about:blank")
-            page.goto(engram.base + path)
-            paint = "() => performance.getEntriesByName('first-contentful-paint')[0]?.startTime"
-            return page.wait_for_function(paint).json_value()
+        page.goto("about:blank")
+        page.goto(engram.base + path)
+        paint = "() => performance.getEntriesByName('first-contentful-paint')[0]?.startTime"
+        return page.wait_for_function(paint).json_value()
 
-        # Other work on the machine only adds to it.
-        return min(once() for _ in range(9))
-
-    within(100, lambda: first_content("/ui/explore") - first_content("/live"), 6)
+    within(100, lambda: first_content("/ui/explore") - first_content("/live"))
 
 
 def test_the_first_graph_is_there_soon(engram, open_page):
@@ -50,7 +46,12 @@ def test_moving_over_a_thousand_lines_keeps_sixty_frames_a_second(engram, open_p
         document.querySelector("main").replaceChildren(chart.element);
         const name = () => "a";
         chart.draw({ frame, unit: "", isRate: false, isLog: false, name, colour: () => 0 });
-        await new Promise((done) => setTimeout(done, 1500));
+        // The chart draws some lines in each frame, and is complete when it asks for no further frame.
+        const nextFrame = window.requestAnimationFrame;
+        let quietFrames = 0;
+        window.requestAnimationFrame = (action) => (quietFrames = 0, nextFrame(action));
+        while (quietFrames++ < 3) await new Promise(nextFrame);
+        window.requestAnimationFrame = nextFrame;
     }""")
     frames = """async () => {
         const element = document.querySelector("main .chart");

@@ -1,4 +1,4 @@
-"""How quick Services is; `make bench-web` has 500 workloads and 200,000 series, other runs a fiftieth."""
+"""How quick Services is; `make bench NAME=web` has 500 workloads and 200,000 series, other runs a fiftieth."""
 
 import time
 
