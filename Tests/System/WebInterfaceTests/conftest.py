@@ -15,6 +15,11 @@ from servers import Engram, trace_server
 
 # Pictures of every test, for people who want to look; none by default.
 PICTURES = os.environ.get("PICTURES")
+# Shortens the pauses between the refreshes of a page, for tests that wait for the next one.
+HURRY = """{
+    const later = window.setTimeout;
+    window.setTimeout = (action, delay, ...rest) => later(action, delay >= 2000 ? delay / 5 : delay, ...rest);
+}"""
 
 
 @pytest.fixture(scope="session")
@@ -72,9 +77,11 @@ def open_page(browser, request):
     """Opens pages; at the end nothing may have failed in any of them."""
     contexts, problems = [], []
 
-    def open_one(url, parameters=None, width=1100, **options):
+    def open_one(url, parameters=None, width=1100, is_hurried=False, **options):
         context = browser.new_context(viewport={"width": width, "height": 800}, **options)
         context.set_default_timeout(20_000)
+        if is_hurried:
+            context.add_init_script(HURRY)
         contexts.append(context)
         page = context.new_page()
         page.on("pageerror", lambda error: problems.append(f"error: {error}"))

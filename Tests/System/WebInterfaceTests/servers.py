@@ -1,8 +1,11 @@
 """Starts real servers on free ports, and ends them."""
 
+import contextlib
 import http.server
 import os
 import pathlib
+import random
+import re
 import shutil
 import socket
 import subprocess
@@ -13,12 +16,20 @@ import urllib.request
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 BUILD = pathlib.Path(os.environ.get("ENGRAM_BIN_DIR", ROOT / ".build/debug"))
+LISTENING = re.compile(r"listening.*127\.0\.0\.1:(\d+)\D")
 
 
-def free_port():
-    with socket.socket() as one:
-        one.bind(("127.0.0.1", 0))
-        return one.getsockname()[1]
+def free_port(count=1):
+    """The first of some free ports in a row, for servers that have to know their ports before they start.
+
+    The ports are below those that the system hands out, so no client or server on port 0 takes one meanwhile.
+    """
+    while True:
+        first = random.randrange(12_000, 32_000)
+        with contextlib.suppress(OSError):
+            for port in range(first, first + count):
+                socket.create_server(("127.0.0.1", port)).close()
+            return first
 
 
 def wait_for(condition, what, seconds=60):
@@ -27,7 +38,7 @@ def wait_for(condition, what, seconds=60):
     while time.monotonic() < end:
         if result := condition():
             return result
-        time.sleep(0.1)
+        time.sleep(0.05)
     raise AssertionError(f"{what}: not within {seconds} s")
 
 
@@ -74,13 +85,12 @@ class Program:
 
 
 class Engram:
-    """`engram` with its data in a folder; port and folder stay the same after a restart."""
+    """`engram` with its data in a folder. The system chooses the port, which stays the same after a restart."""
 
-    def __init__(self, folder, *arguments):
+    def __init__(self, folder, *arguments, port=0):
         self.folder = pathlib.Path(folder)
         self.folder.mkdir(parents=True, exist_ok=True)
-        self.port = free_port()
-        self.base = f"http://127.0.0.1:{self.port}"
+        self.port = port
         self.arguments = arguments
         self.start()
 
@@ -93,7 +103,25 @@ class Engram:
             self.folder / "data",
         ]
         self.program = Program([*command, *self.arguments], self.folder / "log")
-        wait_for(lambda: answers(self.base + "/ready"), f"engram: {self.folder / 'log'}")
+        try:
+            self.port = self.port or int(self.wait_for(lambda: LISTENING.search(self.log()))[1])
+            self.base = f"http://127.0.0.1:{self.port}"
+            self.wait_for(lambda: answers(self.base + "/ready"))
+        except BaseException:
+            self.stop()
+            raise
+
+    def wait_for(self, condition):
+        """Fails at once if the process has ended."""
+
+        def check():
+            assert self.program.process.poll() is None, f"engram has ended: {self.log()}"
+            return condition()
+
+        return wait_for(check, f"engram: {self.folder / 'log'}")
+
+    def log(self):
+        return (self.folder / "log").read_text(errors="replace")
 
     def stop(self):
         self.program.stop()

@@ -21,7 +21,7 @@ PAINTED = """() => {
 
 
 def test_a_fresh_server_shows_a_graph_that_moves(fresh, open_page):
-    page = open_page(fresh.base)
+    page = open_page(fresh.base, is_hurried=True)
     wait_for(lambda: page.evaluate(PAINTED) > 100, "a line")
     assert "ui/explore" in page.url
     assert "Engram runs" in page.locator(".start h1").inner_text()
@@ -31,7 +31,7 @@ def test_a_fresh_server_shows_a_graph_that_moves(fresh, open_page):
 
 @pytest.mark.skipif(not shutil.which("prometheus"), reason="prometheus is not installed")
 def test_the_offered_lines_bring_the_graph_of_a_prometheus(fresh, folder, open_page):
-    page = open_page(fresh.base)
+    page = open_page(fresh.base, is_hurried=True)
     lines = page.locator(".code pre").inner_text()
     assert f"{fresh.base}/api/v1/push" in lines
     program = prometheus(folder, lines)
@@ -66,7 +66,7 @@ def test_a_refused_series_is_found_in_a_few_clicks(engram, open_page):
 def test_one_sample_is_enough_for_the_first_graph(folder, open_page):
     engram = Engram(folder / "one-sample")
     try:
-        page = open_page(engram.base)
+        page = open_page(engram.base, is_hurried=True)
         page.get_by_text("Waiting for the first sample").wait_for()
         names = ("up", "alloc_bytes_total", "load")
         parts = [series({"__name__": name, "job": "node"}, [(time.time(), 1.0)]) for name in names]

@@ -6,7 +6,7 @@ import shutil
 import threading
 
 import pytest
-from servers import Engram, nginx, wait_for
+from servers import Engram, free_port, nginx, wait_for
 
 RULES = """groups:
   - name: always
@@ -34,7 +34,8 @@ def test_the_link_of_an_alert_opens_it_without_any_setting(folder, open_page):
     hook.alerts = []
     threading.Thread(target=hook.serve_forever, daemon=True).start()
     url = f"http://127.0.0.1:{hook.server_port}"
-    engram = Engram(folder / "link", "--rules-directory", rules, "--rules-webhooks", url)
+    # The link has the port of the setting, so that cannot be 0.
+    engram = Engram(folder / "link", "--rules-directory", rules, "--rules-webhooks", url, port=free_port())
     try:
         link = wait_for(lambda: hook.alerts, "an alert")[0]["generatorURL"]
         assert link.startswith(engram.base + "/")

@@ -168,7 +168,7 @@ def test_a_token_is_asked_for_and_kept_in_the_tab(folder, open_page):
     first, second = (tokens(data, "create", "--tenant", "red", "--scope", "read") for _ in range(2))
     engram = Engram(data, "--auth-mode", "token")
     try:
-        page = open_page(engram.base + "/ui/metrics")
+        page = open_page(engram.base + "/ui/metrics", is_hurried=True)
         answers = []
         page.on("response", lambda answer: answers.append(answer))
         field = page.get_by_label("Access token")

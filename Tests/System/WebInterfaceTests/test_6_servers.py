@@ -23,7 +23,7 @@ class Cluster:
     def __init__(self, folder):
         self.folder = folder
         # Its ports are up to 122 above the first one.
-        self.port = min(free_port(), 65_000)
+        self.port = free_port(123)
         self.base = f"http://127.0.0.1:{self.port + 30}"
         self.distributor = f"http://127.0.0.1:{self.port + 10}"
 
@@ -69,7 +69,7 @@ def test_a_querier_lists_tenants_that_have_no_blocks_yet(cluster, open_page):
 
 
 def test_a_killed_ingester_is_named_first_until_it_is_back(cluster, open_page):
-    page = open_page(cluster.base + "/ui/cluster")
+    page = open_page(cluster.base + "/ui/cluster", is_hurried=True)
     sentence = page.locator("h1")
     sentence.get_by_text("This querier sees no problem. 3 ingesters in 3 zones").wait_for()
     cluster.kill("ingester-2")

@@ -288,7 +288,8 @@ def test_a_workload_shows_its_alerts_and_the_failures_of_its_service(folder, ope
     try:
         flows = [Flow("web", "cart", 8, milliseconds=8), Flow("web", "?cart.example", 2, "503", "UH", "S")]
         traffic.write(engram.base, flows, time.time(), has_sizes=True)
-        page = open_page(engram.base + "/ui/services", {"workload": "cart", "namespace": "shop", "live": 1})
+        parameters = {"workload": "cart", "namespace": "shop", "live": 1}
+        page = open_page(engram.base + "/ui/services", parameters, is_hurried=True)
         page.get_by_role("link", name="NoPods").wait_for(timeout=60_000)
         assert page.get_by_role("list", name="Alerts").get_by_role("link").count() == 1
         assert "before they reached a workload with 503 UH" in page.locator(".workload-heading").inner_text()

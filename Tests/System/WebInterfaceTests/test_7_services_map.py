@@ -47,7 +47,8 @@ def test_the_map_works_by_keyboard(meshes, open_page):
 def test_a_refresh_moves_no_box_and_keeps_zoom_and_focus(meshes, open_page):
     flows = [Flow("web", name, 1, more={"pod": name}) for name in ("cart", "search")]
     traffic.write(meshes.base, flows, time.time(), "steady")
-    page = loaded(open_page(meshes.base + "/ui/services", {"tenant": "steady", "view": "map", "live": 1}))
+    parameters = {"tenant": "steady", "view": "map", "live": 1}
+    page = loaded(open_page(meshes.base + "/ui/services", parameters, is_hurried=True))
     page.get_by_role("button", name="Zoom in").click()
     page.locator(".map a", has_text="search").focus()
     before = boxes(page)
