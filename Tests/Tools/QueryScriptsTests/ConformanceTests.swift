@@ -16,12 +16,21 @@ import Testing
         try await expectPass(path, ScriptRunner(features: features))
     }
 
+    @Test func `a checkout of Prometheus that is named has scripts`() {
+        guard let checkout = ScriptFiles.prometheusCheckout else { return }
+        let scripts = (try? ScriptFiles.paths(in: ScriptFiles.prometheus)) ?? []
+        #expect(
+            !scripts.isEmpty,
+            "PROMETHEUS_CHECKOUT is \(checkout), but \(ScriptFiles.prometheus) has no scripts"
+        )
+    }
+
     @Test(
-        .enabled(
-            if: ScriptFiles.references.allSatisfy(ScriptFiles.exist),
-            "no reference scripts at \(ScriptFiles.references)"
+        .disabled(
+            if: ScriptFiles.references.isEmpty,
+            "set PROMETHEUS_CHECKOUT to a checkout of Prometheus to run its scripts"
         ),
-        arguments: ScriptFiles.references.flatMap { (try? ScriptFiles.paths(in: $0)) ?? [] }
+        arguments: ScriptFiles.references
     )
     func `scripts with the answers of Prometheus pass in every storage`(path: String) async throws {
         try await expectPass(path, ScriptRunner())
