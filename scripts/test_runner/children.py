@@ -54,6 +54,12 @@ def reap() -> list[Exit]:
     return exits
 
 
+def cpu_seconds() -> float:
+    """The CPU time of all children that were reaped, even by a shell that this process has replaced."""
+    used = os.times()
+    return used.children_user + used.children_system
+
+
 def child_ids() -> list[int]:
     found = []
     for pid in filter(str.isdigit, os.listdir("/proc")):

@@ -1,6 +1,5 @@
 """Selects the targets, runs them and gives the verdict."""
 
-import os
 import shutil
 import signal
 import sys
@@ -30,7 +29,7 @@ def main() -> int:
 
 def run(targets: list[Target], options: Options) -> int:
     """Returns the exit status. The logs are kept only if a test has failed."""
-    started = time.monotonic()
+    started, cpu_before = time.monotonic(), children.cpu_seconds()
     history = History(options.build / "test-times.json")
     folder = Path(tempfile.mkdtemp(prefix="engram-test-logs-"))
     scheduler = Scheduler(options, folder)
@@ -51,7 +50,6 @@ def run(targets: list[Target], options: Options) -> int:
     else:
         shutil.rmtree(folder)
     verdict = "INTERRUPTED" if scheduler.interruption else "FAILED" if has_failed else "Passed"
-    used = os.times()
-    times = report.describe_times(time.monotonic() - started, used.children_user + used.children_system)
+    times = report.describe_times(time.monotonic() - started, children.cpu_seconds() - cpu_before)
     print(f"{verdict}: {report.count(results)} {times}")
     return 128 + scheduler.interruption if scheduler.interruption else int(has_failed)
