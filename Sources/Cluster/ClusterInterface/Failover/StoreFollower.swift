@@ -1,3 +1,4 @@
+internal import HashRing
 import MetricsModel
 import Synchronization
 
@@ -23,6 +24,7 @@ public final class StoreFollower: Sendable {
 
     private let history: any StoreHistory
     private let losses: any DataLossStore
+    private let ring: (any RingStore)?
     private let timeout: Int64
     private let uptime: @Sendable () -> Int64
     private let state = Mutex(State())
@@ -30,12 +32,24 @@ public final class StoreFollower: Sendable {
     /// - Parameters:
     ///   - timeout: How long after a loss of commits an ingester is given up, in milliseconds.
     ///   - uptime: Milliseconds of a clock that does not go back.
-    public init(
+    public convenience init(
         history: any StoreHistory,
         losses: any DataLossStore,
         timeout: Int64,
         uptime: @escaping @Sendable () -> Int64
     ) {
+        self.init(history: history, losses: losses, ring: nil, timeout: timeout, uptime: uptime)
+    }
+
+    /// - Parameter ring: The ring from which dead ingesters are removed when they are given up.
+    package init(
+        history: any StoreHistory,
+        losses: any DataLossStore,
+        ring: (any RingStore)?,
+        timeout: Int64,
+        uptime: @escaping @Sendable () -> Int64
+    ) {
+        self.ring = ring
         self.history = history
         self.losses = losses
         self.timeout = timeout
@@ -74,11 +88,7 @@ public final class StoreFollower: Sendable {
                 waiting.append(ingester)
                 continue
             }
-            try await losses.record(
-                DataLoss(arrivedIn: ingester.range, cause: .databaseWentBack)
-            )
-            try await history.noteChecked(ingester.instance, in: status.mark.term, isComplete: true)
-            report.givenUp.append(ingester)
+            report.givenUp.append(try await giveUp(ingester, in: status))
         }
         if !isCheckedLocally(status.mark.term) { waiting.append(Self.ownIngester(in: status)) }
         state.withLock { state in
@@ -103,6 +113,33 @@ public final class StoreFollower: Sendable {
     func verdict(in term: String) -> CatalogWait.Verdict {
         let uptime = uptime()
         return state.withLock { $0.wait.verdict(in: term, at: uptime) }
+    }
+
+    /// Records the loss of what an ingester may have flushed, and removes the ingester from the ring if it is dead.
+    ///
+    /// The earlier state of the ring may have ingesters that have left for good since. Two of them would fail every query,
+    /// and would keep each other on the ring. The loss covers all samples for which their rows stand.
+    ///
+    /// - Returns: The ingester with the range that was recorded.
+    private func giveUp(
+        _ ingester: StoreStatus.Unchecked,
+        in status: StoreStatus
+    ) async throws -> StoreStatus.Unchecked {
+        var ingester = ingester
+        let dead = try await ring?.members().first {
+            $0.instance == ingester.instance && $0.heartbeatAge >= timeout
+        }
+        if let dead {
+            // If it is only cut off from the database, it takes writes until all distributors have read the ring.
+            let unstored = dead.gapWithoutLog.times(at: status.now, margin: 0)
+            ingester.range = ingester.range.union(
+                TimeRange(start: unstored.start, end: status.now + timeout)
+            )
+        }
+        try await losses.record(DataLoss(arrivedIn: ingester.range, cause: .databaseWentBack))
+        if let dead { try await ring?.unregister(dead) }
+        try await history.noteChecked(ingester.instance, in: status.mark.term, isComplete: true)
+        return ingester
     }
 
     private static func ownIngester(in status: StoreStatus) -> StoreStatus.Unchecked {

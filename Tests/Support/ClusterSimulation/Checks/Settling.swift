@@ -38,7 +38,6 @@ extension SimulatedCluster {
     /// Checks that every process accepts and answers requests again.
     private func serveAgain() {
         run(forSeconds: Self.recoverySeconds)
-        forgetDeparted()
         guard failures.isEmpty else { return }
         for machine in machines where !machine.isServing && !machine.hasLeft {
             return fail(
@@ -59,34 +58,6 @@ extension SimulatedCluster {
             }
         }
         askAll("after all faults were repaired")
-    }
-
-    /// Does what an operator has to do if the database has gone back to a ring with an ingester that has left for good.
-    ///
-    /// Such a row goes by itself, unless an ingester with a lost log waits for it.
-    private func forgetDeparted() {
-        let departed = machines.filter { $0.hasLeft && database.members[$0.name] != nil }.map(
-            \.name
-        )
-        guard faults.contains(.goingBack), !departed.isEmpty,
-            database.members.values.contains(where: { $0.member.gap != nil })
-        else { return }
-        let process = SimulatedProcess("operator", clockError: 0, in: simulator)
-        let store = DatabaseClient(process: process, database: database, network: network)
-        let membership = settings.membership
-        for name in departed {
-            process.note("forgets \(name) by force")
-            _ = perform(withinSeconds: 60) {
-                _ = try? await store.forget(
-                    name,
-                    heartbeatTimeout: membership.heartbeatTimeout.milliseconds,
-                    replicationFactor: membership.replicationFactor,
-                    force: true
-                ) { try await store.record(DataLoss(removing: $0, at: process.wallClock)) }
-                return true
-            }
-        }
-        run(forSeconds: Self.recoverySeconds)
     }
 
     /// Sends a query of every tenant to every querier, and checks the answers.

@@ -39,6 +39,7 @@ extension SimulatedCluster {
         let follower = StoreFollower(
             history: store,
             losses: store,
+            ring: store,
             timeout: settings.membership.heartbeatTimeout.microseconds / 1000
         ) { process.uptime }
         process.spawn {
