@@ -18,8 +18,6 @@ public struct DueGroup: Sendable {
     public let isWatched: Bool
     /// Evaluations up to this time may have written their results already.
     let interruptedAt: Int64
-    /// Whether what the group reads may still be catching up after an outage.
-    let mayHaveBacklog: Bool
     /// See ``EvaluationOptions/skipsUnavailable``.
     let skipsUnavailable: Bool
 }

@@ -10,6 +10,20 @@ extension GroupQueue {
         }
     }
 
+    /// Lets a group wait if the ingesters have restarted between two of its evaluations, and no sample has come since.
+    ///
+    /// No evaluation has failed then, but the senders have a backlog.
+    ///
+    /// - Parameter newestSent: The newest sample that the ingesters have taken since they started.
+    /// - Returns: Whether the group may have to wait.
+    mutating func note(newestSent: Int64?, for key: RuleGroupKey, at now: Int64) -> Bool {
+        if newestSent == nil, entries[key]?.hadSentSamples == true, entries[key]?.backlog == nil {
+            entries[key]?.backlog = BacklogWait(start: now)
+        }
+        entries[key]?.hadSentSamples = newestSent != nil
+        return entries[key]?.backlog != nil
+    }
+
     /// The other groups of a tenant that record any of these metrics.
     func recorders(of metrics: Set<ByteString>, readBy key: RuleGroupKey) -> Set<RuleGroupKey> {
         Set(metrics.flatMap { recorders[key.tenant]?[$0] ?? [] }).subtracting([key])

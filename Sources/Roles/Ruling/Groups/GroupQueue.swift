@@ -278,7 +278,6 @@ public struct GroupQueue: Sendable {
             isWatched: !entry.isProven
                 || entry.state.evaluationSeconds >= Self.longEvaluationSeconds,
             interruptedAt: entry.interruptedAt,
-            mayHaveBacklog: entry.backlog != nil,
             skipsUnavailable: entry.unavailableSince.map {
                 abs(now - $0) >= ScheduledGroup.patience
             } ?? false

@@ -26,6 +26,8 @@ struct ScheduledGroup: Sendable {
     var unavailableSince: Int64?
     /// nil unless the evaluations were interrupted.
     var backlog: BacklogWait?
+    /// Whether the ingesters knew a sample of the tenant's senders when the group was last due.
+    var hadSentSamples = false
     var reminder = AlertReminder()
     /// What has come during an evaluation, which works on a copy of the state.
     var receipts: [AlertReceipt] = []

@@ -24,16 +24,17 @@ extension Ruler {
         defer { queue.withLock { $0.end(due.key) } }
         if due.missedCount > 0 { metrics.missed.increment(by: due.missedCount) }
         var state = due.state
+        let sent: Int64?
         do {
-            state.note(
-                newestSent: try await GracefulStop.cancelling(after: Self.stopDelay) {
-                    try await self.newestSent(for: due, at: now)
-                }
-            )
+            sent = try await GracefulStop.cancelling(after: Self.stopDelay) {
+                try await self.newestSent(for: due, at: now)
+            }
         } catch {
             return await postpone(due, from: state, error, hasIngesters: false, at: now)
         }
-        let recorded = due.mayHaveBacklog ? await recordedUntil(for: due, at: now) : nil
+        state.note(newestSent: sent)
+        let mayWait = queue.withLock { $0.note(newestSent: sent, for: due.key, at: now) }
+        let recorded = mayWait ? await recordedUntil(for: due, at: now) : nil
         let times = queue.withLock {
             $0.admit(due, state.arrival, recordedUntil: recorded, at: now)
         }
