@@ -103,7 +103,7 @@ let cluster = layer("Cluster") {
 
 let runtime = layer("Runtime") {
     plain("Machine", ["CBuildInformation", "ClusterInterface"])
-    plain("Telemetry", ["Machine", "MetricsModel", "PromQL", logging, metrics, tracing])
+    plain("Telemetry", ["Machine", "MetricsModel", logging, metrics, tracing])
     fast("Scheduling", ["ClusterInterface", "Machine", "MetricsModel", "PromQL", metrics])
     plain(
         "ConfigurationText",
@@ -220,7 +220,7 @@ let storage = layer("Storage") {
     plain(
         "PostgresStorage",
         [
-            "CLibpq", "ClusterInterface", "Machine", "MetricsModel", "PromQL", "SchemaMigrations",
+            "CLibpq", "ClusterInterface", "Machine", "MetricsModel", "SchemaMigrations",
             "StorageSchema", "Telemetry", lifecycle, logging, metrics,
         ]
     )
@@ -262,9 +262,8 @@ let network = layer("Network") {
     fast(
         "ClusterTransport",
         [
-            "ChunkCoding", "ClusterInterface", "MetricsModel", "PromQL", "Telemetry", logging,
-            nioCore, nioHPACK,
-            nioHTTP2, nioPosix, nioSSL, nioTLS,
+            "ChunkCoding", "ClusterInterface", "MetricsModel", "Telemetry", logging, nioCore,
+            nioHPACK, nioHTTP2, nioPosix, nioSSL, nioTLS,
         ]
     )
     // The files are text in the executable; `files.c` names them.

@@ -3,7 +3,6 @@ internal import CoreMetrics
 package import Logging
 internal import Machine
 internal import MetricsModel
-internal import PromQL
 internal import ServiceLifecycle
 internal import StorageSchema
 internal import Synchronization

@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// The times at which an expression is evaluated.
 struct StepGrid: Hashable {
     /// The time of step 0, in milliseconds.

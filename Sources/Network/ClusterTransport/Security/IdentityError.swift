@@ -1,4 +1,4 @@
-internal import PromQL
+internal import MetricsModel
 
 /// Why the files are not a valid identity; `part` is the file with the fault.
 public enum IdentityError: Error, Equatable, CustomStringConvertible {

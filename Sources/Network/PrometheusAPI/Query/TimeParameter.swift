@@ -1,3 +1,4 @@
+internal import MetricsModel
 internal import PromQL
 
 /// Reads times in API parameters: seconds since the Unix epoch with decimals, or RFC 3339.

@@ -3,7 +3,6 @@ package import Compaction
 internal import Logging
 internal import Machine
 internal import MetricsModel
-internal import PromQL
 internal import ServiceLifecycle
 internal import StorageSchema
 

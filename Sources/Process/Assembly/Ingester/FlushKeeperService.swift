@@ -2,7 +2,6 @@ internal import ClusterInterface
 internal import Ingestion
 internal import Logging
 internal import MetricsModel
-internal import PromQL
 internal import ServiceLifecycle
 internal import Telemetry
 

@@ -3,7 +3,7 @@ internal import HashRing
 internal import Ingestion
 internal import LocalFiles
 internal import Logging
-internal import PromQL
+internal import MetricsModel
 internal import Synchronization
 internal import Telemetry
 

@@ -5,7 +5,6 @@ internal import Ingestion
 internal import LocalFiles
 internal import Logging
 internal import MetricsModel
-internal import PromQL
 internal import Telemetry
 
 /// Tells the disk and operators that an ingester's log has lost samples.

@@ -3,7 +3,6 @@ internal import CoreMetrics
 internal import Logging
 internal import Machine
 internal import MetricsModel
-internal import PromQL
 internal import Querying
 internal import ServiceLifecycle
 internal import StorageSchema

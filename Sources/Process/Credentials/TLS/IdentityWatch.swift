@@ -2,7 +2,7 @@ package import ClusterTransport
 internal import CoreMetrics
 package import Logging
 internal import Machine
-internal import PromQL
+internal import MetricsModel
 internal import ServiceLifecycle
 internal import Telemetry
 

@@ -1,4 +1,4 @@
-internal import PromQL
+internal import MetricsModel
 
 /// Times in log lines.
 package enum LogTimestamp {

@@ -1,5 +1,5 @@
 internal import Logging
-internal import PromQL
+internal import MetricsModel
 
 /// Rewrites the fields of a text line for people; JSON lines keep them as programs expect them.
 enum ReadableLog {

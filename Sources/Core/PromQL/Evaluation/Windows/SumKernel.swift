@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// `sum_over_time` and `avg_over_time`.
 ///
 /// Integers have exact sums, from which the samples that leave a window are subtracted.

@@ -1,3 +1,4 @@
+internal import MetricsModel
 internal import PromQL
 
 /// Formats times by example, as Go does: `2006-01-02 15:04:05`.

@@ -40,11 +40,11 @@ package struct CalendarDate {
     }
 
     /// Takes a float, cut towards zero; what does not fit becomes some date.
-    init(_ seconds: Double) {
+    package init(_ seconds: Double) {
         self.init(seconds: Int64(exactly: seconds.rounded(.towardZero)) ?? 0)
     }
 
-    var daysInMonth: Int64 { Self.days(inMonth: month, of: year) }
+    package var daysInMonth: Int64 { Self.days(inMonth: month, of: year) }
 
     package static func days(inMonth month: Int64, of year: Int64) -> Int64 {
         switch month {
