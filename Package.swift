@@ -282,13 +282,16 @@ let network = layer("Network") {
     plain(
         "QueryClient",
         [
-            "AccessControl", "Machine", "MetricsModel", httpClient, nioCore, nioHTTP1, nioPosix,
-            nioSSL,
+            "AccessControl", "ClusterInterface", "Machine", "MetricsModel", httpClient, nioCore,
+            nioHTTP1, nioPosix, nioSSL,
         ]
     )
     fast(
         "RemoteReading",
-        ["JSONCoding", "MetricsModel", "PromQL", "PrometheusBlocks", "RemoteWrite", "YAMLCoding"]
+        [
+            "ClusterInterface", "JSONCoding", "MetricsModel", "PromQL", "PrometheusBlocks",
+            "RemoteWrite", "YAMLCoding",
+        ]
     )
     plain(
         "AlertSending",

@@ -1,3 +1,4 @@
+internal import ClusterInterface
 internal import NIOCore
 internal import NIOHTTP2
 
@@ -78,5 +79,15 @@ public struct TransportSettings: Sendable, Equatable {
         configuration.connection.targetWindowSize = Self.windowSize
         configuration.stream.targetWindowSize = Self.windowSize
         return configuration
+    }
+}
+
+extension TransportSettings {
+    /// The wait before the next attempt to connect.
+    ///
+    /// It is random, because all clients of a server lose their connections at the same time.
+    func reconnectDelay(afterFailures failures: Int) -> Duration {
+        Backoff(first: shortestReconnectDelay, longest: longestReconnectDelay)
+            .wait(afterFailures: failures, jitter: .random(in: 0.5...1))
     }
 }

@@ -1,4 +1,5 @@
 internal import AsyncHTTPClient
+internal import ClusterInterface
 internal import Foundation
 public import MetricsModel
 internal import NIOCore
@@ -208,7 +209,9 @@ public struct SeriesServer: Sendable {
                 return (Int(response.status.code), body)
             }
             let pause = response.headers.first(name: "Retry-After").flatMap { Int($0) } ?? 1
-            try await Task.sleep(for: .seconds(min(max(1, pause), Self.maximumPause)))
+            // The pauses do not grow, because a busy server says when it has room again.
+            let backoff = Backoff(first: .seconds(1), longest: .seconds(Self.maximumPause))
+            try await Task.sleep(for: backoff.wait(afterFailures: 1, atLeast: .seconds(pause)))
         }
         preconditionFailure("the loop ends only by returning")
     }

@@ -1,3 +1,4 @@
+internal import ClusterInterface
 internal import JSONCoding
 package import MetricsModel
 internal import RemoteWrite
@@ -88,8 +89,9 @@ package struct ReadServer {
                     failure.description += " (tried \(attempt) times)"
                     throw failure
                 }
-                let seconds = max(failure.retryAfter ?? 0, 1 << (attempt - 1))
-                try await pause(.seconds(min(seconds, Self.maximumPause)))
+                let backoff = Backoff(first: .seconds(1), longest: .seconds(Self.maximumPause))
+                let requested = Duration.seconds(failure.retryAfter ?? 0)
+                try await pause(backoff.wait(afterFailures: attempt, atLeast: requested))
             }
         }
         preconditionFailure("the loop ends only by returning")

@@ -75,15 +75,14 @@ package struct Store: Sendable {
     ///
     /// Waits for a database that does not answer: in a cluster, all processes start at the same time.
     package func prepare(migrating: Bool, logger: Logger) async throws {
-        var wait = Duration.milliseconds(200)
-        while true {
+        let backoff = Backoff(first: .milliseconds(200), longest: .seconds(5))
+        for attempt in 1... {
             do {
                 if migrating { try await kind.migrate() } else { try await check() }
                 return
             } catch StoreError.unavailable(let cause) {
                 logger.warning("waiting for the store", metadata: ["error": "\(cause)"])
-                try await Task.sleep(for: wait)
-                wait = min(wait * 2, .seconds(5))
+                try await Task.sleep(for: backoff.wait(afterFailures: attempt))
             }
         }
     }

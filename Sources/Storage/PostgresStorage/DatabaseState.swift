@@ -1,3 +1,5 @@
+internal import ClusterInterface
+
 /// Whether the database answers, as all connections of a store see it.
 ///
 /// During an outage, calls fail at once, and one thread tries to connect. So only the first calls of an outage wait.
@@ -19,8 +21,8 @@ struct DatabaseState {
     private var isRecovering = false
     /// Whether the server may have sessions that nobody uses: of an earlier process, or from before an outage.
     private var mayHaveFormerSessions = true
-    /// The wait before the next attempt to connect.
-    private(set) var delay = Duration.zero
+    /// The number of attempts to connect during this outage.
+    private var attempts = 0
     /// After this time without an answer, an outage begins.
     private let answerTimeout: Duration
 
@@ -46,7 +48,7 @@ struct DatabaseState {
     mutating func answered(at now: Instant) {
         lastAnswer = now
         outage = nil
-        delay = .zero
+        attempts = 0
     }
 
     /// Notes that a connection could not be opened, or that no transaction could begin on it.
@@ -83,8 +85,10 @@ struct DatabaseState {
             isRecovering = false
             return nil
         }
-        defer { delay = min(max(delay * 2, Self.firstDelay), Self.longestDelay) }
-        return delay
+        defer { attempts += 1 }
+        return Backoff(first: Self.firstDelay, longest: Self.longestDelay).wait(
+            afterFailures: attempts
+        )
     }
 
     /// Whether the caller has to close former sessions, because no other thread does it.

@@ -32,11 +32,11 @@ final class CallClient: Sendable {
     /// Cancelling the task ends all calls at once.
     func run() async {
         await withDiscardingTaskGroup { group in
-            var backoff = Backoff(settings)
+            var failures = 0
             while !stopped.isSet, !Task.isCancelled {
                 do {
                     let connection = try await connect()
-                    backoff.reset()
+                    failures = 0
                     group.addTask { await connection.run() }
                     change { $0.connected(connection) }
                     await connection.retired.wait()
@@ -44,7 +44,8 @@ final class CallClient: Sendable {
                 } catch {
                     change { $0.failed(error as? CallError ?? CallError(.unavailable, "\(error)")) }
                 }
-                let wait = backoff.wait(random: .random(in: 0...1))
+                failures += 1
+                let wait = settings.reconnectDelay(afterFailures: failures)
                 try? await first({ try await Task.sleep(for: wait) }, { await self.stopped.wait() })
             }
         }

@@ -96,12 +96,13 @@ public final class RemoteIngesterClient: IngesterClient {
     }
 
     private func reopenStream() async {
-        var backoff = Backoff(settings)
+        var failures = 0
         while !Task.isCancelled, pushes.beginConnecting() {
             let (opened, cause) = await pushThroughOneStream()
             pushes.lose(cause: cause)
-            if opened { backoff.reset() }
-            try? await Task.sleep(for: backoff.wait(random: .random(in: 0...1)))
+            if opened { failures = 0 }
+            failures += 1
+            try? await Task.sleep(for: settings.reconnectDelay(afterFailures: failures))
         }
     }
 

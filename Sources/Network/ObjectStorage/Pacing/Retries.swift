@@ -1,3 +1,5 @@
+internal import ClusterInterface
+
 /// Decides what follows the failed attempts of one request.
 struct Retries {
     enum Step: Equatable {
@@ -44,9 +46,8 @@ struct Retries {
         }
         failures += 1
         guard failures < Self.maximumAttempts, budget.take(at: now) else { return .fail }
-        return .retry(
-            after: min(max(base * (1 << (failures - 1)) * jitter, least), Self.maximumWait)
-        )
+        let backoff = Backoff(first: base, longest: Self.maximumWait)
+        return .retry(after: backoff.wait(afterFailures: failures, jitter: jitter, atLeast: least))
     }
 }
 

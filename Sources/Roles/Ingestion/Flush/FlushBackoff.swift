@@ -1,3 +1,5 @@
+internal import ClusterInterface
+
 /// When a flush is tried again after failures: each failure doubles the wait, up to a limit.
 struct FlushBackoff: Equatable {
     /// Failures since the last success.
@@ -19,9 +21,12 @@ struct FlushBackoff: Equatable {
 
     mutating func noteFailure(at now: Int64, cause: String = "") {
         failing = Failing(since: failing?.since ?? now, cause: cause)
-        let wait = min(Self.longest, Self.first << Int64(min(failures, 10)))
         failures += 1
-        notBefore = now + wait
+        let backoff = Backoff(
+            first: .milliseconds(Self.first),
+            longest: .milliseconds(Self.longest)
+        )
+        notBefore = now + backoff.wait(afterFailures: failures).milliseconds
     }
 
     mutating func noteSuccess() { self = FlushBackoff() }

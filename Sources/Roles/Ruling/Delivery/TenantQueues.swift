@@ -21,14 +21,14 @@ struct TenantQueues: Sendable {
     private struct Failure {
         let since: Int64
         var cause: String
-        var wait: Int64
+        var count: Int
         var retryAt: Int64
     }
 
     /// The most requests at the same time; the HTTP client keeps as many connections to a server.
     static let maximumRequests = 8
-    /// The shortest and the longest wait between two tries, in milliseconds.
-    private static let waits: ClosedRange<Int64> = 500...15_000
+    /// The waits of a tenant whose requests fail.
+    private static let backoff = Backoff(first: .milliseconds(500), longest: .seconds(15))
     /// How long a tenant is shown that alerts were dropped, in milliseconds.
     private static let dropMemory: Int64 = 900_000
 
@@ -72,7 +72,7 @@ struct TenantQueues: Sendable {
             guard sending[tenant] == nil else { return false }
             guard let retryAt = lanes[tenant]?.failure?.retryAt else { return true }
             // The second condition is for a clock that was set back.
-            return mayRetry && (retryAt <= now || retryAt > now + Self.waits.upperBound)
+            return mayRetry && (retryAt <= now || retryAt > now + Self.backoff.longest.milliseconds)
         }
         let next = ready.min { (lanes[$0]?.turn ?? 0, $0) < (lanes[$1]?.turn ?? 0, $1) }
         guard let tenant = next, let size = lanes[tenant]?.batchSize,
@@ -127,12 +127,12 @@ struct TenantQueues: Sendable {
         at now: Int64
     ) -> Bool {
         let last = lanes[tenant]?.failure
-        let wait = last.map { min(2 * $0.wait, Self.waits.upperBound) } ?? Self.waits.lowerBound
+        let count = (last?.count ?? 0) + 1
         lanes[tenant]?.failure = Failure(
             since: last?.since ?? now,
             cause: cause,
-            wait: wait,
-            retryAt: now + wait
+            count: count,
+            retryAt: now + Self.backoff.wait(afterFailures: count).milliseconds
         )
         finish(batch, .failed, of: tenant, at: now)
         return last == nil

@@ -50,13 +50,10 @@ import Testing
         var settings = TransportSettings()
         settings.shortestReconnectDelay = .milliseconds(50)
         settings.longestReconnectDelay = .milliseconds(300)
-        var backoff = Backoff(settings)
-        let waits = (0..<5).map { _ in backoff.wait(random: 1) }
-        #expect(waits == [50, 100, 200, 300, 300].map { .milliseconds($0) })
-        let least = backoff.wait(random: 0)
-        #expect(least == .milliseconds(150))
-        backoff.reset()
-        let first = backoff.wait(random: 0.5)
-        #expect(first == .microseconds(37_500))
+        for (failures, longest) in zip(1..., [50, 100, 200, 300, 300]) {
+            let waits = (0..<20).map { _ in settings.reconnectDelay(afterFailures: failures) }
+            let expected = Duration.milliseconds(longest / 2)...Duration.milliseconds(longest)
+            #expect(waits.allSatisfy(expected.contains) && Set(waits).count > 1)
+        }
     }
 }
