@@ -102,6 +102,7 @@ let cluster = layer("Cluster") {
 }
 
 let runtime = layer("Runtime") {
+    plain("BackgroundWork", ["ClusterInterface", lifecycle])
     plain("Machine", ["CBuildInformation", "ClusterInterface"])
     plain("Telemetry", ["Machine", "MetricsModel", logging, metrics, tracing])
     fast("Scheduling", ["ClusterInterface", "Machine", "MetricsModel", "PromQL", metrics])
@@ -112,10 +113,11 @@ let runtime = layer("Runtime") {
     plain(
         "Limits",
         [
-            "ClusterInterface", "ConfigurationText", "JSONCoding", "Machine", "MetricsModel",
-            "Telemetry", "YAMLCoding", lifecycle, logging, metrics,
+            "BackgroundWork", "ClusterInterface", "ConfigurationText", "JSONCoding", "Machine",
+            "MetricsModel", "Telemetry", "YAMLCoding", lifecycle, logging, metrics,
         ]
     )
+    tests("BackgroundWorkTests", ["BackgroundWork", "ClusterInterface", lifecycle, logging])
     tests("MachineTests", ["Machine"])
     tests("TelemetryTests", ["Machine", "Telemetry", logging, metrics, tracing])
     tests(
@@ -158,8 +160,8 @@ let roles = layer("Roles") {
     fast(
         "Ruling",
         [
-            "CHashing", "ClusterInterface", "MetricsModel", "PromQL", "Telemetry", "YAMLCoding",
-            lifecycle, logging, metrics,
+            "BackgroundWork", "CHashing", "ClusterInterface", "Machine", "MetricsModel", "PromQL",
+            "Telemetry", "YAMLCoding", lifecycle, logging, metrics,
         ]
     )
     tests(
@@ -220,8 +222,8 @@ let storage = layer("Storage") {
     plain(
         "PostgresStorage",
         [
-            "CLibpq", "ClusterInterface", "Machine", "MetricsModel", "SchemaMigrations",
-            "StorageSchema", "Telemetry", lifecycle, logging, metrics,
+            "BackgroundWork", "CLibpq", "ClusterInterface", "Machine", "MetricsModel",
+            "SchemaMigrations", "StorageSchema", "Telemetry", lifecycle, logging, metrics,
         ]
     )
     plain(
@@ -304,8 +306,8 @@ let network = layer("Network") {
     plain(
         "TraceSending",
         [
-            "ConfigurationText", "JSONCoding", "QueryClient", "Telemetry", httpClient, lifecycle,
-            logging, metrics, nioCore, nioHTTP1,
+            "BackgroundWork", "ConfigurationText", "JSONCoding", "Machine", "QueryClient",
+            "Telemetry", httpClient, lifecycle, logging, metrics, nioCore, nioHTTP1,
         ]
     )
     plain(
@@ -357,9 +359,17 @@ let process = layer("Process") {
     plain(
         "Assembly",
         [
-            "ClusterInterface", "ClusterMembership", "Compaction", "Distribution", "HashRing",
-            "Ingestion", "LocalFiles", "Machine", "MetricsModel", "PromQL", "Querying",
-            "Scheduling", "StorageSchema", "Telemetry", lifecycle, logging, metrics, nioPosix,
+            "BackgroundWork", "ClusterInterface", "ClusterMembership", "Compaction", "Distribution",
+            "HashRing", "Ingestion", "LocalFiles", "Machine", "MetricsModel", "PromQL", "Querying",
+            "Scheduling", "StorageSchema", "Telemetry", "WriteAheadLog", lifecycle, logging,
+            metrics, nioPosix,
+        ]
+    )
+    plain(
+        "ServerAssembly",
+        [
+            "Assembly", "ClusterInterface", "ClusterMembership", "Compaction", "Distribution",
+            "Limits", "Querying", "Ruling", "StorageSchema", "Telemetry", lifecycle, logging,
         ]
     )
     plain(
@@ -382,20 +392,21 @@ let process = layer("Process") {
     plain(
         "Credentials",
         [
-            "AccessControl", "ClusterInterface", "ClusterTransport", "ConfigurationText",
-            "HashRing", "Machine", "MetricsModel", "PromQL", "QueryClient", "Settings", "Telemetry",
-            httpClient, lifecycle, logging, metrics, nioCore, nioHTTP1, nioSSL,
+            "AccessControl", "BackgroundWork", "ClusterInterface", "ClusterTransport",
+            "ConfigurationText", "HashRing", "Machine", "MetricsModel", "PromQL", "QueryClient",
+            "Settings", "Telemetry", httpClient, lifecycle, logging, metrics, nioCore, nioHTTP1,
+            nioSSL,
         ]
     )
     plain(
         "Services",
         [
-            "AlertSending", "Assembly", "ClusterInterface", "ClusterMembership", "ClusterTransport",
-            "Compaction", "ConfigurationText", "Credentials", "Distribution", "EmbeddedStorage",
-            "HashRing", "Limits", "LocalFiles", "Machine", "MetricsModel", "ObjectStorage",
-            "PostgresStorage", "PrometheusAPI", "Querying", "Ruling", "Scheduling", "Settings",
-            "StorageSchema",
-            "Telemetry", "TraceSending", lifecycle, logging, metrics, nioCore, unixSignals,
+            "AlertSending", "Assembly", "BackgroundWork", "ClusterInterface", "ClusterMembership",
+            "ClusterTransport", "Compaction", "ConfigurationText", "Credentials", "Distribution",
+            "EmbeddedStorage", "HashRing", "Limits", "LocalFiles", "Machine", "MetricsModel",
+            "ObjectStorage", "PostgresStorage", "PrometheusAPI", "Querying", "Ruling", "Scheduling",
+            "ServerAssembly", "Settings", "StorageSchema", "Telemetry", "TraceSending", lifecycle,
+            logging, metrics, nioCore, unixSignals,
         ]
     )
     tests(
@@ -542,7 +553,7 @@ let support = layer("Support", in: "Tests") {
             "TestSupport", "WriteAheadLog", logging,
         ]
     )
-    executable("engram-simulation", ["ClusterSimulation", argumentParser])
+    executable("engram-simulation", ["CJemalloc", "ClusterSimulation", argumentParser])
 }
 
 /// What a test of real processes needs.

@@ -14,6 +14,17 @@ public protocol ProcessClock: Sendable {
 }
 
 extension ProcessClock {
+    /// A random number for a seed or a unique name; not for a secret.
+    package func randomBits() -> UInt64 {
+        let half = 0...Double(UInt32.max)
+        return UInt64(random(in: half)) << 32 | UInt64(random(in: half))
+    }
+
+    /// The elements in random order.
+    package func shuffled<Element>(_ elements: [Element]) -> [Element] {
+        elements.map { (random(in: 0...1), $0) }.sorted { $0.0 < $1.0 }.map(\.1)
+    }
+
     /// Waits up to a fifth more or less, so that processes that started together do not call the store at the same
     /// time.
     package func sleep(about duration: Duration) async throws {

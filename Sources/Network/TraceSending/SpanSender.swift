@@ -1,5 +1,7 @@
+internal import BackgroundWork
 internal import CoreMetrics
 package import Logging
+internal import Machine
 internal import QueryClient
 internal import ServiceLifecycle
 internal import Synchronization
@@ -85,16 +87,14 @@ package final class SpanSender: Service {
                 end.finish()
             }
         }
-        await cancelWhenGracefulShutdown {
-            var (waited, quietUntil) = (0, ContinuousClock.now)
-            while (try? await Task.sleep(for: self.interval)) != nil {
-                waited += 1
-                if waited == Self.patience || self.tracer.waitingCount >= Self.enoughSpans {
-                    waited = 0
-                    tick.yield()
-                }
-                if .now >= quietUntil, self.reportLosses() { quietUntil = .now + Self.quietTime }
+        var (waited, quietUntil) = (0, ContinuousClock.now)
+        await PeriodicJob(every: self.interval, on: SystemClock()).run {
+            waited += 1
+            if waited == Self.patience || self.tracer.waitingCount >= Self.enoughSpans {
+                waited = 0
+                tick.yield()
             }
+            if .now >= quietUntil, self.reportLosses() { quietUntil = .now + Self.quietTime }
         }
         tick.yield()
         tick.finish()

@@ -4,7 +4,6 @@ package import HashRing
 package import Ingestion
 internal import LocalFiles
 internal import Logging
-internal import Machine
 package import ServiceLifecycle
 internal import StorageSchema
 package import Telemetry
@@ -27,15 +26,15 @@ package struct RingIngester: Sendable {
     package init(
         _ builder: RoleBuilder,
         member: RingMember,
-        shards: TenantShards,
         readiness: Readiness
     ) throws {
         let (settings, logger) = (builder.settings, builder.logger)
+        let shards = builder.shards()
         let watch = RingWatch(
             store: builder.store,
             settings: settings.membership,
             shards: shards,
-            clock: SystemClock()
+            clock: builder.clock
         ) { _ in UnreachableIngester(reason: "ingesters do not call each other") }
         let node = try builder.ingesterNode {
             guard settings.membership.replicationFactor > 1 else { return nil }
@@ -52,17 +51,23 @@ package struct RingIngester: Sendable {
             gaps.take(observed)
         }
         readiness.set(RingMemberService.condition, .notReady(reason: "reading the log"))
-        let marker = ReadOnlyMarker(directory: settings.directory)
+        let marker = ReadOnlyMarker(disk: builder.environment.disk)
         control = MemberControl(isReadOnly: marker.isSet) { try marker.set($0) }
         let lifecycle = MemberLifecycle(
-            Self.membership(of: member, settings.membership),
-            of: IngesterMember(node: node, gaps: gaps, readiness: readiness, logger: logger),
+            Self.membership(of: member, builder),
+            of: IngesterMember(
+                node: node,
+                gaps: gaps,
+                readiness: readiness,
+                clock: builder.clock,
+                logger: logger
+            ),
             control: control,
             gaps: gaps,
             gate: Self.gate(of: member, builder),
             propagationDelay: settings.membership.propagationDelay,
             store: builder.store,
-            clock: SystemClock()
+            clock: builder.clock
         )
         (self.watch, self.node, self.gaps) = (watch, node, gaps)
         services =
@@ -70,7 +75,9 @@ package struct RingIngester: Sendable {
             + [RingWatchService(watch: watch), builder.lossWatch(hasIngester: true)]
         life =
             builder.maintenance(of: node, readiness) + [
-                LogStampService(node: node, logger: logger) { gaps.knowsPredecessor },
+                LogStampService(node: node, clock: builder.clock, logger: logger) {
+                    gaps.knowsPredecessor
+                },
                 RingMemberService(
                     lifecycle: lifecycle,
                     control: control,
@@ -87,15 +94,14 @@ package struct RingIngester: Sendable {
     /// Closes the log; call it when all services have stopped.
     package func close() { node.close() }
 
-    private static func membership(
-        of member: RingMember,
-        _ settings: MembershipSettings
-    ) -> RingMembership {
+    private static func membership(of member: RingMember, _ builder: RoleBuilder) -> RingMembership
+    {
         // A new seed for each start: ingesters that join at the same time must not choose the same tokens.
         RingMembership(
             member: member,
-            timing: settings.timing,
-            tokenSeed: .random(in: .min ... .max)
+            tokenCount: builder.settings.ingester.tokenCount,
+            timing: builder.settings.membership.timing,
+            tokenSeed: builder.clock.randomBits()
         )
     }
 
@@ -108,7 +114,7 @@ package struct RingIngester: Sendable {
             hasClients: {
                 try await !store.knownProcesses(heartbeatTimeout: settings.heartbeatTimeout).isEmpty
             },
-            clock: SystemClock(),
+            clock: builder.clock,
             onEvent: { event in
                 switch event {
                 case .waiting(let cause):
@@ -137,7 +143,7 @@ package struct RingIngester: Sendable {
             writeTimeout: builder.settings.writeTimeout,
             limits: builder.limits,
             losses: builder.store,
-            clock: SystemClock(),
+            clock: builder.clock,
             onEvent: report.note
         )
     }

@@ -5,7 +5,7 @@ package import Logging
 package import Machine
 package import MetricsModel
 internal import Querying
-package import Scheduling
+internal import Scheduling
 package import ServiceLifecycle
 package import StorageSchema
 
@@ -14,48 +14,55 @@ package import StorageSchema
 /// The roles share its threads, and one account of how long each tenant has computed.
 package struct RoleBuilder: Sendable {
     package let settings: RoleSettings
-    package let store: any SQLStore
+    package let store: any RoleStore
     package let limits: LimitsTable
-    /// Run what requests of tenants need.
-    package let threads: TenantThreads
+    package let environment: ProcessEnvironment
+    /// Says where the requests of a tenant run.
+    package let executors: ProcessThreads.Executors
     /// Has no effect unless the owner of the process starts it.
     package let memory: MemoryMonitor
     let retention: @Sendable (TenantID) -> RetentionPolicy?
     /// Whether compaction may apply the retention now; queries always do.
     package var appliesRetention: @Sendable () -> Bool = { true }
+    /// Whether the limits in the store have been read; the sizes of shards are unknown before.
+    package var areLimitsRead: @Sendable () -> Bool = { true }
+    /// nil for a store that cannot go back while the process runs.
     let follower: StoreFollower?
-    let logger: Logger
+    package let logger: Logger
     let use: TenantUse
-    let pools = ThreadPools()
 
-    /// - Parameters:
-    ///   - follower: nil for a store that cannot go back while the process runs.
-    ///   - retention: How long the samples of a tenant are kept; nil while that is not known.
+    /// - Parameter retention: How long the samples of a tenant are kept; nil while that is not known.
     package init(
         _ settings: RoleSettings,
-        store: any SQLStore,
-        follower: StoreFollower? = nil,
+        store: any RoleStore,
+        environment: ProcessEnvironment,
         limits: LimitsTable,
         retention: @escaping @Sendable (TenantID) -> RetentionPolicy?,
         logger: Logger
     ) {
         self.settings = settings
         self.store = store
-        self.follower = follower
+        self.environment = environment
+        follower = (store as? any StoreHistory).map {
+            StoreFollower(
+                history: $0,
+                losses: store,
+                timeout: settings.membership.heartbeatTimeout.milliseconds,
+                uptime: { environment.clock.uptime }
+            )
+        }
         self.limits = limits
         self.retention = retention
         self.logger = logger
         memory = MemoryMonitor(limit: settings.resources.memory)
         use = TenantUse(limits: limits)
-        threads = TenantThreads(
-            cores: settings.resources.cores,
-            threads: pools.start(count: settings.resources.cores, spare: TenantThreads.spareCount),
-            use: use
-        )
+        executors = environment.threads.startForTenants(cores: settings.resources.cores, use: use)
     }
 
-    /// Ends all threads, in a process that goes on without its roles.
-    package func stopThreads() async { await pools.stop() }
+    package var clock: any ProcessClock { environment.clock }
+
+    /// Reads the time of day, in milliseconds since the Unix epoch.
+    var now: @Sendable () -> Int64 { { [clock] in clock.wallClock } }
 
     /// Reads the losses of samples that queries warn of.
     ///
@@ -67,21 +74,33 @@ package struct RoleBuilder: Sendable {
             store: store,
             maximumAge: (interval * 1.5).milliseconds,
             revision: { [follower] in follower?.revision ?? 0 },
-            uptime: { SystemClock().uptime }
+            uptime: { [clock] in clock.uptime }
         )
         return LossWatch(
             copy: copy,
             store: store,
-            file: hasIngester ? LossFile(directory: settings.directory) : nil,
+            file: hasIngester ? LossFile(disk: environment.disk) : nil,
             interval: interval,
+            clock: clock,
             logger: logger
         )
     }
 
-    package var storeWatch: some Service {
-        StoreWatch(interval: settings.membership.pollInterval, logger: logger) { [store] in
+    /// The services that tell whether the store answers, and whether it has gone back in time.
+    ///
+    /// - Parameter hasChecked: Whether an ingester of this process that is on no ring has checked a term.
+    package func storeWatches(
+        hasChecked: @escaping @Sendable (_ term: String) -> Bool
+    ) -> [any Service] {
+        let interval = settings.membership.pollInterval
+        let watch = StoreWatch(interval: interval, clock: clock, logger: logger) { [store] in
             try await store.wallClock()
         }
+        guard let follower else { return [watch] }
+        return [
+            watch,
+            TermWatch(follower: follower, hasChecked: hasChecked, clock: clock, logger: logger),
+        ]
     }
 
     /// - Parameter directory: Finds the ingesters that may have samples.
@@ -89,11 +108,11 @@ package struct RoleBuilder: Sendable {
         CompactionService(
             settings.compactor,
             store: store,
-            workers: BackgroundThreads(pools.start(count: settings.compactor.concurrency)),
+            environment: environment,
             retention: Retention(
                 policy: { [retention, appliesRetention] in appliesRetention() ? retention($0) : nil
                 },
-                now: SystemClock.now
+                now: now
             ),
             deletions: .parsing { [store] in try await directory.storeSamples(of: $0, on: store) },
             logger: logger

@@ -1,7 +1,7 @@
-internal import ClusterInterface
+internal import BackgroundWork
+package import ClusterInterface
 package import Distribution
 package import Logging
-internal import Machine
 package import MetricsModel
 internal import ServiceLifecycle
 package import Telemetry
@@ -13,6 +13,7 @@ package struct SelfMonitoring: Service {
     let tenant: TenantID
     let instance: String
     let interval: Duration
+    let clock: any ProcessClock
     let logger: Logger
 
     /// The first samples, which are a second apart, so that a new user soon sees a graph.
@@ -24,6 +25,7 @@ package struct SelfMonitoring: Service {
         tenant: TenantID,
         instance: String,
         interval: Duration,
+        clock: any ProcessClock,
         logger: Logger
     ) {
         self.writer = writer
@@ -31,19 +33,22 @@ package struct SelfMonitoring: Service {
         self.tenant = tenant
         self.instance = instance
         self.interval = interval
+        self.clock = clock
         self.logger = logger
     }
 
     func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var (count, last) = (0, Int64.min)
-            repeat {
-                let now = SystemClock.now()
-                await store(at: now, exemplarsAfter: last)
-                last = now
-                count += 1
-            } while (try? await Task.sleep(for: Self.pause(after: count, interval: interval)))
-                != nil
+        var (count, last) = (0, Int64.min)
+        let job = PeriodicJob(
+            every: Self.pause(after: count, interval: interval),
+            startsAtOnce: true,
+            on: clock
+        )
+        await job.run {
+            let now = clock.wallClock
+            await store(at: now, exemplarsAfter: last)
+            last = now
+            count += 1
         }
     }
 

@@ -7,6 +7,7 @@ package import Ingestion
 package import MetricsModel
 package import Querying
 package import ServiceLifecycle
+package import StorageSchema
 package import Telemetry
 
 /// All roles in one process, where they call each other directly.
@@ -27,12 +28,8 @@ package struct SingleNode: Sendable {
 
     /// Opens the log, and locks the data directory for this process.
     ///
-    /// - Parameter deletionCopy: nil if no query is answered without the store.
-    package init(
-        _ builder: RoleBuilder,
-        readiness: Readiness,
-        deletionCopy: DeletionCopy? = nil
-    ) throws {
+    /// - Parameter store: The store of the builder, which also records how far the log has got.
+    package init(_ builder: RoleBuilder, store: any SQLStore, readiness: Readiness) throws {
         let node = try builder.ingesterNode { nil }
         self.node = node
         local = LocalIngester(node.ingester, instance: builder.settings.instanceID)
@@ -44,22 +41,28 @@ package struct SingleNode: Sendable {
         self.distributor = distributor
         writer = builder.writer(through: distributor)
         let losses = builder.lossWatch(hasIngester: true)
+        // A database server can be away while this process runs.
+        let deletionCopy = builder.follower == nil ? nil : DeletionCopy(clock: builder.clock)
+        let refreshing: [any Service] = deletionCopy.map { [builder.refreshing($0)] } ?? []
         querier = try builder.querier(local, losses: losses, deletionCopy: deletionCopy)
         let compaction = builder.compaction(local)
         compactor = compaction.compactor
         services =
             node.keeping { true } + [losses, compaction] + distributing
-            + builder.maintenance(of: node, readiness)
+            + builder.maintenance(of: node, readiness) + refreshing
 
         let record = SingleLogRecord(
             node: node,
-            store: builder.store,
+            store: store,
             losses: losses.copy,
+            clock: builder.clock,
             logger: builder.logger
         )
         self.record = record
         replay = [
-            LogStampService(node: node, logger: builder.logger) { record.isBegun },
+            LogStampService(node: node, clock: builder.clock, logger: builder.logger) {
+                record.isBegun
+            },
             ReplayService(node: node, record: record, readiness: readiness),
         ]
     }

@@ -30,6 +30,7 @@ struct EmbeddedNode: Sendable {
         let builder = RoleBuilder(
             settings,
             store: store,
+            environment: .machine(directory: settings.directory),
             limits: limits,
             retention: { limits.limits(for: $0).retentionPolicy },
             logger: logger
@@ -37,12 +38,12 @@ struct EmbeddedNode: Sendable {
         let roles: SingleNode
         do {
             try await store.migrate()
-            roles = try SingleNode(builder, readiness: Readiness())
+            roles = try SingleNode(builder, store: store, readiness: Readiness())
         } catch {
-            await release(builder)
+            await release(builder, store)
             throw error
         }
-        let node = EmbeddedNode(roles, builder, logger: logger)
+        let node = EmbeddedNode(roles, builder, store, logger: logger)
         do {
             try await node.waitForReplay()
         } catch {
@@ -53,7 +54,12 @@ struct EmbeddedNode: Sendable {
         return node
     }
 
-    private init(_ roles: SingleNode, _ builder: RoleBuilder, logger: Logger) {
+    private init(
+        _ roles: SingleNode,
+        _ builder: RoleBuilder,
+        _ store: EmbeddedStore,
+        logger: Logger
+    ) {
         self.roles = roles
         group = ServiceGroup(services: roles.services + roles.replay, logger: logger)
         // Detached, so that its work is no part of a trace of the caller.
@@ -68,7 +74,7 @@ struct EmbeddedNode: Sendable {
             }
             await gate.close(with: failure ?? .closed)
             await roles.close()
-            await Self.release(builder)
+            await Self.release(builder, store)
             if let failure { throw failure }
         }
     }
@@ -95,8 +101,8 @@ struct EmbeddedNode: Sendable {
         return current + "/" + path
     }
 
-    private static func release(_ builder: RoleBuilder) async {
-        await builder.store.close()
-        await builder.stopThreads()
+    private static func release(_ builder: RoleBuilder, _ store: EmbeddedStore) async {
+        await store.close()
+        await builder.environment.threads.stop()
     }
 }

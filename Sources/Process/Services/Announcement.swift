@@ -1,3 +1,4 @@
+internal import BackgroundWork
 internal import Machine
 internal import ServiceLifecycle
 internal import Settings
@@ -21,13 +22,14 @@ final class Announcement: Service, CustomStringConvertible {
     func serverListens(at url: String) { self.url.withLock { $0 = url } }
 
     func run() async throws {
-        await cancelWhenGracefulShutdown {
-            repeat {
-                guard self.readiness.isReady, let url = self.url.withLock({ $0 }) else { continue }
-                return StandardError.write("\n\(self.text(url))\n\n")
-            } while (try? await Task.sleep(for: .milliseconds(50))) != nil
+        var isPrinted = false
+        let job = PeriodicJob(every: .milliseconds(50), startsAtOnce: true, on: SystemClock())
+        await job.run(until: isPrinted) { [self] in
+            guard readiness.isReady, let url = url.withLock({ $0 }) else { return }
+            StandardError.write("\n\(text(url))\n\n")
+            isPrinted = true
         }
-        try? await gracefulShutdown()
+        await GracefulStop.wait()
     }
 
     /// Lines that work as they are printed.

@@ -1,4 +1,5 @@
 internal import Assembly
+internal import BackgroundWork
 internal import ClusterInterface
 internal import ClusterMembership
 internal import ClusterTransport
@@ -34,35 +35,40 @@ struct PeerService: Service {
             holder: "\(address) \(key) \(BuildInformation.summary)",
             settings: membership,
             store: store,
+            clock: SystemClock(),
             logger: logger
         )
-        async let _ = cancelWhenGracefulShutdown { await follow(beside: address) }
+        let (clients, newClients) = AsyncStream.makeStream(of: RemoteQuerierClient.self)
+        async let _ = withDiscardingTaskGroup { group in
+            for await client in clients { group.addTask { await client.run() } }
+        }
+        async let _ = follow(beside: address) { newClients.yield($0) }
         try await presence.run()
     }
 
-    private func follow(beside address: String) async {
-        await withDiscardingTaskGroup { group in
-            var known: [String: QuerierPeers.Peer] = [:]
-            var clients: [String: RemoteQuerierClient] = [:]
-            var unreachable: Set<String> = []
-            repeat {
-                // While the store is away, the last list is used.
-                guard let holders = try? await store.leaseHolders(Self.leasePrefix) else {
-                    continue
-                }
-                for holder in Set(clients.keys).subtracting(holders) {
-                    clients.removeValue(forKey: holder)?.shutdown()
-                    known[holder] = nil
-                }
-                for holder in holders where clients[holder] == nil {
-                    guard let (name, client) = client(of: holder), name != address else { continue }
-                    clients[holder] = client
-                    known[holder] = QuerierPeers.Peer(name: name, client: client)
-                    group.addTask { await client.run() }
-                }
-                peers.replace(Array(known.values), beside: address)
-                unreachable = report(Array(known.values), except: unreachable)
-            } while (try? await Task.sleep(for: membership.pollInterval)) != nil
+    private func follow(
+        beside address: String,
+        connect: @escaping (RemoteQuerierClient) -> Void
+    ) async {
+        var known: [String: QuerierPeers.Peer] = [:]
+        var clients: [String: RemoteQuerierClient] = [:]
+        var unreachable: Set<String> = []
+        let job = PeriodicJob(every: membership.pollInterval, startsAtOnce: true, on: SystemClock())
+        await job.run {
+            // While the store is away, the last list is used.
+            guard let holders = try? await store.leaseHolders(Self.leasePrefix) else { return }
+            for holder in Set(clients.keys).subtracting(holders) {
+                clients.removeValue(forKey: holder)?.shutdown()
+                known[holder] = nil
+            }
+            for holder in holders where clients[holder] == nil {
+                guard let (name, client) = client(of: holder), name != address else { continue }
+                clients[holder] = client
+                known[holder] = QuerierPeers.Peer(name: name, client: client)
+                connect(client)
+            }
+            peers.replace(Array(known.values), beside: address)
+            unreachable = report(Array(known.values), except: unreachable)
         }
     }
 

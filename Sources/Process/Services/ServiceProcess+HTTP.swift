@@ -27,6 +27,7 @@ extension ServiceProcess {
     }
 
     func addWrites(to parts: inout HTTPServer.Parts, _ distributor: Distributor) {
+        telemetry.registry.addCollector { distributor.collectMetrics(at: SystemClock.now()) }
         parts.push = PushAPI(
             WriteEndpoint(distributor: distributor, limits: limits.table, now: SystemClock.now)
         )

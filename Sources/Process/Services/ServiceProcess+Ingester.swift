@@ -6,6 +6,7 @@ internal import HashRing
 internal import Machine
 internal import PrometheusAPI
 internal import Scheduling
+internal import ServerAssembly
 internal import ServiceLifecycle
 internal import Settings
 internal import Telemetry
@@ -27,13 +28,13 @@ extension ServiceProcess {
             state: .pending,
             tokens: []
         )
-        let node = try RingIngester(builder, member: member, shards: shards(), readiness: readiness)
+        let node = try RingIngester(builder, member: member, readiness: readiness)
         telemetry.registry.addCollector(node.ingester.collectMetrics)
         let rpc = try IngesterServer(
             ingester: node.ingester,
             admission: node.gaps,
             positions: store.positions,
-            executors: builder.threads.executorBesideOthers,
+            executors: builder.executors,
             address: settings.rpc.listen.bound().description,
             settings: transport
         )
@@ -49,7 +50,7 @@ extension ServiceProcess {
         )
         parts.ring = ringAPI(node.watch)
 
-        var services = shared + node.services + server(parts)
+        var services = shared + assembly.storeServices() + node.services + server(parts)
         services.append(
             RPCService(
                 server: rpc.server,

@@ -5,57 +5,35 @@ internal import Machine
 internal import PrometheusAPI
 internal import Querying
 internal import Ruling
+internal import ServerAssembly
 internal import ServiceLifecycle
 internal import Settings
 internal import StorageSchema
 internal import Telemetry
 
 extension ServiceProcess {
-    /// As long as `engram` takes to notice what other processes change in SQLite.
-    private static let catalogCacheTime = Duration.milliseconds(100)
-
     /// Runs `engram-querier`, which may answer queries, evaluate rules and compact.
     func runQuerier(after shared: [any Service]) async throws -> ExitCode {
-        let roles = settings.roles.querier.roles
-        let ring = ring()
-        let losses = builder.lossWatch(hasIngester: false)
-        var services = shared + [presence(as: .querier)] + ring.services + [losses]
+        let answers = settings.roles.querier.roles.contains(QuerierSettings.queryRole)
+        let (clients, sources) = (ingesterClients(), try ruleSources())
+        let peers = answers ? peers() : nil
+        let node = try RingQuerier(
+            assembly,
+            as: known(as: .querier),
+            zone: settings.ring.zone,
+            transport: clients,
+            peers: peers,
+            rules: { ruleSetup(sources) }
+        )
+        var services = shared + assembly.storeServices() + [clients] + node.services
         var parts = parts(title: "Engram querier")
-        parts.ring = ringAPI(ring.watch)
-        var rules: [any Service] = []
-        let answers = roles.contains(QuerierSettings.queryRole)
-        let evaluates = roles.contains(QuerierSettings.rulesRole)
-        if answers || evaluates {
-            readiness.follow(IngesterReach.condition) { [watch = ring.watch] in
-                IngesterReach.ofReads(watch.readers())
-            }
-            let copy = DeletionCopy()
-            services.append(builder.refreshing(copy))
-            let peers = answers ? peers() : nil
-            let querier = try builder.querier(ring.watch, losses: losses, deletionCopy: copy) {
-                $0.zone = settings.ring.zone
-                $0.catalogCacheTime = Self.catalogCacheTime
-                $0.peers = peers
-            }
+        parts.ring = ringAPI(node.watch)
+        if answers, let querier = node.querier {
             if let peers { services += try sharing(querier, with: peers) }
-            let sources = try ruleSources()
-            var ruler: Ruler?
-            if evaluates {
-                let own = sharedRuler(querier, ring.targets, sources)
-                (ruler, rules) = (own.0, own.1)
-            }
-            if answers {
-                addQueries(to: &parts, querier, sources, ruler)
-                parts.statistics = statisticsAPI(ring.watch)
-            }
+            addQueries(to: &parts, querier, sources, node.ruler)
+            parts.statistics = statisticsAPI(node.watch)
         }
-        let compacts = roles.contains(QuerierSettings.compactRole)
-        services += bucketServices(compacts: compacts)
-        if compacts {
-            let compaction = builder.compaction(ring.watch)
-            services.append(compaction)
-            parts.compactor = CompactorAPI { compaction.compactor.status }
-        }
-        return await run(services + server(parts) + rules)
+        if let compactor = node.compactor { parts.compactor = CompactorAPI { compactor.status } }
+        return await run(services + server(parts) + node.ruleServices)
     }
 }

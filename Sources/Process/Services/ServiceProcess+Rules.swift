@@ -1,14 +1,12 @@
 internal import AlertSending
-internal import Assembly
 internal import ClusterInterface
 internal import ConfigurationText
-internal import Distribution
 internal import Limits
 internal import Machine
 internal import MetricsModel
 internal import PrometheusAPI
-internal import Querying
 internal import Ruling
+internal import ServerAssembly
 internal import ServiceLifecycle
 internal import Settings
 
@@ -68,59 +66,12 @@ extension ServiceProcess {
         }
     }
 
-    /// The ruler of this process, and the services that drive it and send its alerts.
-    ///
-    /// - Parameter leases: nil if this process evaluates all groups.
-    func ruler(
-        _ querier: Querier,
-        _ writer: some SampleWriter,
-        _ sources: RuleSources,
-        leases: WorkerLeases? = nil
-    ) -> (Ruler, [any Service]) {
+    func ruleSetup(_ sources: RuleSources) -> RuleSetup {
         let sender = AlertSender(
             settings.alerts,
             externalURL: settings.ruling.externalURL,
             logger: logger
         )
-        let ruler = Ruler(
-            evaluator: GroupEvaluator(
-                evaluator: TenantQuerier(querier: querier, limits: limits.table),
-                writer: writer,
-                settings: ruling,
-                limits: limits.table,
-                clock: SystemClock.seconds
-            ),
-            store: store.kind,
-            deletions: store.kind,
-            leases: leases,
-            sink: sender.sink,
-            logger: logger
-        )
-        let service = RulerService(
-            ruler: ruler,
-            sources: sources,
-            readiness: readiness,
-            clock: SystemClock(),
-            logger: logger
-        )
-        return (ruler, [sender, service])
-    }
-
-    /// A ruler that shares the groups with other queriers, and writes to the ingesters as a distributor does.
-    func sharedRuler(
-        _ querier: Querier,
-        _ targets: TenantTargets,
-        _ sources: RuleSources
-    ) -> (Ruler, [any Service]) {
-        let (writer, drain) = builder.writer(to: targets)
-        let address = settings.http.listen.reachable().description
-        let leases = WorkerLeases(
-            worker: DistributorPresence.name(at: address),
-            holder: address,
-            store: store.kind,
-            clock: { SystemClock().uptime }
-        )
-        let (ruler, services) = ruler(querier, writer, sources, leases: leases)
-        return (ruler, [drain] + services)
+        return RuleSetup(settings: ruling, sources: sources, sink: sender.sink, sender: sender)
     }
 }

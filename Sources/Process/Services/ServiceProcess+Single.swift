@@ -7,6 +7,7 @@ internal import MetricsModel
 internal import PostgresStorage
 internal import PrometheusAPI
 internal import Querying
+internal import ServerAssembly
 internal import ServiceLifecycle
 internal import Settings
 internal import Telemetry
@@ -14,14 +15,14 @@ internal import Telemetry
 extension ServiceProcess {
     /// Runs `engram`, which has all roles.
     func runSingle(after shared: [any Service]) async throws -> ExitCode {
-        // A database of its own can be away while this process runs.
-        let copy = store.failover == nil ? nil : DeletionCopy()
-        let node = try SingleNode(builder, readiness: readiness, deletionCopy: copy)
-        store.failover?.wait(until: node.hasChecked)
+        let node = try SingleNode(builder, store: store.kind, readiness: readiness)
         telemetry.registry.addCollector(node.ingester.collectMetrics)
-        telemetry.registry.addCollector(node.distributor.collectMetrics)
         let sources = try ruleSources()
-        let (ruler, rules) = ruler(node.querier, node.writer, sources)
+        let (ruler, rules) = ruleSetup(sources).ruler(
+            in: assembly,
+            querier: node.querier,
+            writer: node.writer
+        )
 
         var parts = parts(title: "Engram")
         addWrites(to: &parts, node.distributor)
@@ -31,8 +32,8 @@ extension ServiceProcess {
         parts.statistics = TenantStatisticsAPI(replicationFactor: 1, statistics: node.statistics)
         parts.compactor = CompactorAPI { node.compactor.status }
 
-        var services = shared + node.services + bucketServices(compacts: true)
-        if let copy { services.append(builder.refreshing(copy)) }
+        var services = shared + assembly.storeServices(hasChecked: node.hasChecked)
+        services += node.services + assembly.bucketServices(compacts: true)
         if settings.telemetry.selfMonitoringInterval > .zero {
             // The name of a pod outlives its address.
             var instance = settings.http.listen
@@ -44,6 +45,7 @@ extension ServiceProcess {
                     tenant: try TenantID(settings.telemetry.selfMonitoringTenant),
                     instance: instance.description,
                     interval: settings.telemetry.selfMonitoringInterval,
+                    clock: builder.clock,
                     logger: logger
                 )
             )

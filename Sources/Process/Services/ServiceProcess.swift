@@ -11,6 +11,7 @@ internal import Machine
 internal import PostgresStorage
 internal import PrometheusAPI
 internal import Querying
+internal import ServerAssembly
 internal import ServiceLifecycle
 internal import Settings
 internal import StorageSchema
@@ -26,13 +27,8 @@ struct ServiceProcess {
     let security: RPCSecurity
     /// The certificate of the HTTP server; nil without TLS.
     let httpIdentity: TransportIdentity?
-    let readiness = Readiness()
-    let limits: LimitsInForce
     let store: Store
-    /// Has the bytes of old blocks; nil without `store.objects`, and in roles that read none.
-    private let bucket: (any ObjectStore)?
-    let storedOverrides: StoredOverrides
-    let builder: RoleBuilder
+    let assembly: ServerBuilder
     /// The keys for JSON Web Tokens; nil if there are none.
     let keySet: KeySetWatch?
     let accessTokens: AccessTokenRegister
@@ -42,6 +38,10 @@ struct ServiceProcess {
     private let reloadSignal = ReloadSignal()
 
     var settings: ServiceSettings { configuration.settings }
+    var builder: RoleBuilder { assembly.roles }
+    var readiness: Readiness { assembly.readiness }
+    var limits: LimitsInForce { assembly.limits }
+    var storedOverrides: StoredOverrides { assembly.storedOverrides }
     var logger: Logger { telemetry.logger }
 
     /// Reads the TLS files, and opens the store.
@@ -68,30 +68,15 @@ struct ServiceProcess {
         try DataDirectory.create(settings, for: configuration.executable)
         store = try Store(of: configuration.executable, settings, logger: logger)
         let readsBlocks = [.engram, .querier].contains(configuration.executable)
-        bucket = readsBlocks ? try settings.objects.client(logger: logger) : nil
-        var roles = settings.roles
-        if let bucket {
-            store.kind.readMovedBlocks(from: bucket)
-            roles.querying.bucketAge = Int64(settings.objects.moveAfter / .milliseconds(1))
-        }
-        let limits = LimitsInForce(configuration.overrides)
-        self.limits = limits
-        storedOverrides = StoredOverrides(
+        assembly = ServerBuilder(
+            settings.roles,
+            overrides: configuration.overrides,
             store: store.kind,
-            limits: limits,
-            interval: settings.overrides.reloadInterval,
+            bucket: readsBlocks ? try settings.objects.client(logger: logger) : nil,
+            moving: settings.objects.moving,
+            environment: .machine(directory: settings.roles.directory),
             logger: logger
         )
-        var builder = RoleBuilder(
-            roles,
-            store: store.kind,
-            follower: store.failover?.follower,
-            limits: limits.table,
-            retention: { limits.retention(of: $0) },
-            logger: logger
-        )
-        builder.appliesRetention = { limits.isFileValid }
-        self.builder = builder
     }
 
     /// Runs until a signal or a failure ends the process.
@@ -123,23 +108,16 @@ struct ServiceProcess {
         )
     }
 
-    /// Watches the bucket; a process that compacts also moves blocks and sweeps.
-    func bucketServices(compacts: Bool) -> [any Service] {
-        builder.services(of: bucket, settings.objects.moving, compacts: compacts)
-    }
-
-    /// Tells `engram doctor` where this process runs.
-    func presence(as role: KnownProcess.Role) -> some Service {
-        ProcessPresence(
-            leasePrefix: role.leasePrefix,
-            holder: "\(settings.http.scheme)://\(settings.http.listen.reachable())",
-            settings: settings.roles.membership,
-            store: store.kind,
-            logger: logger
+    /// Where others reach this process.
+    func known(as role: KnownProcess.Role) -> KnownProcess {
+        KnownProcess(
+            role,
+            address: settings.http.listen.reachable().description,
+            scheme: settings.http.scheme
         )
     }
 
-    /// The services that keep limits, credentials and the view of the store up to date.
+    /// The services that reload files and credentials, and prepare the store.
     private func sharedServices() async throws -> [any Service] {
         let hangups = HangupService(logger: logger) { [reloadSignal, keySet, feed] in
             // A demo has nothing to reload, and must not outlive its terminal.
@@ -168,7 +146,6 @@ struct ServiceProcess {
             await storedOverrides.poll()
             await tokens?.poll()
         }
-        services += [storedOverrides, builder.storeWatch]
         if let failover = store.failover { services.append(failover) }
         return services
     }

@@ -1,3 +1,4 @@
+internal import BackgroundWork
 internal import ServiceLifecycle
 internal import Telemetry
 
@@ -7,7 +8,7 @@ struct StopAnnouncement: Service {
     let delay: Duration
 
     func run() async throws {
-        try? await gracefulShutdown()
+        await GracefulStop.wait()
         readiness.beginStop()
         try? await Task.sleep(for: delay)
     }

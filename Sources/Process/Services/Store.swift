@@ -1,6 +1,5 @@
 internal import Assembly
 internal import ClusterInterface
-internal import ClusterMembership
 internal import ConfigurationText
 internal import EmbeddedStorage
 package import Logging
@@ -10,7 +9,7 @@ package import StorageSchema
 
 /// The store in the configuration: SQLite or PostgreSQL.
 package struct Store: Sendable {
-    package let kind: any SQLStore
+    package let kind: any SQLStore & RoleStore
     /// nil for SQLite and for commands.
     private(set) var failover: FailoverWatch?
 
@@ -51,12 +50,7 @@ package struct Store: Sendable {
             position: file?.read()
         )
         failover = (kind as? PostgresStore).map {
-            FailoverWatch(
-                $0,
-                timeout: settings.roles.membership.heartbeatTimeout,
-                file: file,
-                logger: logger
-            )
+            FailoverWatch($0, file: file, logger: logger)
         }
     }
 

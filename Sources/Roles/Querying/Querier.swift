@@ -74,6 +74,7 @@ public final class Querier: Sendable {
             retention: settings.retention,
             retentionStore: settings.retentionStore,
             clock: clock,
+            now: { deletionCopy?.clock.wallClock ?? settings.now() },
             onGivenUp: { [metrics] in metrics.count(ingestersGivenUp: $0.count) },
             onFetchedAgain: { [metrics] in metrics.count(seriesFetchedAgain: $0) },
             onWithoutStore: { [metrics] in metrics.countAnswerWithoutStore() }

@@ -7,7 +7,7 @@ public import StorageSchema
 ///
 /// Every call throws ``StoreError``, or `CancellationError` if the task was cancelled before the call began its work. A
 /// write has reached the disk when its call returns: the write-ahead log is synced with each commit.
-public final class EmbeddedStore: SQLStore {
+public final class EmbeddedStore: SQLStore, RoleStore {
     public static let migrations = SchemaMigrations.sqlite
 
     public let memory = StoreMemory()

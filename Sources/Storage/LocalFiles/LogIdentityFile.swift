@@ -12,11 +12,17 @@ public final class LogIdentityFile: Sendable {
         /// Grows while the log does.
         ///
         /// The store gets it afterwards, so a log with a smaller one is an older copy.
-        public var stamp: Int64 = 0
+        public var stamp: Int64
         /// All that was taken before this time is in the store, in milliseconds since the Unix epoch; 0 if not known.
         ///
         /// The store gets it first, so a store with an earlier time is an older copy. Only a single `engram` sets it.
-        public var storedThrough: Int64 = 0
+        public var storedThrough: Int64
+
+        package init(isComplete: Bool, stamp: Int64 = 0, storedThrough: Int64 = 0) {
+            self.isComplete = isComplete
+            self.stamp = stamp
+            self.storedThrough = storedThrough
+        }
     }
 
     public let id: String

@@ -26,7 +26,7 @@ public struct ReplayReport: Sendable, Equatable {
     public init() {}
 
     /// The report of one segment.
-    init(
+    package init(
         _ found: SegmentReport,
         segment: UInt64,
         size: Int,

@@ -8,7 +8,7 @@ public import StorageSchema
 /// pooler in transaction mode can be used.
 ///
 /// Every call throws ``StoreError``, or `CancellationError` if the task was cancelled while it waited for a connection.
-public final class PostgresStore: SQLStore {
+public final class PostgresStore: SQLStore, RoleStore {
     public static let migrations = SchemaMigrations.postgres
 
     public let memory = StoreMemory()

@@ -11,7 +11,7 @@ import Testing
         let directory = NSTemporaryDirectory() + "engram-losses-\(UUID().uuidString)"
         try LocalDirectory.create(directory)
         defer { try? FileManager.default.removeItem(atPath: directory) }
-        let file = LossFile(directory: directory)
+        let file = LossFile(disk: LocalDisk(directory: directory))
         #expect(file.read() == nil)
 
         let range = TimeRange(start: 0, end: 9)

@@ -33,6 +33,6 @@ import Testing
             .appendingPathComponent("engram-stored-\(UUID().uuidString)")
         try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(at: folder) }
-        try body(StoredPastFile(directory: folder.path), folder.path + "/stored")
+        try body(StoredPastFile(disk: LocalDisk(directory: folder.path)), folder.path + "/stored")
     }
 }

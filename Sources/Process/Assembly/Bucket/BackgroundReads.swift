@@ -7,24 +7,27 @@ final class BackgroundReads: ObjectStore {
     private struct State {
         var running = 0
         var waited = Duration.zero
-        var countedAt = ContinuousClock.now
+        var countedAt: Int64 = 0
 
-        mutating func count(adding reads: Int) {
-            let now = ContinuousClock.now
-            if running > 0 { waited += now - countedAt }
+        mutating func count(adding reads: Int, at now: Int64) {
+            if running > 0 { waited += .milliseconds(now - countedAt) }
             (running, countedAt) = (running + reads, now)
         }
     }
 
     private let bucket: any ObjectStore
+    private let clock: any ProcessClock
     private let state = Mutex(State())
 
-    init(_ bucket: any ObjectStore) { self.bucket = bucket }
+    init(_ bucket: any ObjectStore, clock: any ProcessClock) {
+        self.bucket = bucket
+        self.clock = clock
+    }
 
     /// For how long since the last call such a read was under way.
     func takeWaitingTime() -> Duration {
         state.withLock { state in
-            state.count(adding: 0)
+            state.count(adding: 0, at: clock.uptime)
             defer { state.waited = .zero }
             return state.waited
         }
@@ -34,8 +37,8 @@ final class BackgroundReads: ObjectStore {
 
     func read(_ key: String, range: Range<Int>, for tenant: TenantID?) async throws -> [UInt8] {
         guard tenant == nil else { return try await bucket.read(key, range: range, for: tenant) }
-        state.withLock { $0.count(adding: 1) }
-        defer { state.withLock { $0.count(adding: -1) } }
+        state.withLock { $0.count(adding: 1, at: clock.uptime) }
+        defer { state.withLock { $0.count(adding: -1, at: clock.uptime) } }
         return try await bucket.read(key, range: range, for: nil)
     }
 

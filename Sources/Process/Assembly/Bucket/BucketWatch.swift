@@ -1,8 +1,8 @@
+internal import BackgroundWork
 internal import ClusterInterface
 internal import Compaction
 internal import CoreMetrics
 internal import Logging
-internal import Machine
 internal import ServiceLifecycle
 internal import StorageSchema
 internal import Telemetry
@@ -11,41 +11,40 @@ internal import Telemetry
 ///
 /// A store that has never used a bucket has none of these metrics. The readiness does not depend on them.
 struct BucketWatch: Service {
-    let store: any SQLStore
+    let store: any RoleStore
     let bucket: (any ObjectStore)?
     /// nil if this process neither moves nor sweeps.
     let moving: MovingSettings?
     let interval: Duration
+    let clock: any ProcessClock
     let logger: Logger
 
     private static let reminderInterval = Duration.seconds(3600)
 
     func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var (failing, stopped) = (
-                Reminder(every: Self.reminderInterval), Reminder(every: Self.reminderInterval)
-            )
-            repeat {
-                // `StoreWatch` reports a database that does not answer.
-                guard let state = try? await store.objectCatalog.state(),
-                    bucket != nil || !state.location.isEmpty
-                else { continue }
-                await record(state)
-                if stopped.isDue(while: state.isMovedBack && moving?.movesBlocks == true) {
-                    logger.warning(
-                        "blocks were moved back, and none moves until 'engram blocks move'"
-                    )
-                }
-                let failure = await failure(state)
-                if Task.isCancelled { return }
-                Gauge(
-                    label: "engram_objects_up",
-                    help: "1 while this process can read the blocks in the bucket, else 0."
-                ).record(failure == nil ? 1 : 0)
-                if failing.isDue(while: failure != nil), let failure {
-                    logger.warning("cannot read the bucket", metadata: ["error": "\(failure)"])
-                }
-            } while (try? await Task.sleep(for: interval * Double.random(in: 0.8...1.2))) != nil
+        var failing = Reminder(every: Self.reminderInterval, on: clock)
+        var stopped = failing
+        let job = PeriodicJob(every: interval, jitter: 0.8...1.2, startsAtOnce: true, on: clock)
+        await job.run {
+            // `StoreWatch` reports a database that does not answer.
+            guard let state = try? await store.objectCatalog.state(),
+                bucket != nil || !state.location.isEmpty
+            else { return }
+            await record(state)
+            if stopped.isDue(while: state.isMovedBack && moving?.movesBlocks == true) {
+                logger.warning(
+                    "blocks were moved back, and none moves until 'engram blocks move'"
+                )
+            }
+            let failure = await failure(state)
+            if Task.isCancelled { return }
+            Gauge(
+                label: "engram_objects_up",
+                help: "1 while this process can read the blocks in the bucket, else 0."
+            ).record(failure == nil ? 1 : 0)
+            if failing.isDue(while: failure != nil), let failure {
+                logger.warning("cannot read the bucket", metadata: ["error": "\(failure)"])
+            }
         }
     }
 
@@ -64,7 +63,7 @@ struct BucketWatch: Service {
             help: "Objects that the catalog names and the last sweep did not find, up to 1000."
         ).record(state.movedBlock == nil ? 0 : state.missingCount)
         guard let moving, !moving.isReadOnly else { return }
-        let now = SystemClock.now()
+        let now = clock.wallClock
         Gauge(
             label: "engram_objects_last_sweep_timestamp_seconds",
             help: "Time at which any process last finished a sweep of the bucket; 0 if none has."

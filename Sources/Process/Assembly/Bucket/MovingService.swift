@@ -1,3 +1,4 @@
+internal import BackgroundWork
 internal import ClusterInterface
 internal import Compaction
 internal import CoreMetrics
@@ -10,6 +11,7 @@ internal import Telemetry
 struct MovingService: Service {
     let mover: BlockMover
     let interval: Duration
+    let clock: any ProcessClock
     let logger: Logger
 
     private let movedBytes = Counter(
@@ -22,28 +24,29 @@ struct MovingService: Service {
     )
 
     func run() async throws {
-        await cancelWhenGracefulShutdown {
-            await withDiscardingTaskGroup { group in
-                if mover.settings.movesBlocks {
-                    group.addTask {
-                        await repeatedly(failure: "moving blocks failed, trying again later", move)
-                    }
+        await withDiscardingTaskGroup { group in
+            if mover.settings.movesBlocks {
+                group.addTask {
+                    await repeatedly(failure: "moving blocks failed, trying again later", move)
                 }
-                if !mover.settings.isReadOnly {
-                    group.addTask {
-                        await repeatedly(
-                            failure: "sweep of the bucket failed, trying again later",
-                            sweep
-                        )
-                    }
+            }
+            if !mover.settings.isReadOnly {
+                group.addTask {
+                    await repeatedly(
+                        failure: "sweep of the bucket failed, trying again later",
+                        sweep
+                    )
                 }
             }
         }
-        try await gracefulShutdown()
+        await GracefulStop.wait()
     }
 
-    private func repeatedly(failure: Logger.Message, _ work: () async throws -> Void) async {
-        while (try? await Task.sleep(for: interval * Double.random(in: 0.75...1.25))) != nil {
+    private func repeatedly(
+        failure: Logger.Message,
+        _ work: @escaping () async throws -> Void
+    ) async {
+        await PeriodicJob(every: interval, jitter: 0.75...1.25, on: clock).run {
             do {
                 try await work()
             } catch {

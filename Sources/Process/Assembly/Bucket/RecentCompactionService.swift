@@ -1,7 +1,7 @@
+internal import BackgroundWork
 internal import ClusterInterface
 internal import Compaction
 internal import Logging
-internal import Machine
 internal import MetricsModel
 internal import ServiceLifecycle
 internal import StorageSchema
@@ -13,52 +13,54 @@ struct RecentCompactionService: Service {
     private let compactor: Compactor
     private let reads: BackgroundReads
     private let interval: Duration
+    private let clock: any ProcessClock
     private let logger: Logger
 
     init(
         _ settings: CompactionSettings,
         _ moving: MovingSettings,
-        store: any SQLStore,
+        store: any RoleStore,
         reads: BackgroundReads,
-        workers: any WorkerPool,
+        environment: ProcessEnvironment,
         logger: Logger
     ) {
         var settings = settings
         settings.concurrency = 1
+        let clock = environment.clock
         compactor = Compactor(
             settings: settings,
             store: store,
-            workers: workers,
-            now: SystemClock.now,
+            workers: environment.threads.startInBackground(count: 1),
+            now: { clock.wallClock },
+            clock: environment.timer,
             order: { days in
-                let end = moving.dueEnd(at: SystemClock.now())
-                return days.filter { $0.range.end > end }.shuffled()
+                let end = moving.dueEnd(at: clock.wallClock)
+                return clock.shuffled(days.filter { $0.range.end > end })
             }
         )
         self.reads = reads
         interval = settings.interval
+        self.clock = clock
         self.logger = logger
     }
 
     func run() async throws {
-        await cancelWhenGracefulShutdown {
-            while (try? await Task.sleep(for: interval)) != nil {
-                // The other compactor reports a catalog that cannot be read.
-                guard reads.takeWaitingTime() > interval / 2,
-                    let report = try? await compactor.mergeDueDays()
-                else { continue }
-                for failure in report.failures {
-                    logger.warning(
-                        "compaction failed, trying again later",
-                        metadata: ["error": "\(failure)"]
-                    )
-                }
-                guard report.merges > 0 else { continue }
-                logger.info(
-                    "merged recent blocks while the compactor waits for the bucket",
-                    metadata: ["merges": "\(report.merges)"]
+        await PeriodicJob(every: interval, on: clock).run {
+            // The other compactor reports a catalog that cannot be read.
+            guard reads.takeWaitingTime() > interval / 2,
+                let report = try? await compactor.mergeDueDays()
+            else { return }
+            for failure in report.failures {
+                logger.warning(
+                    "compaction failed, trying again later",
+                    metadata: ["error": "\(failure)"]
                 )
             }
+            guard report.merges > 0 else { return }
+            logger.info(
+                "merged recent blocks while the compactor waits for the bucket",
+                metadata: ["merges": "\(report.merges)"]
+            )
         }
     }
 }

@@ -1,6 +1,5 @@
 package import ClusterInterface
 package import Compaction
-internal import Machine
 package import ServiceLifecycle
 package import StorageSchema
 
@@ -21,16 +20,24 @@ extension RoleBuilder {
             bucket: bucket,
             moving: compacts && bucket != nil ? moving : nil,
             interval: min(compaction.interval, .seconds(60)),
+            clock: clock,
             logger: logger
         )
         guard let bucket, compacts else { return [watch] }
-        let reads = BackgroundReads(bucket)
+        let reads = BackgroundReads(bucket, clock: clock)
         store.readMovedBlocks(from: reads)
         return [
             watch,
             MovingService(
-                mover: BlockMover(moving, compaction, store: store, bucket: bucket),
+                mover: BlockMover(
+                    moving,
+                    compaction,
+                    store: store,
+                    bucket: bucket,
+                    in: environment
+                ),
                 interval: compaction.interval,
+                clock: clock,
                 logger: logger
             ),
             RecentCompactionService(
@@ -38,7 +45,7 @@ extension RoleBuilder {
                 moving,
                 store: store,
                 reads: reads,
-                workers: BackgroundThreads(pools.start(count: 1)),
+                environment: environment,
                 logger: logger
             ),
         ]
@@ -49,8 +56,9 @@ extension BlockMover {
     package init(
         _ settings: MovingSettings,
         _ compaction: CompactionSettings,
-        store: any SQLStore,
-        bucket: any ObjectStore
+        store: any RoleStore,
+        bucket: any ObjectStore,
+        in environment: ProcessEnvironment
     ) {
         self.init(
             settings: settings,
@@ -58,7 +66,9 @@ extension BlockMover {
             catalog: store.objectCatalog,
             leases: store,
             bucket: bucket,
-            now: SystemClock.now
+            now: { environment.clock.wallClock },
+            clock: environment.timer,
+            random: { environment.clock.randomBits() }
         )
     }
 }

@@ -1,7 +1,7 @@
+internal import BackgroundWork
 internal import ClusterInterface
 package import Compaction
 internal import Logging
-internal import Machine
 internal import MetricsModel
 internal import ServiceLifecycle
 internal import StorageSchema
@@ -10,52 +10,54 @@ internal import StorageSchema
 package struct CompactionService: Service {
     package let compactor: Compactor
     private let interval: Duration
+    private let clock: any ProcessClock
     private let logger: Logger
 
     init(
         _ settings: CompactionSettings,
-        store: any SQLStore,
-        workers: any WorkerPool,
+        store: any RoleStore,
+        environment: ProcessEnvironment,
         retention: Retention,
         deletions: DeletionSupport,
         logger: Logger
     ) {
+        let clock = environment.clock
         compactor = Compactor(
             settings: settings,
             store: store,
-            workers: workers,
+            workers: environment.threads.startInBackground(count: settings.concurrency),
             retention: retention,
             retentionSupport: .parsing(store: store.retention) { Self.log($1, of: $0, logger) },
             deletions: deletions,
-            now: SystemClock.now,
+            now: { clock.wallClock },
+            clock: environment.timer,
+            order: { clock.shuffled($0) },
             onEvent: { Self.log($0, logger) }
         )
         interval = settings.interval
+        self.clock = clock
         self.logger = logger
     }
 
     func run() async throws {
-        await cancelWhenGracefulShutdown {
-            // Spreads the passes of processes that started together.
-            while (try? await Task.sleep(for: interval * Double.random(in: 0.75...1.25))) != nil {
-                do {
-                    let report = try await compactor.runPass()
-                    guard report.expired + report.removed > 0 else { continue }
-                    logger.info(
-                        "removed blocks",
-                        metadata: [
-                            "expired": "\(report.expired)", "removed": "\(report.removed)",
-                            "bytes": "\(report.removedBytes)",
-                        ]
-                    )
-                } catch is CancellationError {
-                    return
-                } catch {
-                    logger.warning(
-                        "compaction failed, trying again later",
-                        metadata: ["error": "\(error)"]
-                    )
-                }
+        await PeriodicJob(every: interval, jitter: 0.75...1.25, on: clock).run {
+            do {
+                let report = try await compactor.runPass()
+                guard report.expired + report.removed > 0 else { return }
+                logger.info(
+                    "removed blocks",
+                    metadata: [
+                        "expired": "\(report.expired)", "removed": "\(report.removed)",
+                        "bytes": "\(report.removedBytes)",
+                    ]
+                )
+            } catch is CancellationError {
+                return
+            } catch {
+                logger.warning(
+                    "compaction failed, trying again later",
+                    metadata: ["error": "\(error)"]
+                )
             }
         }
     }

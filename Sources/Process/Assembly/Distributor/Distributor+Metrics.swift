@@ -1,10 +1,9 @@
 package import Distribution
-internal import Machine
 package import Telemetry
 
 extension Distributor {
     /// The metrics that are computed at each scrape.
-    @Sendable package func collectMetrics() -> [MetricFamily] {
+    package func collectMetrics(at now: Int64) -> [MetricFamily] {
         let gauges: [MetricFamily?] = [
             .gauge(
                 "engram_distributor_in_flight_limit_bytes",
@@ -20,7 +19,7 @@ extension Distributor {
                 "engram_distributor_limit_usage_ratio",
                 help:
                     "Samples that a tenant sends in a second, as a share of what this distributor accepts; 1 is the limit.",
-                limitUsage(now: SystemClock.now()).map(\.series)
+                limitUsage(now: now).map(\.series)
             ),
         ]
         return gauges.compactMap(\.self)

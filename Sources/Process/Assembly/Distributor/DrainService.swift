@@ -1,3 +1,4 @@
+internal import BackgroundWork
 internal import Distribution
 internal import ServiceLifecycle
 
@@ -6,7 +7,7 @@ struct DrainService: Service {
     let distributor: Distributor
 
     func run() async throws {
-        try? await gracefulShutdown()
+        await GracefulStop.wait()
         await distributor.waitForBackgroundWrites()
     }
 }

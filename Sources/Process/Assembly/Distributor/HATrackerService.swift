@@ -1,7 +1,7 @@
+internal import BackgroundWork
 internal import ClusterInterface
 internal import Distribution
 internal import Logging
-internal import Machine
 internal import ServiceLifecycle
 
 /// Shares the elected HA replicas between distributors through the store, and replays the failover buffer after an election.
@@ -10,6 +10,7 @@ internal import ServiceLifecycle
 struct HATrackerService: Service {
     let distributor: Distributor
     let settings: HATrackerSettings
+    let clock: any ProcessClock
     let logger: Logger
 
     /// One of this many polls reads all rows; the others read only the rows that were written lately.
@@ -20,51 +21,48 @@ struct HATrackerService: Service {
     private static let forgetInterval = Duration.seconds(300)
 
     func run() async throws {
-        await cancelWhenGracefulShutdown {
-            let clock = ContinuousClock()
-            var nextPoll = clock.now
-            var nextForget = clock.now + jittered(Self.forgetInterval)
-            var lastRead: ContinuousClock.Instant?
-            var polls = 0
-            var isAway = false
-            repeat {
-                do {
-                    // A round without a poll may not call the store at all.
-                    let isPoll = clock.now >= nextPoll
-                    if isPoll {
-                        let begin = clock.now
-                        nextPoll = begin + jittered(pollInterval)
-                        // A transaction can commit rows that are older than the last poll.
-                        let span = polls % Self.pollsForAll == 0 ? nil : lastRead.map { begin - $0 }
-                        try await distributor.readElections(
-                            changedWithin: span.map { $0 + .seconds(30) },
-                            at: SystemClock.now()
-                        )
-                        lastRead = begin
-                        polls += 1
-                    }
-                    try await distributor.writeElections(at: SystemClock.now())
-                    if clock.now >= nextForget {
-                        nextForget = clock.now + jittered(Self.forgetInterval)
-                        try await distributor.forgetSilentClusters()
-                    }
-                    if isAway, isPoll {
-                        logger.info("elected HA replicas can be read again")
-                        isAway = false
-                    }
-                } catch is CancellationError {
-                    return
-                } catch {
-                    if !isAway {
-                        logger.warning(
-                            "cannot read or write elected HA replicas",
-                            metadata: ["error": "\(error)"]
-                        )
-                    }
-                    isAway = true
+        var nextPoll = uptime
+        var nextForget = uptime + jittered(Self.forgetInterval)
+        var lastRead: Duration?
+        var polls = 0
+        var isAway = false
+        await PeriodicJob(every: tick, startsAtOnce: true, on: clock).run {
+            do {
+                // A round without a poll may not call the store at all.
+                let isPoll = uptime >= nextPoll
+                if isPoll {
+                    let begin = uptime
+                    nextPoll = begin + jittered(pollInterval)
+                    // A transaction can commit rows that are older than the last poll.
+                    let span = polls % Self.pollsForAll == 0 ? nil : lastRead.map { begin - $0 }
+                    try await distributor.readElections(
+                        changedWithin: span.map { $0 + .seconds(30) },
+                        at: clock.wallClock
+                    )
+                    lastRead = begin
+                    polls += 1
                 }
-                await distributor.replayElected()
-            } while (try? await Task.sleep(for: tick)) != nil
+                try await distributor.writeElections(at: clock.wallClock)
+                if uptime >= nextForget {
+                    nextForget = uptime + jittered(Self.forgetInterval)
+                    try await distributor.forgetSilentClusters()
+                }
+                if isAway, isPoll {
+                    logger.info("elected HA replicas can be read again")
+                    isAway = false
+                }
+            } catch is CancellationError {
+                return
+            } catch {
+                if !isAway {
+                    logger.warning(
+                        "cannot read or write elected HA replicas",
+                        metadata: ["error": "\(error)"]
+                    )
+                }
+                isAway = true
+            }
+            await distributor.replayElected()
         }
     }
 
@@ -77,10 +75,12 @@ struct HATrackerService: Service {
         )
     }
 
+    private var uptime: Duration { .milliseconds(clock.uptime) }
+
     private var pollInterval: Duration { .milliseconds(settings.pollMilliseconds) }
 
     /// Spreads the polls of processes that started together.
     private func jittered(_ interval: Duration) -> Duration {
-        interval * Double.random(in: 0.8...1.2)
+        interval * clock.random(in: 0.8...1.2)
     }
 }

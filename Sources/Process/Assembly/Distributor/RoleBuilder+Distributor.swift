@@ -1,18 +1,22 @@
+internal import ClusterInterface
 internal import ClusterMembership
 package import Distribution
-internal import Machine
-internal import Scheduling
 package import ServiceLifecycle
 
 extension RoleBuilder {
     /// A distributor for clients, with HA deduplication; its services share elections and log what it refuses.
     package func distributor(to ring: any RingView) -> (Distributor, [any Service]) {
         var tracking = settings.haTracker
-        tracking.jitterSeed = .random(in: .min ... .max)
+        tracking.jitterSeed = clock.randomBits()
         let distributor = distributor(to: ring, HATracker(store: store, settings: tracking))
         let services: [any Service] = [
-            HATrackerService(distributor: distributor, settings: tracking, logger: logger),
-            RefusedWritesLog(distributor: distributor, logger: logger),
+            HATrackerService(
+                distributor: distributor,
+                settings: tracking,
+                clock: clock,
+                logger: logger
+            ),
+            RefusedWritesLog(distributor: distributor, clock: clock, logger: logger),
         ]
         return (distributor, services)
     }
@@ -29,7 +33,7 @@ extension RoleBuilder {
     }
 
     func writer(through distributor: Distributor) -> TenantWriter {
-        TenantWriter(distributor: distributor, limits: limits, now: SystemClock.now)
+        TenantWriter(distributor: distributor, limits: limits, now: now)
     }
 
     private func distributor(to ring: any RingView, _ tracker: HATracker?) -> Distributor {
@@ -39,7 +43,7 @@ extension RoleBuilder {
             settings: own,
             ring: ring,
             tracker: tracker,
-            executors: threads.executorBesideOthers
+            executors: executors
         )
     }
 }

@@ -1,3 +1,4 @@
+internal import BackgroundWork
 internal import ClusterInterface
 internal import Ingestion
 internal import Logging
@@ -9,24 +10,19 @@ internal import Telemetry
 struct FlushKeeperService: Service {
     let keeper: FlushKeeper
     let mayCheck: @Sendable () -> Bool
+    let clock: any ProcessClock
     let logger: Logger
 
     private static let interval = Duration.seconds(1)
     private static let reminderInterval = Duration.seconds(600)
 
     func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var reminder = Reminder(every: Self.reminderInterval)
-            repeat { await check(&reminder) } while await pause()
-        }
+        var reminder = Reminder(every: Self.reminderInterval, on: clock)
+        let job = PeriodicJob(every: Self.interval, jitter: 0.7...1, startsAtOnce: true, on: clock)
+        await job.run { await check(&reminder) }
         // The last flush gets its receipt.
-        var reminder = Reminder(every: Self.reminderInterval)
+        reminder = Reminder(every: Self.reminderInterval, on: clock)
         await check(&reminder)
-    }
-
-    /// - Returns: false if the task is cancelled.
-    private func pause() async -> Bool {
-        (try? await Task.sleep(for: Self.interval * Double.random(in: 0.7...1))) != nil
     }
 
     /// - Parameter reminder: Paces the warnings.

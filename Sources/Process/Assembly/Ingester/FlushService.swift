@@ -1,3 +1,5 @@
+internal import BackgroundWork
+internal import ClusterInterface
 internal import Ingestion
 internal import Logging
 internal import ServiceLifecycle
@@ -6,13 +8,12 @@ internal import ServiceLifecycle
 struct FlushService: Service {
     let ingester: Ingester
     let interval: Duration
+    let clock: any ProcessClock
     let logger: Logger
 
     func run() async throws {
-        await cancelWhenGracefulShutdown {
-            while (try? await Task.sleep(for: interval)) != nil {
-                report(await ingester.flushDue())
-            }
+        await PeriodicJob(every: interval, on: clock).run {
+            report(await ingester.flushDue())
         }
     }
 

@@ -1,3 +1,4 @@
+internal import ClusterInterface
 internal import ClusterMembership
 internal import HashRing
 internal import Ingestion
@@ -12,16 +13,24 @@ final class IngesterMember: RingParticipant {
     private let node: IngesterNode
     private let gaps: LogGapWatch
     private let readiness: Readiness
+    private let clock: any ProcessClock
     private let logger: Logger
     /// A rollout stops the next ingester as soon as this one is ready, so it is ready only when others know of it.
     private let isKnown = Atomic(false)
 
     private static let reportInterval = Duration.seconds(10)
 
-    init(node: IngesterNode, gaps: LogGapWatch, readiness: Readiness, logger: Logger) {
+    init(
+        node: IngesterNode,
+        gaps: LogGapWatch,
+        readiness: Readiness,
+        clock: any ProcessClock,
+        logger: Logger
+    ) {
         self.node = node
         self.gaps = gaps
         self.readiness = readiness
+        self.clock = clock
         self.logger = logger
     }
 
@@ -103,7 +112,8 @@ final class IngesterMember: RingParticipant {
 
     /// Says that a flush takes long, until the task is cancelled.
     private func reportWaiting() async {
-        while (try? await Task.sleep(for: Self.reportInterval)) != nil {
+        // This is no `PeriodicJob`, because it has to continue while the process stops.
+        while (try? await clock.sleep(Self.reportInterval)) != nil {
             logger.info("waiting for the store to take the blocks", metadata: unstored)
         }
     }

@@ -3,22 +3,22 @@ internal import Ingestion
 internal import LocalFiles
 internal import Logging
 internal import Machine
-internal import Scheduling
 internal import ServiceLifecycle
 internal import Telemetry
 
 /// An ingester and its write-ahead log, set up by the configuration.
 struct IngesterNode: Sendable {
     let ingester: Ingester
-    let identity: LogIdentityFile
+    let identity: any LogIdentity
     /// Keeps flushed blocks for a failover; nil if the store cannot go back while the ingester runs.
     let keeper: FlushKeeper?
-    private let log: FileLog
+    private let log: any ReplayableLog
     /// The first segment that this process writes; those before it are replayed.
     private let firstSegment: UInt64
     private let past: StoredPastFile
     private let workers: any WorkerPool
     private let cores: Int
+    private let clock: any ProcessClock
     private let logger: Logger
 
     /// Opens the log, and locks the data directory for this process.
@@ -28,18 +28,19 @@ struct IngesterNode: Sendable {
         _ settings: RoleSettings,
         limits: LimitsTable,
         store: any BlockStore,
-        workers: any WorkerPool,
+        environment: ProcessEnvironment,
         memory: MemoryMonitor,
         flushShare: @escaping @Sendable () -> FlushShare?,
         logger: Logger
     ) throws {
-        log = try FileLog(
-            directory: settings.directory + "/wal",
+        let (disk, clock) = (environment.disk, environment.clock)
+        let workers = environment.threads.start(count: settings.resources.cores, spare: 0)
+        log = try disk.openLog(
             sync: Self.sync(settings.ingester),
             queueSize: settings.writeQueueSize
         )
         firstSegment = log.currentSegment
-        past = StoredPastFile(directory: settings.directory)
+        past = StoredPastFile(disk: disk)
         keeper = try (store as? any StoreHistory & DataLossStore).map { database in
             try FlushKeeper(
                 settings: settings.ingester.keeping,
@@ -47,28 +48,26 @@ struct IngesterNode: Sendable {
                 store: store,
                 history: database,
                 losses: database,
-                archive: FlushDirectory(path: settings.directory + "/flushed"),
+                archive: disk.openFlushArchive(),
                 workers: workers
             )
         }
         ingester = Ingester(
-            settings: Self.ingestion(settings, memory),
+            settings: Self.ingestion(settings, memory, clock),
             limits: limits,
             log: log,
             store: keeper ?? store,
             workers: workers,
-            now: SystemClock.now,
+            now: { clock.wallClock },
             flushShare: flushShare
         )
         if let known = past.take(before: firstSegment) { ingester.setPast(known) }
         self.workers = workers
         cores = settings.resources.cores
+        self.clock = clock
         self.logger = logger
         let hasSegments = try !log.segments(in: 0..<firstSegment).numbers.isEmpty
-        identity = try LogIdentityFile(
-            directory: settings.directory + "/wal",
-            hasSegments: hasSegments
-        )
+        identity = try disk.openLogIdentity(hasSegments: hasSegments)
         if hasSegments { ingester.beginReplay() }
     }
 
@@ -76,14 +75,14 @@ struct IngesterNode: Sendable {
     ///
     /// Writes can arrive at the same time; they are replayed last.
     func replay() async throws -> ReplayReport {
-        let began = ContinuousClock.now
+        let began = clock.uptime
         do {
             var report = ReplayReport()
             let restored = try await restoreCheckpoint()
             try await ingester.replayLog(before: firstSegment) {
                 report.add(try await read($0, after: restored))
             }
-            finish(report, lasting: ContinuousClock.now - began)
+            finish(report, lasting: .milliseconds(clock.uptime - began))
             return report
         } catch {
             ingester.abandonReplay(String(describing: error))
@@ -134,20 +133,8 @@ struct IngesterNode: Sendable {
     }
 
     private func read(from start: LogPosition) async throws -> ReplayReport {
-        let (log, ingester, cores) = (log, ingester, cores)
-        let stop = CancellationFlag()
-        return try await withTaskCancellationHandler {
-            try await workers.run {
-                try log.replay(
-                    from: start,
-                    threads: max(1, cores - 1),
-                    isStopped: { stop.isCancelled }
-                ) {
-                    ingester.replay($0, at: $1)
-                }
-            }
-        } onCancel: {
-            stop.cancel()
+        try await log.replay(from: start, on: workers, threads: max(1, cores - 1)) { [ingester] in
+            ingester.replay($0, at: $1)
         }
     }
 
@@ -178,16 +165,26 @@ struct IngesterNode: Sendable {
     ///
     /// - Parameter readiness: Learns whether the log can be written.
     func watch(_ readiness: Readiness) -> LogWatchService {
-        LogWatchService(ingester: ingester, log: log, readiness: readiness, logger: logger)
+        LogWatchService(
+            ingester: ingester,
+            log: log,
+            readiness: readiness,
+            clock: clock,
+            logger: logger
+        )
     }
 
-    var checkpoints: CheckpointService { CheckpointService(ingester: ingester, logger: logger) }
+    var checkpoints: CheckpointService {
+        CheckpointService(ingester: ingester, clock: clock, logger: logger)
+    }
 
     /// The service of ``keeper``, if there is one; it has to stop after the last flush.
     ///
     /// - Parameter mayCheck: Whether it is known if the disk is an older copy.
     func keeping(mayCheck: @escaping @Sendable () -> Bool) -> [any Service] {
-        keeper.map { [FlushKeeperService(keeper: $0, mayCheck: mayCheck, logger: logger)] } ?? []
+        keeper.map {
+            [FlushKeeperService(keeper: $0, mayCheck: mayCheck, clock: clock, logger: logger)]
+        } ?? []
     }
 
     private func finish(_ report: ReplayReport, lasting duration: Duration) {
@@ -229,9 +226,11 @@ struct IngesterNode: Sendable {
 
     private static func ingestion(
         _ settings: RoleSettings,
-        _ memory: MemoryMonitor
+        _ memory: MemoryMonitor,
+        _ clock: any ProcessClock
     ) -> IngestionSettings {
         var ingestion = settings.ingestion
+        ingestion.uptime = { [start = clock.uptime] in clock.uptime - start }
         ingestion.flushSpread = min(
             ingestion.flushSpread,
             ingestion.blockDuration / IngesterSettings.flushesPerBlockDuration

@@ -1,3 +1,4 @@
+internal import HashRing
 package import Ingestion
 
 /// Settings of an ingester that do not belong to its role, whose settings are in `Ingestion`.
@@ -17,6 +18,8 @@ package struct IngesterSettings: Sendable {
     package var walSyncInterval = Duration.seconds(1)
     /// Bytes of memory for heads; 0 for a part of the available memory, see ``RoleSettings/fitBudgets(to:)``.
     package var maxMemory = 0
+    /// The number of tokens that a new ingester takes on the ring.
+    package var tokenCount = TokenChoice.defaultCount
     /// How much of what is flushed stays on the local disk.
     package var keeping = FlushKeeper.Settings()
 

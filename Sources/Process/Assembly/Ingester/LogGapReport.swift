@@ -9,7 +9,7 @@ internal import Telemetry
 
 /// Tells the disk and operators that an ingester's log has lost samples.
 struct LogGapReport: Sendable {
-    private let file: LogIdentityFile
+    private let file: any LogIdentity
     private let keeper: FlushKeeper?
     private let logger: Logger
     private let isOpen = Gauge(
@@ -18,7 +18,7 @@ struct LogGapReport: Sendable {
             "1 while the log is new, damaged or outdated and other ingesters have not stored their copies yet, else 0."
     )
 
-    init(file: LogIdentityFile, keeper: FlushKeeper?, logger: Logger) {
+    init(file: any LogIdentity, keeper: FlushKeeper?, logger: Logger) {
         self.keeper = keeper
         self.file = file
         self.logger = logger

@@ -1,13 +1,14 @@
+internal import BackgroundWork
 internal import ClusterInterface
 internal import LocalFiles
 internal import Logging
-internal import Machine
 internal import ServiceLifecycle
 internal import Telemetry
 
 /// Moves the stamp of a log on whenever the log has grown, so that an older copy of the disk can be told from it.
 struct LogStampService: Service {
     let node: IngesterNode
+    let clock: any ProcessClock
     let logger: Logger
     /// Whether the stamp has been compared with that in the store; until then it has to stay.
     let isCompared: @Sendable () -> Bool
@@ -16,24 +17,22 @@ struct LogStampService: Service {
     private static let reminderInterval = Duration.seconds(600)
 
     func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var stamped: LogPosition?
-            var reminder = Reminder(every: Self.reminderInterval)
-            while (try? await Task.sleep(for: Self.interval)) != nil {
-                let end = node.logEnd
-                guard end != stamped, isCompared() else { continue }
-                do {
-                    // A time, so that a restored copy also gets beyond all other copies.
-                    let now = SystemClock.now()
-                    try await node.saveIdentity { $0.stamp = max($0.stamp + 1, now) }
-                    stamped = end
-                } catch {
-                    guard !Task.isCancelled, reminder.isDue(while: true) else { continue }
-                    logger.warning(
-                        "cannot save the state of the log",
-                        metadata: ["error": "\(error)"]
-                    )
-                }
+        var stamped: LogPosition?
+        var reminder = Reminder(every: Self.reminderInterval, on: clock)
+        await PeriodicJob(every: Self.interval, on: clock).run {
+            let end = node.logEnd
+            guard end != stamped, isCompared() else { return }
+            do {
+                // A time, so that a restored copy also gets beyond all other copies.
+                let now = clock.wallClock
+                try await node.saveIdentity { $0.stamp = max($0.stamp + 1, now) }
+                stamped = end
+            } catch {
+                guard !Task.isCancelled, reminder.isDue(while: true) else { return }
+                logger.warning(
+                    "cannot save the state of the log",
+                    metadata: ["error": "\(error)"]
+                )
             }
         }
     }

@@ -1,3 +1,5 @@
+internal import BackgroundWork
+internal import ClusterInterface
 internal import CoreMetrics
 internal import Ingestion
 internal import LocalFiles
@@ -10,8 +12,9 @@ internal import Telemetry
 /// While the log cannot be written, as on a full disk, the process is not ready.
 struct LogWatchService: Service {
     let ingester: Ingester
-    let log: FileLog
+    let log: any ReplayableLog
     let readiness: Readiness
+    let clock: any ProcessClock
     let logger: Logger
 
     private static let condition = "log"
@@ -20,38 +23,36 @@ struct LogWatchService: Service {
     private static let recoveryInterval = Duration.seconds(5)
 
     func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var metrics = LogMetrics()
-            var nextRecovery = ContinuousClock.now
-            var lastFailure: String?
-            while (try? await Task.sleep(for: Self.interval)) != nil {
-                metrics.record(log.statistics, hasFailed: log.failure != nil)
-                if let report = await ingester.watchMemory() {
-                    logger.warning(
-                        "flushed early because memory is short",
-                        metadata: ["blocks": "\(report.blocks)", "samples": "\(report.samples)"]
-                    )
-                }
-                guard let failure = ingester.logFailure else {
-                    if lastFailure != nil { readiness.set(Self.condition, .ready) }
-                    lastFailure = nil
-                    continue
-                }
-                if failure != lastFailure {
-                    readiness.set(
-                        Self.condition,
-                        .notReady(reason: "writes are refused: \(failure)")
-                    )
-                    logger.error(
-                        "cannot write the write-ahead log, refusing writes",
-                        metadata: ["error": "\(failure)"]
-                    )
-                }
-                lastFailure = failure
-                guard ContinuousClock.now >= nextRecovery else { continue }
-                if let outcome = await ingester.recoverLog() { report(outcome) }
-                nextRecovery = .now + Self.recoveryInterval
+        var metrics = LogMetrics()
+        var nextRecovery = clock.uptime
+        var lastFailure: String?
+        await PeriodicJob(every: Self.interval, on: clock).run {
+            metrics.record(log.statistics, hasFailed: log.failureReason != nil)
+            if let report = await ingester.watchMemory() {
+                logger.warning(
+                    "flushed early because memory is short",
+                    metadata: ["blocks": "\(report.blocks)", "samples": "\(report.samples)"]
+                )
             }
+            guard let failure = ingester.logFailure else {
+                if lastFailure != nil { readiness.set(Self.condition, .ready) }
+                lastFailure = nil
+                return
+            }
+            if failure != lastFailure {
+                readiness.set(
+                    Self.condition,
+                    .notReady(reason: "writes are refused: \(failure)")
+                )
+                logger.error(
+                    "cannot write the write-ahead log, refusing writes",
+                    metadata: ["error": "\(failure)"]
+                )
+            }
+            lastFailure = failure
+            guard clock.uptime >= nextRecovery else { return }
+            if let outcome = await ingester.recoverLog() { report(outcome) }
+            nextRecovery = clock.uptime + Self.recoveryInterval.milliseconds
         }
     }
 

@@ -1,3 +1,4 @@
+internal import BackgroundWork
 internal import Ingestion
 internal import LocalFiles
 internal import ServiceLifecycle
@@ -12,19 +13,18 @@ struct ReplayService: Service {
     let readiness: Readiness
 
     func run() async throws {
-        let isDamaged: Bool
         do {
             // If the process stops first, the rest of the log is replayed at the next start.
-            isDamaged = try await cancelWhenGracefulShutdown { try await node.replay().isDamaged }
-        } catch is CancellationError {
-            return
-        }
+            try await GracefulStop.cancelling { try await replayAndRecord() }
+        } catch is CancellationError {}
+    }
+
+    private func replayAndRecord() async throws {
+        let isDamaged = try await node.replay().isDamaged
         // If the store can be written, already the first query gets the warning of a loss. If not, it is tried again below.
         try? await record.begin(isDamaged: isDamaged)
         node.ingester.setLife(.active)
         readiness.set(RingMemberService.condition, .ready)
-        await cancelWhenGracefulShutdown {
-            await record.keepUpToDate(isDamaged: isDamaged)
-        }
+        await record.keepUpToDate(isDamaged: isDamaged)
     }
 }

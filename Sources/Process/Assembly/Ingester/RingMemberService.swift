@@ -1,3 +1,4 @@
+internal import BackgroundWork
 internal import ClusterMembership
 internal import HashRing
 internal import Ingestion
@@ -47,7 +48,7 @@ struct RingMemberService: Service {
         logger.info(
             "everything is flushed and the ingester has left the ring; the process can be stopped"
         )
-        try? await gracefulShutdown()
+        await GracefulStop.wait()
     }
 }
 

@@ -12,7 +12,7 @@ extension RoleBuilder {
             settings,
             limits: limits,
             store: store,
-            workers: pools.start(count: settings.resources.cores),
+            environment: environment,
             memory: memory,
             flushShare: flushShare,
             logger: logger
@@ -30,7 +30,7 @@ extension RoleBuilder {
             Duration.milliseconds(settings.ingestion.blockDuration) / 24
         )
         return [
-            FlushService(ingester: node.ingester, interval: interval, logger: logger),
+            FlushService(ingester: node.ingester, interval: interval, clock: clock, logger: logger),
             node.watch(readiness), node.checkpoints,
         ]
     }

@@ -1,7 +1,8 @@
+internal import BackgroundWork
+internal import ClusterInterface
 internal import Ingestion
 internal import LocalFiles
 internal import Logging
-internal import Machine
 internal import Querying
 internal import StorageSchema
 internal import Synchronization
@@ -14,8 +15,9 @@ final class SingleLogRecord: Sendable {
     private let node: IngesterNode
     private let store: any SQLStore
     private let losses: LossCopy
+    private let clock: any ProcessClock
     private let logger: Logger
-    private let start = SystemClock.now()
+    private let start: Int64
     private let begun = Atomic(false)
 
     private static let interval = Duration.seconds(2)
@@ -23,10 +25,18 @@ final class SingleLogRecord: Sendable {
     /// Without new samples or flushes, the store is told after this time, in milliseconds.
     private static let idleInterval: Int64 = 60_000
 
-    init(node: IngesterNode, store: any SQLStore, losses: LossCopy, logger: Logger) {
+    init(
+        node: IngesterNode,
+        store: any SQLStore,
+        losses: LossCopy,
+        clock: any ProcessClock,
+        logger: Logger
+    ) {
+        start = clock.wallClock
         self.node = node
         self.store = store
         self.losses = losses
+        self.clock = clock
         self.logger = logger
     }
 
@@ -44,29 +54,32 @@ final class SingleLogRecord: Sendable {
         begun.store(true, ordering: .releasing)
     }
 
-    /// Runs until the task is cancelled; calls ``begin(isDamaged:)`` until it has succeeded.
+    /// Runs until the process stops; calls ``begin(isDamaged:)`` until it has succeeded.
     func keepUpToDate(isDamaged: Bool) async {
-        var reminder = Reminder(every: Self.reminderInterval)
-        while !isBegun {
-            guard (try? await Task.sleep(for: Self.interval)) != nil else { return }
-            do { try await begin(isDamaged: isDamaged) } catch {
-                guard !Task.isCancelled, reminder.isDue(while: true) else { continue }
-                logger.warning(
-                    "cannot check yet whether samples are lost",
-                    metadata: ["error": "\(error)"]
-                )
+        var reminder = Reminder(every: Self.reminderInterval, on: clock)
+        let job = PeriodicJob(every: Self.interval, on: clock)
+        if !isBegun {
+            await job.run(until: self.isBegun) { [self] in
+                do { try await begin(isDamaged: isDamaged) } catch {
+                    guard !Task.isCancelled, reminder.isDue(while: true) else { return }
+                    logger.warning(
+                        "cannot check yet whether samples are lost",
+                        metadata: ["error": "\(error)"]
+                    )
+                }
             }
         }
+        guard isBegun else { return }
         // This removes the damaged segments, so that the next start does not find them again.
         if isDamaged { _ = await node.ingester.flushAll() }
         var told: (stamp: Int64, unstoredSince: Int64?, at: Int64) = (0, nil, 0)
-        while (try? await Task.sleep(for: Self.interval)) != nil {
-            let now = SystemClock.now()
+        await job.run { [self] in
+            let now = clock.wallClock
             let (stamp, since) = (node.identity.state.stamp, node.ingester.unstoredSince)
             guard
                 stamp != told.stamp || since != told.unstoredSince
                     || now - told.at >= Self.idleInterval
-            else { continue }
+            else { return }
             if await note(isClosed: false) { told = (stamp, since, now) }
         }
     }
@@ -76,7 +89,7 @@ final class SingleLogRecord: Sendable {
     @discardableResult
     func note(isClosed: Bool) async -> Bool {
         guard isBegun, node.ingester.life.takesReads else { return false }
-        let now = SystemClock.now()
+        let now = clock.wallClock
         let (state, stored) = (node.identity.state, node.ingester.unstoredSince ?? now)
         do {
             let log = SingleLog(id: node.identity.id, stamp: state.stamp, storedThrough: stored)

@@ -1,12 +1,10 @@
-internal import Foundation
 internal import Ingestion
 
 /// The file that tells the next run of an ingester what this one has stored; it is beside the log.
 struct StoredPastFile: Sendable {
-    private let path: String
+    let disk: any ProcessDisk
 
-    /// - Parameter directory: Where the ingester's data is.
-    init(directory: String) { path = directory + "/stored" }
+    private static let name = "stored"
 
     /// Returns what earlier runs have stored, and removes the file; nil if it is not known.
     ///
@@ -15,8 +13,7 @@ struct StoredPastFile: Sendable {
     /// - Parameter segment: The first log segment of this run. After a loss of power, an old file may be back; then its
     ///   segment is not the one before.
     func take(before segment: UInt64) -> StoredPast? {
-        guard let text = try? String(contentsOfFile: path, encoding: .utf8),
-            (try? FileManager.default.removeItem(atPath: path)) != nil
+        guard let text = disk.text(of: Self.name), (try? disk.setText(nil, of: Self.name)) != nil
         else { return nil }
         let numbers = text.split(whereSeparator: \.isWhitespace).compactMap { Int64($0) }
         guard numbers.count == 3, numbers[0] == Int64(segment) - 1 else { return nil }
@@ -25,7 +22,6 @@ struct StoredPastFile: Sendable {
 
     /// - Parameter segment: The last log segment of this run.
     func write(_ past: StoredPast, after segment: UInt64) throws {
-        try "\(segment) \(past.unknownBefore) \(past.newest)\n"
-            .write(toFile: path, atomically: true, encoding: .utf8)
+        try disk.setText("\(segment) \(past.unknownBefore) \(past.newest)\n", of: Self.name)
     }
 }

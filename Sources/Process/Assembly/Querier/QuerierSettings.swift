@@ -8,6 +8,10 @@ package struct QuerierSettings: Sendable {
     package var allowsFederation = true
     /// Size of the cache on the local disk, below `data.directory`, in bytes; 0 is none.
     package var diskCacheSize = 0
+    /// How long a querier of a cluster uses the catalog that it has read.
+    ///
+    /// A single `engram` takes as long to notice what other processes change in SQLite.
+    package var catalogCacheTime = Duration.milliseconds(100)
     /// Queries that take at least this long are logged; zero logs none.
     package var slowQuery = Duration.seconds(10)
 

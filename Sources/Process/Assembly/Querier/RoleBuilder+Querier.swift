@@ -1,5 +1,4 @@
 package import ClusterInterface
-internal import LocalFiles
 internal import Machine
 package import Querying
 internal import Scheduling
@@ -23,31 +22,35 @@ extension RoleBuilder {
         querying.limits = limits
         querying.losses = losses.copy
         querying.use = use
-        querying.executors = threads.executorBesideOthers
-        querying.now = SystemClock.now
+        querying.executors = executors
+        querying.now = now
         querying.retention = Retention(
             policy: { [limits, retention] in
                 let lookback = limits.limits(for: $0).maxQueryLookbackMilliseconds
                 return (retention($0) ?? .forever).limited(to: lookback)
             },
-            now: SystemClock.now
+            now: now
         )
         querying.retentionStore = store.retention
         querying.onFinished = SlowQueryLog(settings.querier.slowQuery, logger).note
         querying.isMemoryShort = { [memory] in memory.level > .normal }
         querying.maximumParked = Self.parkedThreads
         adjust(&querying)
-        let workers = pools.start(count: settings.resources.cores, spare: Self.parkedThreads)
+        let workers = environment.threads.start(
+            count: settings.resources.cores,
+            spare: Self.parkedThreads
+        )
         let querier = Querier(
             settings: querying,
             directory: directory,
             // After a failover, queries wait for ingesters.
-            store: follower?.guarding(store) { try await Task.sleep(for: $0) } ?? store,
+            store: follower?.guarding(store) { [clock] in try await clock.sleep($0) } ?? store,
             nearby: try diskCache(),
             deletions: store,
             deletionCopy: deletionCopy,
             workers: workers,
-            evaluationWorkers: workers
+            evaluationWorkers: workers,
+            clock: environment.timer
         )
         memory.whileShort { [weak querier] in querier?.endLargestRequest() }
         return querier
@@ -55,15 +58,12 @@ extension RoleBuilder {
 
     /// Keeps a copy of the deletion requests up to date.
     package func refreshing(_ copy: DeletionCopy) -> some Service {
-        DeletionCopyService(copy: copy, store: store, logger: logger)
+        DeletionCopyService(copy: copy, store: store, clock: clock, logger: logger)
     }
 
     /// The cache of blocks on the local disk; nil if it is off.
-    private func diskCache() throws -> BlockFileCache? {
+    private func diskCache() throws -> (any BlockBytesCache)? {
         guard settings.querier.diskCacheSize > 0 else { return nil }
-        return try BlockFileCache(
-            directory: settings.directory + "/block-cache",
-            limit: settings.querier.diskCacheSize
-        )
+        return try environment.disk.openBlockCache(size: settings.querier.diskCacheSize)
     }
 }

@@ -1,3 +1,4 @@
+internal import BackgroundWork
 package import ClusterInterface
 package import ClusterMembership
 internal import CoreMetrics
@@ -13,6 +14,7 @@ package struct DistributorPresence: Service {
     let settings: MembershipSettings
     /// Identifies this process among all distributors.
     let name: String
+    let clock: any ProcessClock
     let logger: Logger
     /// Called with the number of live distributors after each heartbeat.
     let onCount: @Sendable (Int) -> Void
@@ -25,29 +27,27 @@ package struct DistributorPresence: Service {
         store: any DistributorStore,
         settings: MembershipSettings,
         name: String,
+        clock: any ProcessClock,
         logger: Logger,
         onCount: @escaping @Sendable (Int) -> Void
     ) {
         self.store = store
         self.settings = settings
         self.name = name
+        self.clock = clock
         self.logger = logger
         self.onCount = onCount
     }
 
-    /// A unique name; the address in it helps operators.
-    package static func name(at address: String) -> String {
-        "\(address)-" + String(UInt64.random(in: .min ... .max), radix: 16)
-    }
-
     func run() async throws {
-        let isKnown = await cancelWhenGracefulShutdown { [self] in
-            var isKnown = false
-            repeat {
-                isKnown = await beat()
-            } while (try? await Task.sleep(for: jittered(settings.pollInterval))) != nil
-            return isKnown
-        }
+        var isKnown = false
+        let job = PeriodicJob(
+            every: settings.pollInterval,
+            jitter: 0.8...1.2,
+            startsAtOnce: true,
+            on: clock
+        )
+        await job.run { isKnown = await beat() }
         // If the store is away, the process does not wait for it; the row expires by itself.
         if isKnown { try? await store.forget(distributor: name) }
     }
@@ -68,10 +68,5 @@ package struct DistributorPresence: Service {
     /// At least three heartbeats, so that a late one does not change the count.
     private var timeout: Duration {
         max(settings.heartbeatTimeout, settings.pollInterval * 4)
-    }
-
-    /// Spreads the heartbeats of processes that started together.
-    private func jittered(_ interval: Duration) -> Duration {
-        interval * Double.random(in: 0.8...1.2)
     }
 }

@@ -1,3 +1,4 @@
+internal import BackgroundWork
 package import ClusterInterface
 package import ClusterMembership
 package import Logging
@@ -12,6 +13,7 @@ package struct ProcessPresence: Service {
     private let interval: Duration
     /// At least four renewals, so that a late one does not hide the process.
     private let duration: Duration
+    private let clock: any ProcessClock
     private let logger: Logger
 
     /// - Parameter holder: What the lease tells.
@@ -20,6 +22,7 @@ package struct ProcessPresence: Service {
         holder: String,
         settings: MembershipSettings,
         store: any LeaseStore,
+        clock: any ProcessClock,
         logger: Logger
     ) {
         self.leasePrefix = leasePrefix
@@ -27,28 +30,26 @@ package struct ProcessPresence: Service {
         interval = settings.pollInterval
         duration = max(settings.heartbeatTimeout, interval * 4)
         self.store = store
+        self.clock = clock
         self.logger = logger
     }
 
     package func run() async throws {
-        let held = await cancelWhenGracefulShutdown { [self] in
-            var lease: Lease?
-            var isStoreUp = false
-            repeat {
-                do {
-                    lease = try await renewed(lease)
-                    isStoreUp = true
-                } catch {
-                    if Task.isCancelled { break }
-                    isStoreUp = false
-                    // Other services warn that the store is away.
-                    logger.debug("presence is not renewed", metadata: ["error": "\(error)"])
-                }
-            } while (try? await Task.sleep(for: interval * Double.random(in: 0.8...1.2))) != nil
-            return isStoreUp ? lease : nil
+        var lease: Lease?
+        var isStoreUp = false
+        await PeriodicJob(every: interval, jitter: 0.8...1.2, startsAtOnce: true, on: clock).run {
+            do {
+                lease = try await renewed(lease)
+                isStoreUp = true
+            } catch {
+                if Task.isCancelled { return }
+                isStoreUp = false
+                // Other services warn that the store is away.
+                logger.debug("presence is not renewed", metadata: ["error": "\(error)"])
+            }
         }
         // If the store is away, the process does not wait for it; the lease ends by itself.
-        if let held { try? await store.releaseLease(held) }
+        if isStoreUp, let lease { try? await store.releaseLease(lease) }
     }
 
     private func renewed(_ lease: Lease?) async throws -> Lease? {
@@ -61,7 +62,7 @@ package struct ProcessPresence: Service {
             }
         }
         return try await store.acquireLease(
-            leasePrefix + String(UInt64.random(in: .min ... .max), radix: 16),
+            leasePrefix + String(clock.randomBits(), radix: 16),
             of: KnownProcess.leaseTenant,
             holder: holder,
             lasting: duration

@@ -1,3 +1,4 @@
+internal import BackgroundWork
 package import ClusterMembership
 internal import ServiceLifecycle
 
@@ -10,6 +11,6 @@ package struct RingWatchService: Service {
     }
 
     func run() async throws {
-        await cancelWhenGracefulShutdown { await watch.run() }
+        await GracefulStop.cancelling { await watch.run() }
     }
 }

@@ -1,5 +1,4 @@
 internal import ClusterInterface
-internal import Foundation
 internal import MetricsModel
 
 /// The file by which an ingester's disk remembers losses, so that they outlast a database that goes back or is replaced.
@@ -18,14 +17,13 @@ struct LossFile: Sendable {
         var losses: [DataLoss] = []
     }
 
-    private let path: String
+    let disk: any ProcessDisk
 
-    /// - Parameter directory: Where the process has its data.
-    init(directory: String) { path = directory + "/losses" }
+    private static let name = "losses"
 
     /// nil if no run has written it, or if it is damaged.
     func read() -> Contents? {
-        let text = (try? String(contentsOfFile: path, encoding: .utf8)) ?? ""
+        let text = disk.text(of: Self.name) ?? ""
         let lines = text.split(separator: "\n").map { $0.split(separator: " ") }
         guard let first = lines.first, first.count == 2, let end = Int64(first[1]) else {
             return nil
@@ -38,8 +36,8 @@ struct LossFile: Sendable {
         let losses = contents.losses.map {
             "\($0.range.start) \($0.range.end) \($0.cause.rawValue) \($0.tenant?.name ?? "")\n"
         }
-        try ("\(contents.cluster) \(contents.earlierBlocksEnd)\n" + losses.joined())
-            .write(toFile: path, atomically: true, encoding: .utf8)
+        let first = "\(contents.cluster) \(contents.earlierBlocksEnd)\n"
+        try disk.setText(first + losses.joined(), of: Self.name)
     }
 
     private static func loss(_ words: [Substring]) -> DataLoss? {

@@ -1,7 +1,7 @@
+internal import BackgroundWork
 internal import ClusterInterface
 internal import CoreMetrics
 internal import Logging
-internal import Machine
 internal import MetricsModel
 internal import Querying
 internal import ServiceLifecycle
@@ -11,10 +11,11 @@ internal import Telemetry
 /// Keeps the copy of unacknowledged losses up to date, and reports them in the log and in a metric.
 package struct LossWatch: Service {
     let copy: LossCopy
-    let store: any SQLStore
+    let store: any RoleStore
     /// nil in a process without an ingester.
     let file: LossFile?
     let interval: Duration
+    let clock: any ProcessClock
     let logger: Logger
 
     private static let reminderInterval = Duration.seconds(600)
@@ -24,25 +25,23 @@ package struct LossWatch: Service {
             label: "engram_data_losses",
             help: "Losses of samples that no operator has acknowledged."
         )
-        await cancelWhenGracefulShutdown {
-            var reported: Set<DataLoss> = []
-            var (known, saved) = (file?.read(), file?.read())
-            var reminder = Reminder(every: Self.reminderInterval)
-            repeat {
-                do {
-                    if file != nil { known = try await restore(known) }
-                    try await copy.refresh()
-                } catch {
-                    // `StoreWatch` reports a store that is away.
-                    continue
-                }
-                let losses = copy.losses
-                count.record(losses.count)
-                for loss in losses where !reported.contains(loss) { logger.report(loss) }
-                reported = Set(losses)
-                known?.losses = losses
-                if let known, known != saved, save(known, &reminder) { saved = known }
-            } while (try? await Task.sleep(for: interval)) != nil
+        var reported: Set<DataLoss> = []
+        var (known, saved) = (file?.read(), file?.read())
+        var reminder = Reminder(every: Self.reminderInterval, on: clock)
+        await PeriodicJob(every: interval, startsAtOnce: true, on: clock).run {
+            do {
+                if file != nil { known = try await restore(known) }
+                try await copy.refresh()
+            } catch {
+                // `StoreWatch` reports a store that is away.
+                return
+            }
+            let losses = copy.losses
+            count.record(losses.count)
+            for loss in losses where !reported.contains(loss) { logger.report(loss) }
+            reported = Set(losses)
+            known?.losses = losses
+            if let known, known != saved, save(known, &reminder) { saved = known }
         }
     }
 
@@ -53,7 +52,7 @@ package struct LossWatch: Service {
         let cluster = try await store.clusterID()
         guard let known else {
             let isEmpty = try await store.tenantsWithBlocks(after: nil, limit: 1).isEmpty
-            let end = isEmpty ? 0 : SystemClock.now()
+            let end = isEmpty ? 0 : clock.wallClock
             return LossFile.Contents(cluster: cluster, earlierBlocksEnd: end)
         }
         // The copy takes care of those that it has. Of an acknowledged loss, this changes nothing.

@@ -1,12 +1,14 @@
+internal import BackgroundWork
+internal import ClusterInterface
 internal import CoreMetrics
 internal import Logging
-internal import Machine
 internal import ServiceLifecycle
 internal import Telemetry
 
 /// Asks the store regularly whether it answers, and compares its clock with that of this machine.
 struct StoreWatch: Service {
     let interval: Duration
+    let clock: any ProcessClock
     let logger: Logger
     /// The time by the store's clock, in milliseconds since the Unix epoch.
     let storeClock: @Sendable () async throws -> Int64
@@ -17,26 +19,25 @@ struct StoreWatch: Service {
 
     func run() async throws {
         let isUp = Gauge(label: "engram_store_up", help: "1 while the store answers, else 0.")
-        await cancelWhenGracefulShutdown {
-            var reminder = Reminder(every: Self.reminderInterval)
-            repeat {
-                let offset = try? await offset()
-                if Task.isCancelled { return }
-                isUp.record(offset == nil ? 0 : 1)
-                guard let offset else { continue }
-                Gauge(
-                    label: "engram_store_clock_offset_seconds",
-                    help: "How far the clock of this machine is ahead of that of the database."
-                ).record(Double(offset) / 1000)
-                if reminder.isDue(while: abs(offset) > Self.tolerance) { warn(offset) }
-            } while (try? await Task.sleep(for: interval * Double.random(in: 0.8...1.2))) != nil
+        var reminder = Reminder(every: Self.reminderInterval, on: clock)
+        let job = PeriodicJob(every: interval, jitter: 0.8...1.2, startsAtOnce: true, on: clock)
+        await job.run {
+            let offset = try? await offset()
+            if Task.isCancelled { return }
+            isUp.record(offset == nil ? 0 : 1)
+            guard let offset else { return }
+            Gauge(
+                label: "engram_store_clock_offset_seconds",
+                help: "How far the clock of this machine is ahead of that of the database."
+            ).record(Double(offset) / 1000)
+            if reminder.isDue(while: abs(offset) > Self.tolerance) { warn(offset) }
         }
     }
 
     private func offset() async throws -> Int64 {
-        let before = SystemClock.now()
+        let before = clock.wallClock
         let time = try await storeClock()
-        return Self.offset(of: before...max(before, SystemClock.now()), from: time)
+        return Self.offset(of: before...max(before, clock.wallClock), from: time)
     }
 
     /// How far the own clock is ahead of the store's, in milliseconds.

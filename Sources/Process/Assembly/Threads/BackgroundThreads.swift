@@ -3,12 +3,12 @@ internal import Glibc
 
 /// Worker threads of low priority.
 struct BackgroundThreads: WorkerPool {
-    private let threads: WorkerThreads
+    private let threads: any WorkerPool
 
     /// At 10, a thread gets about a tenth of the time of one with normal priority.
     private static let niceness: Int32 = 10
 
-    init(_ threads: WorkerThreads) { self.threads = threads }
+    init(_ threads: any WorkerPool) { self.threads = threads }
 
     func run<Value: Sendable>(
         _ work: @escaping @Sendable () throws -> Value

@@ -1,16 +1,28 @@
+internal import ClusterInterface
+internal import MetricsModel
+internal import PromQL
+internal import Scheduling
 internal import Synchronization
 
 /// The pools of threads that the roles of a process have, so that they can be stopped together.
-final class ThreadPools: Sendable {
+final class ThreadPools: ProcessThreads {
     private let pools = Mutex<[WorkerThreads]>([])
 
-    func start(count: Int, spare: Int = 0) -> WorkerThreads {
+    func start(count: Int, spare: Int) -> any WorkerPool & EvaluationWorkers {
         let pool = WorkerThreads(count: count, spare: spare)
         pools.withLock { $0.append(pool) }
         return pool
     }
 
-    /// Returns when the work that runs has ended.
+    func startInBackground(count: Int) -> any WorkerPool {
+        BackgroundThreads(start(count: count, spare: 0))
+    }
+
+    func startForTenants(cores: Int, use: TenantUse) -> Executors {
+        let pool = start(count: cores, spare: TenantThreads.spareCount)
+        return TenantThreads(cores: cores, threads: pool, use: use).executorBesideOthers
+    }
+
     func stop() async {
         // A pool fails only if it has been stopped before.
         for pool in pools.withLock({ $0 }) { try? await pool.stop() }

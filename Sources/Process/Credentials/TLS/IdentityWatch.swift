@@ -1,3 +1,4 @@
+internal import BackgroundWork
 package import ClusterTransport
 internal import CoreMetrics
 package import Logging
@@ -40,30 +41,31 @@ package struct IdentityWatch: Service {
         failures.increment(by: 0)
         notAfter.record(identity.notAfter)
         logger.info("TLS is on", metadata: metadata)
-        await cancelWhenGracefulShutdown {
-            var reminders: [String: Reminder] = [:]
-            repeat {
-                switch identity.look(now: SystemClock.now()) {
-                case .unchanged: break
-                case .replaced:
-                    notAfter.record(identity.notAfter)
-                    logger.info("TLS files reloaded", metadata: metadata)
-                case .refused(let error):
-                    failures.increment()
-                    logger.error(
-                        "TLS files refused, the previous certificate stays in use",
-                        metadata: [
-                            "port": "\(identity.purpose.rawValue)", "error": "\(error)",
-                        ]
-                    )
-                }
-                for end in identity.ends {
-                    warn(
-                        of: end,
-                        &reminders[end.path, default: Reminder(every: Self.reminderInterval)]
-                    )
-                }
-            } while (try? await Task.sleep(for: Self.interval)) != nil
+        var reminders: [String: Reminder] = [:]
+        await PeriodicJob(every: Self.interval, startsAtOnce: true, on: SystemClock()).run {
+            switch identity.look(now: SystemClock.now()) {
+            case .unchanged: break
+            case .replaced:
+                notAfter.record(identity.notAfter)
+                logger.info("TLS files reloaded", metadata: metadata)
+            case .refused(let error):
+                failures.increment()
+                logger.error(
+                    "TLS files refused, the previous certificate stays in use",
+                    metadata: [
+                        "port": "\(identity.purpose.rawValue)", "error": "\(error)",
+                    ]
+                )
+            }
+            for end in identity.ends {
+                warn(
+                    of: end,
+                    &reminders[
+                        end.path,
+                        default: Reminder(every: Self.reminderInterval, on: SystemClock())
+                    ]
+                )
+            }
         }
     }
 

@@ -1,6 +1,8 @@
+internal import BackgroundWork
 internal import ClusterInterface
 internal import CoreMetrics
 internal import Logging
+internal import Machine
 internal import MetricsModel
 internal import ServiceLifecycle
 internal import Synchronization
@@ -62,12 +64,9 @@ package final class AccessTokenWatch: Service {
     }
 
     func run() async throws {
-        await cancelWhenGracefulShutdown { [self] in
-            // Random, so that processes that started together do not poll together.
-            while (try? await Task.sleep(for: Self.interval * Double.random(in: 0.7...0.95))) != nil
-            {
-                await poll()
-            }
+        let job = PeriodicJob(every: Self.interval, jitter: 0.7...0.95, on: SystemClock())
+        await job.run { [self] in
+            await poll()
         }
     }
 

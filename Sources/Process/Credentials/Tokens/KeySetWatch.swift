@@ -1,7 +1,9 @@
 package import AccessControl
+internal import BackgroundWork
 package import ConfigurationText
 internal import CoreMetrics
 package import Logging
+internal import Machine
 internal import PromQL
 internal import ServiceLifecycle
 package import Settings
@@ -58,10 +60,15 @@ package final class KeySetWatch: Service {
     }
 
     func run() async throws {
-        await cancelWhenGracefulShutdown { [self] in
+        await GracefulStop.cancelling { [self] in
             await withDiscardingTaskGroup { group in
                 group.addTask { [self] in
-                    repeat { wish.yield() } while (try? await Task.sleep(for: pace.interval)) != nil
+                    let job = PeriodicJob(
+                        every: self.pace.interval,
+                        startsAtOnce: true,
+                        on: SystemClock()
+                    )
+                    await job.run { self.wish.yield() }
                 }
                 for await _ in wishes {
                     await load()

@@ -1,4 +1,5 @@
 public import ClusterInterface
+internal import Machine
 internal import MetricsModel
 internal import Synchronization
 
@@ -9,7 +10,8 @@ internal import Synchronization
 public final class DeletionCopy: Sendable {
     private struct State {
         var deletions: [TenantID: [SeriesDeletion]]
-        var readAt: ContinuousClock.Instant
+        /// The uptime at which the read began.
+        var readAt: Int64
     }
 
     /// The selectors take more memory than the copy may use.
@@ -26,13 +28,22 @@ public final class DeletionCopy: Sendable {
 
     private let state = Mutex<State?>(nil)
 
-    public init() {}
+    let clock: any ProcessClock
+
+    public init() { clock = SystemClock() }
+
+    package init(clock: any ProcessClock) { self.clock = clock }
+
+    /// How long ago the last successful read began; nil if there is no copy.
+    package var age: Duration? { state.withLock { $0.map(age(of:)) } }
+
+    private func age(of state: State) -> Duration { .milliseconds(clock.uptime - state.readAt) }
 
     /// Reads the deletions again.
     ///
     /// If that fails, the copy stays as it is.
     public func refresh(from store: any DeletionStore) async throws {
-        let readAt = ContinuousClock.now
+        let readAt = clock.uptime
         var deletions: [TenantID: [SeriesDeletion]] = [:]
         var size = 0
         for tenant in try await store.tenantsWithDeletions() {
@@ -56,9 +67,7 @@ public final class DeletionCopy: Sendable {
         state.withLock { state in
             state.map { state in
                 let found = state.deletions[tenant] ?? []
-                return (
-                    found.filter { $0.range.overlaps(range) }, ContinuousClock.now - state.readAt
-                )
+                return (found.filter { $0.range.overlaps(range) }, age(of: state))
             }
         }
     }

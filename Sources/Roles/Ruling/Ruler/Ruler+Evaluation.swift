@@ -1,3 +1,4 @@
+internal import BackgroundWork
 internal import ClusterInterface
 internal import CoreMetrics
 internal import Logging
@@ -26,7 +27,7 @@ extension Ruler {
         var state = due.state
         let sent: Int64?
         do {
-            sent = try await GracefulStop.cancelling(after: Self.stopDelay) {
+            sent = try await GracefulStop.abandoning(after: waitForStopDelay) {
                 try await self.newestSent(for: due, at: now)
             }
         } catch {
@@ -82,7 +83,7 @@ extension Ruler {
         let options = options(for: due, at: slot, before, now: now)
         var evaluator = evaluator
         evaluator.writer = LeasedWriter(writer: evaluator.writer) { self.mayWrite(due.partition) }
-        var (state, alerts) = try await GracefulStop.cancelling(after: Self.stopDelay) {
+        var (state, alerts) = try await GracefulStop.abandoning(after: waitForStopDelay) {
             [evaluator] in
             var state = before
             let alerts = try await evaluator.evaluate(
@@ -106,6 +107,8 @@ extension Ruler {
         }
         return state
     }
+
+    @Sendable private func waitForStopDelay() async throws { try await clock.sleep(Self.stopDelay) }
 
     private func options(
         for due: DueGroup,

@@ -1,5 +1,6 @@
 package import ClusterInterface
 package import Logging
+internal import Machine
 package import MetricsModel
 internal import Synchronization
 
@@ -26,7 +27,8 @@ package final class Ruler: Sendable {
     /// nil if tenants cannot be deleted.
     private let deletions: (any DeletionStore)?
     /// Tells this start of the process from all others.
-    let process = String(UInt64.random(in: .min ... .max), radix: 16)
+    let process: String
+    let clock: any ProcessClock
     /// nil if this process evaluates all groups.
     private let leases: WorkerLeases?
     let sink: any AlertSink
@@ -44,6 +46,7 @@ package final class Ruler: Sendable {
         deletions: (any DeletionStore)? = nil,
         leases: WorkerLeases? = nil,
         sink: any AlertSink,
+        clock: any ProcessClock = SystemClock(),
         logger: Logger
     ) {
         self.evaluator = evaluator
@@ -51,6 +54,8 @@ package final class Ruler: Sendable {
         self.deletions = deletions
         self.leases = leases
         self.sink = sink
+        self.clock = clock
+        process = String(clock.randomBits(), radix: 16)
         self.logger = logger
         queue = Mutex(GroupQueue(settings: evaluator.settings))
     }

@@ -1,3 +1,4 @@
+internal import BackgroundWork
 package import ClusterInterface
 internal import CoreMetrics
 package import Logging
@@ -24,6 +25,7 @@ package final class StoredOverrides: Service {
     private let term: StoreTerm
     private let limits: LimitsInForce
     private let interval: Duration
+    private let clock: any ProcessClock
     private let logger: Logger
     private let state = Mutex(State())
     private let metrics = Metrics()
@@ -43,29 +45,36 @@ package final class StoredOverrides: Service {
         store: any OverridesStore,
         limits: LimitsInForce,
         interval: Duration,
+        clock: any ProcessClock = SystemClock(),
         logger: Logger
     ) {
         self.store = store
         term = StoreTerm(of: store)
         self.limits = limits
         self.interval = interval
+        self.clock = clock
         self.logger = logger
     }
 
     func run() async throws {
-        await cancelWhenGracefulShutdown { [self] in
-            // The first poll came when the store became ready.
-            while (try? await waitForNextPoll()) != nil { await poll() }
+        // The first poll came when the store became ready.
+        var due = uptime + pause
+        let job = PeriodicJob(
+            every: min(max(due - self.uptime, .milliseconds(1)), Self.termInterval),
+            on: clock
+        )
+        await job.run { [self] in
+            guard uptime >= due || isNewTerm else { return }
+            await poll()
+            due = uptime + pause
         }
     }
 
-    /// Ends early in a new term, in which the store may have other limits than before.
-    private func waitForNextPoll() async throws {
-        let end = ContinuousClock.now + pause
-        repeat {
-            try await Task.sleep(until: min(end, .now + Self.termInterval), clock: .continuous)
-        } while .now < end
-            && state.withLock({ $0.isAway || $0.polls == 0 || $0.term == term.current })
+    private var uptime: Duration { .milliseconds(clock.uptime) }
+
+    /// Whether the store may have other limits than before, because its server has changed.
+    private var isNewTerm: Bool {
+        state.withLock { !$0.isAway && $0.polls > 0 && $0.term != term.current }
     }
 
     /// Reads changes once, and logs errors.
@@ -110,7 +119,7 @@ package final class StoredOverrides: Service {
             state.polls += 1
             state.term = term
         }
-        metrics.noteRead(of: newest, refusedTenants: limits.refusedTenants)
+        metrics.noteRead(of: newest, refusedTenants: limits.refusedTenants, at: clock.wallClock)
         note(refused)
     }
 
@@ -148,7 +157,7 @@ package final class StoredOverrides: Service {
     private var pause: Duration {
         let isAway = state.withLock { $0.isAway }
         let longest = isAway ? min(interval, Self.retryInterval) : interval
-        return longest * Double.random(in: 0.7...0.95)
+        return longest * clock.random(in: 0.7...0.95)
     }
 }
 
@@ -173,9 +182,9 @@ extension StoredOverrides {
                 "Tenants whose limits in the store are ignored because this version does not know them."
         )
 
-        func noteRead(of newest: Int64, refusedTenants count: Int) {
+        func noteRead(of newest: Int64, refusedTenants count: Int, at now: Int64) {
             version.record(newest)
-            lastRead.record(Double(SystemClock.now()) / 1000)
+            lastRead.record(Double(now) / 1000)
             refusedTenants.record(count)
         }
     }

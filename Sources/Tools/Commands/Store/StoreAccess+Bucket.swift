@@ -29,7 +29,8 @@ extension StoreAccess {
             settings.objects.moving,
             settings.roles.compactor,
             store: database,
-            bucket: bucket
+            bucket: bucket,
+            in: .machine(directory: settings.roles.directory)
         )
     }
 }

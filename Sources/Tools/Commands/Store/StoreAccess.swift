@@ -96,7 +96,7 @@ struct StoreAccess: Sendable {
     var store: any BlockStore & BlockCatalog & RingStore { opened.kind }
 
     /// The store for commands that look after the database itself.
-    var database: any SQLStore { opened.kind }
+    var database: any SQLStore & RoleStore { opened.kind }
 
     /// Where a server with this configuration answers.
     var serverURL: String {

@@ -1,0 +1,40 @@
+package import ClusterInterface
+internal import Machine
+
+/// What the roles of a process get from its machine: time, random numbers, a disk and threads.
+///
+/// The assembly reaches the machine in no other way, so the simulation can run it on virtual time.
+package struct ProcessEnvironment: Sendable {
+    package let clock: any ProcessClock
+    /// The uptime of ``clock`` as a Swift clock, for roles that measure fractions of a millisecond.
+    let timer: any Clock<Duration>
+    /// Reads the time of day in seconds, with all fractions that the clock has.
+    package private(set) var seconds: @Sendable () -> Double
+    let disk: any ProcessDisk
+    package let threads: any ProcessThreads
+
+    package init(
+        clock: any ProcessClock,
+        timer: any Clock<Duration>,
+        disk: any ProcessDisk,
+        threads: any ProcessThreads
+    ) {
+        self.clock = clock
+        self.timer = timer
+        seconds = { Double(clock.wallClock) / 1000 }
+        self.disk = disk
+        self.threads = threads
+    }
+
+    /// The real machine, on which the process keeps its files in a directory.
+    package static func machine(directory: String) -> ProcessEnvironment {
+        var machine = ProcessEnvironment(
+            clock: SystemClock(),
+            timer: ContinuousClock(),
+            disk: LocalDisk(directory: directory),
+            threads: ThreadPools()
+        )
+        machine.seconds = SystemClock.seconds
+        return machine
+    }
+}

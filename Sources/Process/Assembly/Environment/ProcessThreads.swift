@@ -1,0 +1,22 @@
+package import ClusterInterface
+package import MetricsModel
+package import PromQL
+package import Scheduling
+
+/// Starts the threads on which the roles of a process compute.
+package protocol ProcessThreads: Sendable {
+    /// Returns the executor for the tasks of a tenant; nil for the default executor.
+    typealias Executors = @Sendable (TenantID) -> (any TaskExecutor)?
+
+    /// - Parameter spare: The number of additional threads, for work that waits for a time slice.
+    func start(count: Int, spare: Int) -> any WorkerPool & EvaluationWorkers
+
+    /// Starts threads of low priority.
+    func startInBackground(count: Int) -> any WorkerPool
+
+    /// Starts the threads that the requests of all tenants share.
+    func startForTenants(cores: Int, use: TenantUse) -> Executors
+
+    /// Ends all threads, and returns when the work that runs has ended.
+    func stop() async
+}

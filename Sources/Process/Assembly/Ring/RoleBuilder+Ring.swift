@@ -1,0 +1,63 @@
+internal import ClusterInterface
+package import ClusterMembership
+package import Distribution
+internal import HashRing
+package import ServiceLifecycle
+package import StorageSchema
+package import Telemetry
+
+extension RoleBuilder {
+    /// The ring of a process that calls ingesters: the targets of its writes, and the directory for its reads.
+    package func ring(
+        over transport: any IngesterTransport,
+        readiness: Readiness
+    ) -> (targets: TenantTargets, watch: RingWatch) {
+        let shards = shards()
+        let client: @Sendable (RingMember) -> any IngesterClient = { transport.client(of: $0) }
+        let targets = TenantTargets(
+            WriteTargets(ring: HashRing(members: [], isHealthy: { _ in false }), client: client),
+            replicationFactor: settings.membership.replicationFactor,
+            size: shards.writtenSize
+        )
+        let report = RingReport(readiness: readiness, logger: logger)
+        let states = RingMetrics()
+        let watch = RingWatch(
+            store: store,
+            settings: settings.membership,
+            shards: shards,
+            clock: clock,
+            departed: { [store] in try await store.departedMembers() },
+            client: client
+        )
+        watch.observe { event in
+            report.note(event)
+            guard case .read(let observed, let movesSeries) = event else { return }
+            transport.retain(only: observed.members)
+            if movesSeries { targets.replace(WriteTargets(ring: observed.ring, client: client)) }
+            states.record(observed.shownMembers)
+        }
+        readiness.set(RingReport.condition, .notReady(reason: "the ring has not been read yet"))
+        return (targets, watch)
+    }
+
+    /// Tells `engram doctor` and leaving ingesters that this process runs.
+    package func presence(of process: KnownProcess) -> some Service {
+        ProcessPresence(
+            leasePrefix: process.role.leasePrefix,
+            holder: "\(process.scheme ?? "http")://\(process.address)",
+            settings: settings.membership,
+            store: store,
+            clock: clock,
+            logger: logger
+        )
+    }
+
+    /// A unique name for this process; the address in it helps operators.
+    package func uniqueName(at address: String) -> String {
+        "\(address)-" + String(clock.randomBits(), radix: 16)
+    }
+
+    func shards() -> TenantShards {
+        TenantShards(limits, isRead: areLimitsRead, settings: settings.membership, clock: clock)
+    }
+}

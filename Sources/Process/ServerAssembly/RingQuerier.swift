@@ -1,0 +1,77 @@
+package import Assembly
+internal import ClusterInterface
+package import ClusterMembership
+package import Compaction
+internal import Distribution
+package import Querying
+package import Ruling
+package import ServiceLifecycle
+package import StorageSchema
+internal import Telemetry
+
+/// A querier of a cluster, which answers queries, evaluates rules and compacts as far as `querier.roles` says.
+package struct RingQuerier: Sendable {
+    package let watch: RingWatch
+    package let deletionCopy: DeletionCopy
+    /// nil if the process only compacts.
+    package private(set) var querier: Querier?
+    package private(set) var ruler: Ruler?
+    package private(set) var compactor: Compactor?
+    /// The services that have to stop after the servers, and before the transport.
+    package private(set) var services: [any Service]
+    /// The services that have to stop before the servers.
+    package private(set) var ruleServices: [any Service] = []
+
+    /// - Parameters:
+    ///   - process: Where others reach this process.
+    ///   - peers: The queriers that take parts of large queries; nil if this one shares none.
+    ///   - rules: Called only if the process evaluates rules.
+    package init(
+        _ server: ServerBuilder,
+        as process: KnownProcess,
+        zone: String,
+        transport: any IngesterTransport,
+        peers: QuerierPeers?,
+        rules: () -> RuleSetup
+    ) throws {
+        let builder = server.roles
+        let roles = builder.settings.querier.roles
+        let ring = builder.ring(over: transport, readiness: server.readiness)
+        let losses = builder.lossWatch(hasIngester: false)
+        watch = ring.watch
+        deletionCopy = DeletionCopy(clock: builder.clock)
+        services = [builder.presence(of: process), RingWatchService(watch: watch), losses]
+
+        let evaluates = roles.contains(QuerierSettings.rulesRole)
+        if evaluates || roles.contains(QuerierSettings.queryRole) {
+            server.readiness.follow(IngesterReach.condition) {
+                IngesterReach.ofReads(ring.watch.readers())
+            }
+            services.append(builder.refreshing(deletionCopy))
+            querier = try builder.querier(watch, losses: losses, deletionCopy: deletionCopy) {
+                $0.zone = zone
+                $0.catalogCacheTime = builder.settings.querier.catalogCacheTime
+                $0.peers = peers
+            }
+        }
+        if evaluates, let querier {
+            // The ruler shares the groups with other queriers, and writes to the ingesters as a distributor does.
+            let (writer, drain) = builder.writer(to: ring.targets)
+            let leases = WorkerLeases(
+                worker: builder.uniqueName(at: process.address),
+                holder: process.address,
+                store: builder.store,
+                clock: { builder.clock.uptime }
+            )
+            let own = rules().ruler(in: server, querier: querier, writer: writer, leases: leases)
+            (ruler, ruleServices) = (own.ruler, [drain] + own.services)
+        }
+        let compacts = roles.contains(QuerierSettings.compactRole)
+        services += server.bucketServices(compacts: compacts)
+        if compacts {
+            let compaction = builder.compaction(watch)
+            services.append(compaction)
+            compactor = compaction.compactor
+        }
+    }
+}

@@ -1,0 +1,65 @@
+internal import Assembly
+package import ClusterInterface
+package import Querying
+package import Ruling
+package import ServiceLifecycle
+internal import StorageSchema
+
+/// Where a ruler gets its rules, and where its results go.
+package struct RuleSetup: Sendable {
+    private let settings: RulingSettings
+    private let sources: RuleSources
+    private let sink: any AlertSink
+    private let sender: any Service
+    /// Wraps the writer of recordings; the simulation observes evaluations there.
+    package var wrapWriter: @Sendable (any SampleWriter) -> any SampleWriter = { $0 }
+
+    /// - Parameter sender: Delivers the alerts that the sink has taken.
+    package init(
+        settings: RulingSettings,
+        sources: RuleSources,
+        sink: any AlertSink,
+        sender: any Service
+    ) {
+        self.settings = settings
+        self.sources = sources
+        self.sink = sink
+        self.sender = sender
+    }
+
+    /// The ruler of a process, and the services that drive it and send its alerts.
+    ///
+    /// - Parameter leases: nil if this process evaluates all groups.
+    package func ruler(
+        in server: ServerBuilder,
+        querier: Querier,
+        writer: any SampleWriter,
+        leases: WorkerLeases? = nil
+    ) -> (ruler: Ruler, services: [any Service]) {
+        let (builder, clock) = (server.roles, server.roles.clock)
+        let evaluator = GroupEvaluator(
+            evaluator: TenantQuerier(querier: querier, limits: builder.limits),
+            writer: wrapWriter(writer),
+            settings: settings,
+            limits: builder.limits,
+            clock: builder.environment.seconds
+        )
+        let ruler = Ruler(
+            evaluator: evaluator,
+            store: builder.store,
+            deletions: builder.store,
+            leases: leases,
+            sink: sink,
+            clock: clock,
+            logger: builder.logger
+        )
+        let service = RulerService(
+            ruler: ruler,
+            sources: sources,
+            readiness: server.readiness,
+            clock: clock,
+            logger: builder.logger
+        )
+        return (ruler, [sender, service])
+    }
+}

@@ -1,0 +1,71 @@
+package import Assembly
+package import ClusterInterface
+internal import ClusterMembership
+package import Compaction
+package import Limits
+package import Logging
+internal import Querying
+package import ServiceLifecycle
+package import StorageSchema
+package import Telemetry
+
+/// Makes what a server has besides the roles of the embedded store: limits that change, a bucket, and readiness.
+package struct ServerBuilder: Sendable {
+    package let roles: RoleBuilder
+    package let limits: LimitsInForce
+    /// Its first poll has to follow as soon as the schema of the store is ready.
+    package let storedOverrides: StoredOverrides
+    package let readiness = Readiness()
+    private let bucket: (any ObjectStore)?
+    private let moving: MovingSettings
+
+    /// - Parameter bucket: Has the bytes of old blocks; nil without `store.objects`, and in roles that read none.
+    package init(
+        _ settings: RoleSettings,
+        overrides: TenantOverrides,
+        store: any RoleStore,
+        bucket: (any ObjectStore)?,
+        moving: MovingSettings,
+        environment: ProcessEnvironment,
+        logger: Logger
+    ) {
+        var settings = settings
+        if let bucket {
+            store.readMovedBlocks(from: bucket)
+            settings.querying.bucketAge = moving.age.milliseconds
+        }
+        let limits = LimitsInForce(overrides)
+        var roles = RoleBuilder(
+            settings,
+            store: store,
+            environment: environment,
+            limits: limits.table,
+            retention: { limits.retention(of: $0) },
+            logger: logger
+        )
+        roles.appliesRetention = { limits.isFileValid }
+        roles.areLimitsRead = { limits.isStoreRead }
+        storedOverrides = StoredOverrides(
+            store: store,
+            limits: limits,
+            interval: settings.membership.limitsInterval,
+            clock: environment.clock,
+            logger: logger
+        )
+        (self.roles, self.limits, self.bucket, self.moving) = (roles, limits, bucket, moving)
+    }
+
+    /// The services that keep the limits and the view of the store up to date; they have to stop after the roles.
+    ///
+    /// - Parameter hasChecked: Whether an ingester of this process that is on no ring has checked a term.
+    package func storeServices(
+        hasChecked: @escaping @Sendable (_ term: String) -> Bool = { _ in true }
+    ) -> [any Service] {
+        [storedOverrides] + roles.storeWatches(hasChecked: hasChecked)
+    }
+
+    /// Watches the bucket; a process that compacts also moves blocks and sweeps.
+    package func bucketServices(compacts: Bool) -> [any Service] {
+        roles.services(of: bucket, moving, compacts: compacts)
+    }
+}

@@ -1,0 +1,50 @@
+internal import ServiceLifecycle
+
+/// Ends work when the process stops.
+///
+/// The functions of `ServiceLifecycle` for this wake their task from another thread, which the simulation cannot follow.
+package enum GracefulStop {
+    /// Returns when the process is told to stop, or the task is cancelled.
+    package static func wait() async {
+        let (signals, signal) = AsyncStream.makeStream(of: Never.self)
+        await withGracefulShutdownHandler {
+            for await _ in signals {}
+        } onGracefulShutdown: {
+            signal.finish()
+        }
+    }
+
+    /// Cancels the work when the process is told to stop, and returns when the work has ended.
+    package static func cancelling(
+        _ work: @escaping @Sendable () async throws -> Void
+    ) async rethrows {
+        try await withThrowingTaskGroup { group in
+            group.addTask(operation: work)
+            group.addTask { await wait() }
+            try await group.next()
+            group.cancelAll()
+            try await group.waitForAll()
+        }
+    }
+
+    /// Cancels work that is still under way some time after the process was told to stop, and drops its result.
+    ///
+    /// - Parameter delay: Waits for that time.
+    package static func abandoning<Value: Sendable>(
+        after delay: @escaping @Sendable () async throws -> Void,
+        _ work: @escaping @Sendable () async throws -> Value
+    ) async throws -> Value {
+        try await withThrowingTaskGroup { group in
+            defer { group.cancelAll() }
+            group.addTask(operation: work)
+            group.addTask {
+                await wait()
+                try Task.checkCancellation()
+                try await delay()
+                throw CancellationError()
+            }
+            guard let value = try await group.next() else { throw CancellationError() }
+            return value
+        }
+    }
+}

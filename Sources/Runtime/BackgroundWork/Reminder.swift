@@ -1,0 +1,22 @@
+package import ClusterInterface
+
+/// Repeats a warning at an interval for as long as its reason lasts.
+package struct Reminder {
+    private let interval: Duration
+    private let clock: any ProcessClock
+    /// The uptime of the next warning.
+    private var next = Int64.min
+
+    package init(every interval: Duration, on clock: any ProcessClock) {
+        self.interval = interval
+        self.clock = clock
+    }
+
+    /// Whether to warn now: at once when the reason begins, and then at the interval.
+    package mutating func isDue(while lasts: Bool) -> Bool {
+        if !lasts { next = .min }
+        guard lasts, clock.uptime >= next else { return false }
+        next = clock.uptime + interval.milliseconds
+        return true
+    }
+}
