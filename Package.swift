@@ -548,9 +548,11 @@ let support = layer("Support", in: "Tests") {
     plain(
         "ClusterSimulation",
         [
-            "ChunkCoding", "ClusterInterface", "ClusterMembership", "Compaction", "Distribution",
-            "HashRing", "Ingestion", "MetricsModel", "PromQL", "Querying", "Ruling", "Telemetry",
-            "TestSupport", "WriteAheadLog", logging,
+            "Assembly", "BackgroundWork", "ChunkCoding", "ClusterInterface", "ClusterMembership",
+            "Compaction", "ConfigurationText", "Distribution", "HashRing", "Ingestion", "Limits",
+            "LocalFiles", "Machine", "MetricsModel", "PromQL", "Querying", "Ruling", "Scheduling",
+            "ServerAssembly", "StorageSchema", "Telemetry", "TestSupport", "WriteAheadLog",
+            lifecycle, logging,
         ]
     )
     executable("engram-simulation", ["CJemalloc", "ClusterSimulation", argumentParser])

@@ -47,6 +47,7 @@ package struct RoleBuilder: Sendable {
             StoreFollower(
                 history: $0,
                 losses: store,
+                ring: store,
                 timeout: settings.membership.heartbeatTimeout.milliseconds,
                 uptime: { environment.clock.uptime }
             )

@@ -25,14 +25,14 @@ package struct RingQuerier: Sendable {
     /// - Parameters:
     ///   - process: Where others reach this process.
     ///   - peers: The queriers that take parts of large queries; nil if this one shares none.
-    ///   - rules: Called only if the process evaluates rules.
+    ///   - rules: Evaluated only if the process evaluates rules.
     package init(
         _ server: ServerBuilder,
         as process: KnownProcess,
         zone: String,
         transport: any IngesterTransport,
         peers: QuerierPeers?,
-        rules: () -> RuleSetup
+        rules: @autoclosure () -> RuleSetup?
     ) throws {
         let builder = server.roles
         let roles = builder.settings.querier.roles
@@ -54,7 +54,7 @@ package struct RingQuerier: Sendable {
                 $0.peers = peers
             }
         }
-        if evaluates, let querier {
+        if evaluates, let querier, let rules = rules() {
             // The ruler shares the groups with other queriers, and writes to the ingesters as a distributor does.
             let (writer, drain) = builder.writer(to: ring.targets)
             let leases = WorkerLeases(
@@ -63,7 +63,7 @@ package struct RingQuerier: Sendable {
                 store: builder.store,
                 clock: { builder.clock.uptime }
             )
-            let own = rules().ruler(in: server, querier: querier, writer: writer, leases: leases)
+            let own = rules.ruler(in: server, querier: querier, writer: writer, leases: leases)
             (ruler, ruleServices) = (own.ruler, [drain] + own.services)
         }
         let compacts = roles.contains(QuerierSettings.compactRole)

@@ -23,7 +23,7 @@ extension ServiceProcess {
             zone: settings.ring.zone,
             transport: clients,
             peers: peers,
-            rules: { ruleSetup(sources) }
+            rules: ruleSetup(sources)
         )
         var services = shared + assembly.storeServices() + [clients] + node.services
         var parts = parts(title: "Engram querier")

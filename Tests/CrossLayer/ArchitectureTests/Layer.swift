@@ -24,8 +24,6 @@ enum Layer: String, CaseIterable {
         switch (self, other) {
         // These reach each other only through the protocols of `ClusterInterface`.
         case (.roles, .roles), (.storage, .roles), (.network, .storage): false
-        // The simulator replaces all IO.
-        case (.support, _): other == .support || other.rank <= Layer.roles.rank
         default: other.rank <= rank
         }
     }

@@ -61,8 +61,6 @@ import Testing
         settings.hasOnlyRules = planted.bug.isOfRules
         settings.hasBucket = planted.bug.isOfBucket
         settings.hasRollouts = planted.bug == .leavingWithoutWait
-        // The seeds that find the rare bugs soon are those of such runs.
-        settings.delaysNewcomers = settings.hasRollouts
         for seed in planted.seeds {
             settings.plantedBug = planted.bug
             guard !settings.run(seed: seed).allSatisfy(\.isGood) else { continue }

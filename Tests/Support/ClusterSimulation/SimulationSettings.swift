@@ -1,6 +1,10 @@
+internal import Assembly
+internal import ClusterInterface
 internal import ClusterMembership
-internal import HashRing
+internal import Compaction
 internal import Ingestion
+internal import Machine
+internal import Querying
 
 /// The settings of a run besides its seed.
 public struct SimulationSettings: Sendable {
@@ -21,32 +25,63 @@ public struct SimulationSettings: Sendable {
     /// Whether blocks move into a bucket, which has faults of its own unless ``faults`` is empty.
     public var hasBucket = false
 
-    /// Whether ingesters that are new on the ring wait before they take writes, as real ones do.
-    public var delaysNewcomers = true
-
     /// Whether it is a run of ``SimulatedRules``, in which ingesters flush as rarely as real ones.
     var hasRules = false
+    /// The number of ingesters in each of three zones; nil if the seed decides.
+    var ingestersPerZone: Int?
+    /// Changes the settings of every server.
+    var adjust: @Sendable (inout RoleSettings) -> Void = { _ in }
+
+    /// How long ingesters keep flushed blocks, in seconds.
+    static let keptSeconds: Int64 = 150
+    /// This is far longer than in a real cluster, so that flushes happen meanwhile.
+    static let catalogCacheTime = Duration.seconds(8)
 
     public init() {}
 
     var replicationFactor: Int { 3 }
-    /// Few, since each process lays out the ring after every change.
-    var tokenCount: Int { 16 }
+    var limits: TenantLimits { hasRules ? RuleWorkload.limits : TenantLimits() }
+
+    /// The settings of one server.
+    func roles(of name: String) -> RoleSettings {
+        var roles = RoleSettings()
+        roles.instanceID = name
+        // A run must not depend on the real machine.
+        roles.resources.cores = 1
+        roles.resources.memory = 4 << 30
+        roles.membership = membership
+        roles.ingestion = ingestion
+        roles.writeTimeout = RemoteIngester.writeTimeout
+        // There are few tokens, because each process lays out the ring after every change.
+        roles.ingester.tokenCount = 16
+        roles.ingester.keeping.duration = Self.keptSeconds * 1000
+        // The querier measures these two in real time, so they must never be reached.
+        roles.querying.timeout = 3_600_000
+        roles.querier.slowQuery = .zero
+        if hasRules {
+            roles.querying.lookbackDelta = RuleWorkload.lookback
+        } else {
+            roles.querier.catalogCacheTime = Self.catalogCacheTime
+            // Queriers share all but the smallest queries.
+            roles.querying.largeQuerySize = 250
+        }
+        roles.compactor.interval = .seconds(hasBucket ? 25 : 45)
+        roles.compactor.delay = 60_000
+        roles.compactor.lateTime = 450_000
+        roles.compactor.grace = .seconds(75)
+        roles.compactor.holder = name
+        adjust(&roles)
+        return roles
+    }
 
     var membership: MembershipSettings {
         var settings = MembershipSettings()
         settings.replicationFactor = replicationFactor
         settings.heartbeatTimeout = .seconds(30)
         // Twelve such intervals are longer than a process is ever cut off from the database.
-        settings.limitsInterval = .seconds(3)
+        settings.limitsInterval = .seconds(8)
         if hasRollouts { settings.leaveTimeout = .seconds(300) }
         return settings
-    }
-
-    var timing: RingMembership.Timing {
-        var timing = membership.timing
-        if !delaysNewcomers { timing.joinMilliseconds = 0 }
-        return timing
     }
 
     var ingestion: IngestionSettings {
@@ -61,73 +96,5 @@ public struct SimulationSettings: Sendable {
         // Small, so that most answers consist of several pieces.
         settings.pieceSize = 512
         return settings
-    }
-}
-
-/// Kinds of faults.
-public struct FaultKinds: OptionSet, Sendable, CustomStringConvertible {
-    public let rawValue: Int
-
-    public init(rawValue: Int) { self.rawValue = rawValue }
-
-    /// Messages are lost.
-    public static let loss = FaultKinds(rawValue: 1 << 0)
-    /// Messages are delayed, and arrive out of order.
-    public static let delay = FaultKinds(rawValue: 1 << 1)
-    /// Requests arrive twice.
-    public static let repetition = FaultKinds(rawValue: 1 << 2)
-    /// Some processes cannot reach others for a while.
-    public static let partitions = FaultKinds(rawValue: 1 << 3)
-    /// Processes crash and restart; unsynced bytes of a log may be lost.
-    public static let crashes = FaultKinds(rawValue: 1 << 4)
-    /// Clocks differ by seconds, and jump.
-    public static let clockSkew = FaultKinds(rawValue: 1 << 5)
-    /// The database is away for a while, or fails over to a server with another clock.
-    public static let outages = FaultKinds(rawValue: 1 << 6)
-    /// Some processes answer slowly for a while.
-    public static let slowness = FaultKinds(rawValue: 1 << 7)
-    /// Ingesters join, leave, or take no writes for a while.
-    public static let scaling = FaultKinds(rawValue: 1 << 8)
-    /// All ingesters of a zone crash at once.
-    public static let zoneLoss = FaultKinds(rawValue: 1 << 9)
-    /// Disks are full for a while.
-    public static let fullDisks = FaultKinds(rawValue: 1 << 10)
-    /// The log of one ingester is damaged; once in a run.
-    ///
-    /// Such a run has no other fault that loses copies of samples: samples survive the loss of one copy only.
-    public static let damage = FaultKinds(rawValue: 1 << 11)
-
-    /// A tenant has a shard of the ingesters, whose size changes.
-    public static let shards = FaultKinds(rawValue: 1 << 12)
-
-    /// Ingesters start at the addresses of dead ones.
-    public static let addresses = FaultKinds(rawValue: 1 << 13)
-    /// Ingesters come back with empty disks, also several at once.
-    public static let lostDisks = FaultKinds(rawValue: 1 << 14)
-    /// The database goes back in time: a standby that is behind is promoted, or a backup is restored.
-    public static let goingBack = FaultKinds(rawValue: 1 << 15)
-
-    public static let all = FaultKinds(rawValue: 1 << names.count - 1)
-
-    /// Parses the names of faults, separated by commas; `none` means no faults.
-    ///
-    /// - Returns: nil if a name is unknown.
-    public init?(names: String) {
-        self = []
-        for name in names.split(separator: ",") where name != "none" {
-            guard let number = Self.names.firstIndex(of: String(name)) else { return nil }
-            insert(FaultKinds(rawValue: 1 << number))
-        }
-    }
-
-    public static let names = [
-        "loss", "delay", "repetition", "partitions", "crashes", "clock-skew", "outages",
-        "slowness", "scaling", "zone-loss", "full-disks", "damage", "shards", "addresses",
-        "lost-disks", "going-back",
-    ]
-
-    public var description: String {
-        let names = Self.names.indices.filter { rawValue >> $0 & 1 == 1 }.map { Self.names[$0] }
-        return names.isEmpty ? "none" : names.joined(separator: ", ")
     }
 }

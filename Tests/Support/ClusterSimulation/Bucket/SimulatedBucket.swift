@@ -1,8 +1,10 @@
+internal import Assembly
 internal import ClusterInterface
 internal import Compaction
 internal import MetricsModel
+internal import ServerAssembly
 
-/// A bucket with its faults, and the processes that move blocks into it.
+/// A bucket with its faults, and an operator who moves blocks back.
 ///
 /// Sendable because only the thread of the simulation uses it; see ``Simulator``.
 final class SimulatedBucket: @unchecked Sendable {
@@ -15,7 +17,7 @@ final class SimulatedBucket: @unchecked Sendable {
     var isThrottling = false
     /// Whether single requests go wrong, and movers crash or pause around them.
     var hasFaults = false
-    private var movers: [String: SimulatedProcess] = [:]
+    private var movingBack: SimulatedProcess?
     private var simulator: Simulator { cluster.simulator }
 
     static let foreignKeys = [
@@ -27,7 +29,7 @@ final class SimulatedBucket: @unchecked Sendable {
         var settings = MovingSettings()
         settings.age = .seconds(40)
         // Longer than the database ever goes back.
-        settings.keepingTime = .seconds(3 * SimulatedCluster.keptSeconds + 30)
+        settings.keepingTime = .seconds(3 * SimulationSettings.keptSeconds + 30)
         return settings
     }
 
@@ -35,54 +37,36 @@ final class SimulatedBucket: @unchecked Sendable {
 
     func start() {
         serve()
-        startMover("mover-1")
-        startMover("mover-2")
         watch()
     }
 
     func stop() {
         endpoint.process?.kill()
-        for name in movers.keys.sorted() { movers[name]?.kill() }
+        endpoint.close()
+        movingBack?.kill()
     }
 
-    private func serve() {
+    func serve() {
         endpoint.serve(self, in: SimulatedProcess("bucket", clockError: 0, in: simulator))
     }
 
-    // MARK: Movers
-
-    private func mover(_ name: String) -> (SimulatedProcess, BlockMover) {
-        let (process, store) = cluster.newProcess(name)
-        movers[name] = process
-        var compaction = CompactionSettings()
-        compaction.holder = name
+    /// Runs `engram blocks move-back`.
+    private func moveBack() -> SimulatedProcess {
+        movingBack?.kill()
+        let process = SimulatedProcess("operator", clockError: cluster.clockError(), in: simulator)
+        movingBack = process
+        let roles = SimulatedServer(process, cluster.settings.roles(of: process.name), in: cluster)
+            .assembly.roles
         let mover = BlockMover(
-            settings: Self.settings,
-            compaction: compaction,
-            catalog: catalog(store),
-            leases: store,
+            Self.settings,
+            roles.settings.compactor,
+            store: roles.store,
             bucket: BucketClient(process: process, bucket: self, isOfMover: true),
-            now: { process.wallClock },
-            clock: VirtualClock(simulator: simulator),
-            random: { [simulator] in simulator.chance.seed() }
+            in: roles.environment
         )
-        return (process, mover)
-    }
-
-    func catalog(_ store: DatabaseClient) -> SimulatedObjectCatalog {
-        SimulatedObjectCatalog(client: store, plantedBug: cluster.settings.plantedBug)
-    }
-
-    private func startMover(_ name: String) {
-        let (process, mover) = mover(name)
-        process.repeatedly(every: 10_000...30_000) { [self] in
-            _ = try? await mover.moveDueBlocks { note($0, of: process) }
-        }
-        process.repeatedly(every: 10_000...30_000) { [self] in
-            guard let report = try? await mover.sweep(onlyIfDue: true) else { return }
-            process.note("swept: \(report)")
-            if report.missing > 0 { cluster.fail("a sweep misses \(report.missingExample)") }
-        }
+        process.note("moves all blocks back")
+        process.spawn { [self] in _ = try? await mover.moveAllBack { note($0, of: process) } }
+        return process
     }
 
     private func note(_ event: BlockMover.Event, of process: SimulatedProcess) {
@@ -125,10 +109,7 @@ final class SimulatedBucket: @unchecked Sendable {
             isThrottling = true
             director.later(pause) { [self] in isThrottling = false }
         default:
-            movers["operator"]?.kill()
-            let (process, mover) = mover("operator")
-            process.note("moves all blocks back")
-            process.spawn { [self] in _ = try? await mover.moveAllBack { note($0, of: process) } }
+            let process = moveBack()
             director.later(pause) { [self] in
                 process.kill()
                 cluster.database.objects.isMovedBack = false
@@ -144,9 +125,6 @@ final class SimulatedBucket: @unchecked Sendable {
             process.pausedUntil = simulator.now + simulator.chance.seconds(5...200).microseconds
             return
         }
-        process.note("crashes")
-        process.kill()
-        guard process.name != "operator" else { return }
-        simulator.after(simulator.chance.seconds(1...20)) { [self] in startMover(process.name) }
+        if process === movingBack { process.kill() } else { cluster.restart(process.name) }
     }
 }

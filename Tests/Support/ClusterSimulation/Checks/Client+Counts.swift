@@ -1,6 +1,7 @@
 internal import MetricsModel
 internal import PromQL
 internal import Querying
+internal import ServerAssembly
 
 /// Queries that ingesters count for, or that queriers divide among them.
 extension Client {
@@ -9,7 +10,7 @@ extension Client {
     /// Counts series or samples in one of three ways, and checks the numbers.
     ///
     /// - Parameter length: The time range in seconds, for the way that allows any.
-    func checkCounts(on querier: Endpoint<Querier>, seconds length: Int64) async {
+    func checkCounts(on querier: Endpoint<RingQuerier>, seconds length: Int64) async {
         let now = process.wallClock
         var request: QueryRequest
         var times = now - length * 1000 + 1..<now + 1

@@ -1,13 +1,12 @@
 internal import MetricsModel
 internal import PromQL
 internal import Querying
+internal import ServerAssembly
 
 /// Sends range queries of one tenant with and without the results cache, and compares the answers.
 ///
 /// Sendable because only the thread of the simulation uses it; see ``Simulator``.
 final class Dashboard: @unchecked Sendable {
-    /// Compared answers of which a part came from the cache.
-    private(set) var cachedAnswerCount = 0
     private let client: Client
     private let cluster: SimulatedCluster
     private let process: SimulatedProcess
@@ -36,8 +35,6 @@ final class Dashboard: @unchecked Sendable {
         }
     }
 
-    func stop() { process.kill() }
-
     private func refresh() async {
         let querier = cluster.anyQuerier()
         let hours = Self.zooms[simulator.chance.index(below: Self.zooms.count)]
@@ -56,7 +53,7 @@ final class Dashboard: @unchecked Sendable {
         guard let computed = await answer(to: request, from: querier), !cluster.hasUnseenDamage
         else { return }
         if cached.statistics.totalQueryableSamples < computed.statistics.totalQueryableSamples {
-            cachedAnswerCount += 1
+            cluster.figures.cachedAnswersCompared += 1
         }
         for series in 0..<Client.seriesCount {
             guard let text = difference(cached, computed, series: series, since: start) else {
@@ -72,13 +69,9 @@ final class Dashboard: @unchecked Sendable {
     /// Nil if the query fails, or if a warning says that the answer may lack something.
     private func answer(
         to request: QueryRequest,
-        from querier: Endpoint<Querier>
+        from querier: Endpoint<RingQuerier>
     ) async -> QueryResult? {
-        let result = try? await cluster.network.call(
-            from: process,
-            to: querier,
-            within: .seconds(60)
-        ) { try await $0.query(request) }
+        let result = try? await cluster.query(request, from: process, to: querier)
         return result?.warnings.isEmpty == true ? result : nil
     }
 

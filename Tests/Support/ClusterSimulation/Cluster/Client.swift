@@ -3,6 +3,7 @@ internal import Distribution
 internal import MetricsModel
 internal import PromQL
 internal import Querying
+internal import ServerAssembly
 internal import TestSupport
 
 /// The writes, queries and deletions of one tenant, and the checks of the answers.
@@ -83,19 +84,7 @@ final class Client: @unchecked Sendable {
             }
             let target = distributor ?? cluster.anyDistributor()
             do {
-                let tenant = tenant
-                let outcome = try await cluster.network.call(
-                    from: process,
-                    to: target,
-                    within: .seconds(12)
-                ) { [cluster] distributor in
-                    try await distributor.push(
-                        tenant: tenant,
-                        body: body,
-                        now: cluster.clock(of: target.name),
-                        limits: TenantLimits()
-                    )
-                }
+                let outcome = try await cluster.push(body, of: tenant, from: process, to: target)
                 // The refused sample may have been stored by an earlier try; the answer does not say.
                 guard outcome.refused.isEmpty else {
                     process.note("refused: \(outcome.message ?? "")")
@@ -155,8 +144,10 @@ final class Client: @unchecked Sendable {
     ///
     /// - Parameter length: The length of the range in seconds; by default it has all samples.
     /// - Returns: Whether there was an answer.
-    func query(to querier: Endpoint<Querier>? = nil, seconds length: Int64 = wholeRun) async -> Bool
-    {
+    func query(
+        to querier: Endpoint<RingQuerier>? = nil,
+        seconds length: Int64 = wholeRun
+    ) async -> Bool {
         let target = querier ?? cluster.anyQuerier()
         let time = process.wallClock + (length == Self.wholeRun ? 60_000 : 0)
         let request = request("simulated[\(length)s]", from: time, to: time)
@@ -188,18 +179,14 @@ final class Client: @unchecked Sendable {
     /// - Parameter times: Those of the samples that the query reads.
     func ask(
         _ request: QueryRequest,
-        _ target: Endpoint<Querier>,
+        _ target: Endpoint<RingQuerier>,
         about times: Range<Int64>
     ) async -> (QueryResult, SampleModel.Question)? {
         let start = simulator.now
         // Any querier may compute a part.
-        let deletionsReadAt = cluster.queriers.map { cluster.deletionsReadAt[$0.name] ?? 0 }
+        let deletionsReadAt = cluster.deletionsReadAt
         do {
-            let result = try await cluster.network.call(
-                from: process,
-                to: target,
-                within: .seconds(60)
-            ) { try await $0.query(request) }
+            let result = try await cluster.query(request, from: process, to: target)
             cluster.figures.queriesAnswered += 1
             let isFromMemory = result.warnings.contains { !$0.hasPrefix("data loss") }
             let isLossSaid = result.warnings.contains { $0.hasPrefix("data loss") }
@@ -211,7 +198,7 @@ final class Client: @unchecked Sendable {
                 times: times,
                 start: start,
                 end: simulator.now,
-                deletionsKnownAt: isFromMemory ? deletionsReadAt.min() ?? 0 : start,
+                deletionsKnownAt: isFromMemory ? deletionsReadAt : start,
                 mayLack: cluster.hasUnseenDamage,
                 lost: isLossSaid ? lostTimes : []
             )
@@ -280,11 +267,7 @@ final class Client: @unchecked Sendable {
         let start = end - simulator.chance.number(in: 60_000...400_000)
         let pause = SimulatedNetwork.longestDelay * 3
         guard (try? await process.sleep(pause)) != nil else { return }
-        let store = DatabaseClient(
-            process: process,
-            database: cluster.database,
-            network: cluster.network
-        )
+        let store = DatabaseClient(process: process, cluster: cluster)
         model.noteDeletion(number, start..<end, askedAt: simulator.now)
         do {
             _ = try await store.order(
@@ -294,7 +277,7 @@ final class Client: @unchecked Sendable {
             )
             let committedAt = simulator.now
             // As the API does before it answers.
-            try await process.sleep(SimulatedCluster.catalogCacheTime)
+            try await process.sleep(SimulationSettings.catalogCacheTime)
             if doubtedAt < committedAt { model.noteDeleted(number, start..<end, at: simulator.now) }
             cluster.figures.deletions += 1
             process.note("deleted series \(number) from \(start) to \(end)")

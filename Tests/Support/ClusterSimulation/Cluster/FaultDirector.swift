@@ -66,12 +66,14 @@ final class FaultDirector: @unchecked Sendable {
         simulator.after(pause) { [self] in repairs.removeValue(forKey: number)?() }
     }
 
-    var running: [IngesterMachine] { cluster.machines.filter(\.isRunning) }
+    var running: [IngesterMachine] { cluster.machines.filter { $0.isRunning && !$0.hasLeft } }
 
     // MARK: Faults
 
     private func crash() {
-        if simulator.chance.happens(250) { return cluster.restartSomeService() }
+        if simulator.chance.happens(250), let name = simulator.chance.pick(cluster.serviceNames) {
+            return cluster.restart(name)
+        }
         if simulator.chance.happens(80) {
             simulator.trace.note("the power fails everywhere", at: simulator.now)
             for machine in running { crash(machine, for: 5...60) }
@@ -192,7 +194,7 @@ final class FaultDirector: @unchecked Sendable {
             "\(cluster.clients[0].tenant) has a shard of \(size)",
             at: simulator.now
         )
-        cluster.database.shardSizes[cluster.clients[0].tenant] = size
+        cluster.database.setShardSize(size, of: cluster.clients[0].tenant)
     }
 
     private func fillDisk() {

@@ -24,7 +24,7 @@ public enum PlantedBug: String, Sendable, CaseIterable {
     case newDiskVouches
     /// Answers do not say that samples are lost for good.
     case lossNotSaid
-    /// Ingesters keep nothing of what they have flushed.
+    /// Ingesters do not store again the blocks that the database has lost.
     case flushedBlocksNotKept
     /// Ingesters report only the newest change of a tenant's samples, so the results cache misses late samples.
     case lateSamplesUnreported
@@ -40,6 +40,10 @@ public enum PlantedBug: String, Sendable, CaseIterable {
     case newcomersUnreported
     /// Ingesters leave without waiting until the ring can spare them.
     case leavingWithoutWait
+    /// Distributors keep nothing of the HA replica that is not elected.
+    case failoverBufferLost
+    /// A shorter retention removes samples at once, so that it cannot be taken back.
+    case retentionDelayIgnored
     /// Movers do not read an object back before its bytes leave the database.
     case uploadNotVerified
     /// Sweeps delete an object as soon as the catalog does not name it.

@@ -1,4 +1,5 @@
 internal import ClusterInterface
+internal import HashRing
 internal import Ingestion
 internal import MetricsModel
 internal import Synchronization
@@ -7,16 +8,21 @@ internal import Synchronization
 struct RemoteIngester: ForwardingIngesterClient {
     let process: SimulatedProcess
     let identity: IngesterIdentity
-    /// Returns whatever has the ingester's address now.
-    let resolve: @Sendable () -> Endpoint<ServedIngester>
-    let network: SimulatedNetwork
+    let address: String
+    let cluster: SimulatedCluster
 
-    let plantedBug: PlantedBug?
+    private var network: SimulatedNetwork { cluster.network }
+    private var plantedBug: PlantedBug? { cluster.settings.plantedBug }
 
     static let writeTimeout = Duration.seconds(5)
     private static let readTimeout = Duration.seconds(20)
     /// Flushing a tenant takes as long as the database does.
     private static let storeTimeout = Duration.seconds(60)
+
+    /// Whatever has the ingester's address now.
+    private func resolve() -> Endpoint<ServedIngester> {
+        cluster.machines.first { $0.address == address }?.endpoint ?? Endpoint(address)
+    }
 
     private func call<Answer: Sendable>(
         within timeout: Duration = readTimeout,
@@ -60,10 +66,28 @@ struct RemoteIngester: ForwardingIngesterClient {
         _ read: ReplicaRead,
         _ take: @escaping @Sendable (ReplicaPiece) async throws -> Void
     ) async throws -> ReplicaReadEnd {
+        if plantedBug == .formerShardsForgotten, !isInPresentShard(of: read.request.tenant) {
+            return .complete(hasFlushedLately: true)
+        }
         let pass: (ReplicaPiece) async throws -> Void = { try await take(planted(in: $0)) }
         let end = try await stream(read.request, pass) { try await $0.read(read, $1) }
         let hidesFlush = plantedBug == .flushUnreported && end != .unsupported
         return hidesFlush ? .complete(hasFlushedLately: false) : end
+    }
+
+    func newestSent(by tenant: TenantID) async throws -> Int64? {
+        let time = try await call { try await $0.newestSent(by: tenant) }
+        return plantedBug == .sendersIgnored ? nil : time
+    }
+
+    private func isInPresentShard(of tenant: TenantID) -> Bool {
+        let ring = HashRing(members: cluster.database.allMembers()) { $0.state.takesWrites }
+        let size = cluster.limits(of: tenant, in: process.name).ingestionTenantShardSize
+        let shard = ShuffleShard(tenant: tenant.name, size: size).writers(
+            of: ring,
+            replicationFactor: cluster.settings.replicationFactor
+        )
+        return shard?.contains { ring.members[$0].instance == identity.instance } ?? true
     }
 
     private func planted(in piece: ReplicaPiece) -> ReplicaPiece {

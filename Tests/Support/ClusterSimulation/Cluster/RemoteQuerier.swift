@@ -1,19 +1,20 @@
 internal import ClusterInterface
 internal import MetricsModel
 internal import Querying
+internal import ServerAssembly
 
 /// A querier as another one reaches it, over the simulated network.
 ///
 /// Sendable because only the thread of the simulation uses it; see ``Simulator``.
 final class RemoteQuerier: QuerierClient, @unchecked Sendable {
     private let process: SimulatedProcess
-    private let endpoint: Endpoint<Querier>
+    private let endpoint: Endpoint<RingQuerier>
     private let cluster: SimulatedCluster
     /// See ``PlantedBug/lostPartReplaced``.
     private var lastResult: [UInt8]?
 
     init(
-        _ endpoint: Endpoint<Querier>,
+        _ endpoint: Endpoint<RingQuerier>,
         from process: SimulatedProcess,
         in cluster: SimulatedCluster
     ) {
@@ -31,7 +32,7 @@ final class RemoteQuerier: QuerierClient, @unchecked Sendable {
                 to: endpoint,
                 within: .seconds(60)
             ) {
-                try await $0.partTaker.compute(part, for: tenant)
+                try await $0.answering().partTaker.compute(part, for: tenant)
             }
             cluster.figures.partsDelivered += 1
             lastResult = result

@@ -101,14 +101,13 @@ final class RuleFaultDirector: CustomStringConvertible, @unchecked Sendable {
         case .crashes:
             cluster.figures.crashes += 1
             process.kill()
-            endpoint.close()
         case .pauses: process.pausedUntil = simulator.now + time.microseconds
         default: cluster.network.cut(from: process.name, to: "database", true)
         }
         base.later(time) { [self] in
             disturbed.remove(number)
             switch kind {
-            case .crashes: cluster.startQuerier(number)
+            case .crashes: cluster.start(endpoint.name)
             case .pauses: break
             default: cluster.network.cut(from: process.name, to: "database", false)
             }

@@ -70,15 +70,7 @@ final class SampleSender: @unchecked Sendable {
         }
         let (body, target) = (writer.compressed, cluster.anyDistributor())
         do {
-            _ = try await cluster.network.call(from: process, to: target, within: .seconds(12)) {
-                [self] in
-                try await $0.push(
-                    tenant: tenant,
-                    body: body,
-                    now: process.wallClock,
-                    limits: TenantLimits()
-                )
-            }
+            _ = try await cluster.push(body, of: tenant, from: process, to: target)
             backlog.removeFirst(times.count)
             cluster.figures.writesAcknowledged += 1
             return true

@@ -3,6 +3,7 @@ internal import Distribution
 internal import MetricsModel
 internal import PromQL
 internal import Querying
+internal import ServerAssembly
 
 /// A cluster whose queriers evaluate rules and send alerts, with its senders, receivers, faults and checks.
 ///
@@ -36,8 +37,8 @@ public final class SimulatedRules: @unchecked Sendable {
         for (key, document) in RuleWorkload.groups(version: 0) {
             cluster.database.write(document, as: key)
         }
-        cluster.database.onRuleState = { [self] in model.check(stored: $1, after: $0) }
-        cluster.startRuler = { [self] in SimulatedRuler.start(in: $0, $1, $2, $3, of: self) }
+        cluster.database.onRuleState = { [unowned self] in model.check(stored: $1, after: $0) }
+        cluster.ruleSetup = { [self] in SimulatedRuler.setup(for: $0, of: self) }
         cluster.startServers()
         cluster.run(forSeconds: 30)
         for sender in senders { sender.start() }
@@ -77,7 +78,7 @@ public final class SimulatedRules: @unchecked Sendable {
             step: 0,
             features: .standard
         )
-        let querier = cluster.queriers[0].role
+        let querier = cluster.queriers[0].role?.querier
         let result = cluster.perform(withinSeconds: 60) { try? await querier?.query(request) }
         guard case .matrix(let series)? = result??.value, let copy = series.first,
             let last = copy.timestamps.last, last > simulator.wallClock - 2 * RuleWorkload.interval

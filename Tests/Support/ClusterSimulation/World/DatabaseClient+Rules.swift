@@ -44,20 +44,21 @@ extension DatabaseClient: RuleStore {
 
     func write(_ state: RuleStateRow, under lease: Lease?) async throws {
         try await perform { database in
-            if let lease { try database.require(lease) }
+            if let lease, plantedBug != .ruleLeasesIgnored { try database.require(lease) }
             database.onRuleState(database.ruleStates.updateValue(state, forKey: state.key), state)
         }
     }
 
     func removeRuleState(of group: RuleGroupKey, under lease: Lease?) async throws {
         try await perform { database in
-            if let lease { try database.require(lease) }
+            if let lease, plantedBug != .ruleLeasesIgnored { try database.require(lease) }
             database.ruleStates[group] = nil
         }
     }
 
     func renewRuleLeases(_ leases: [Lease], lasting: Duration) async throws -> [Lease] {
         try await perform { database in
+            guard plantedBug != .ruleLeasesIgnored else { return leases }
             // One that another process has acquired is missing in the answer.
             for lease in leases { try? database.renew(lease, lasting: lasting) }
             let prefix = "\(RuleLeases.tenant.name)/"

@@ -7,8 +7,13 @@ internal import MetricsModel
 /// Each call is one transaction. If the answer is lost, the caller cannot know whether it was committed.
 struct DatabaseClient: BlockMaintenance, LeaseStore, DeletionStore, RingStore, DataLossStore {
     let process: SimulatedProcess
-    let database: SimulatedDatabase
-    let network: SimulatedNetwork
+    let cluster: SimulatedCluster
+
+    var plantedBug: PlantedBug? { cluster.settings.plantedBug }
+    /// The planted bug, if the process is a querier.
+    private var bugOfQuerier: PlantedBug? {
+        plantedBug != nil && process.name.hasPrefix("querier") ? plantedBug : nil
+    }
 
     private static let timeout = Duration.seconds(3)
 
@@ -16,9 +21,9 @@ struct DatabaseClient: BlockMaintenance, LeaseStore, DeletionStore, RingStore, D
         _ transaction: @escaping @Sendable (SimulatedDatabase) throws -> Answer
     ) async throws -> Answer {
         do {
-            let (answer, term, began) = try await network.call(
+            let (answer, term, began) = try await cluster.network.call(
                 from: process,
-                to: database.endpoint,
+                to: cluster.database.endpoint,
                 within: Self.timeout,
                 mayRepeat: false
             ) { (try transaction($0), $0.term, process.simulator.stepCount) }
@@ -33,7 +38,11 @@ struct DatabaseClient: BlockMaintenance, LeaseStore, DeletionStore, RingStore, D
 
     @discardableResult
     func publish(_ block: NewBlock) async throws -> Bool {
-        try await perform { try $0.publish(block) }
+        guard plantedBug == .flushMarkedBeforeStored else {
+            return try await perform { try $0.publish(block) }
+        }
+        process.spawn { _ = try? await perform { try $0.publish(block) } }
+        return true
     }
 
     func blocks(of tenant: TenantID, overlapping range: TimeRange) async throws -> [BlockRecord] {
@@ -42,12 +51,12 @@ struct DatabaseClient: BlockMaintenance, LeaseStore, DeletionStore, RingStore, D
 
     func read(_ block: BlockRecord, ranges: [Range<Int>]) async throws -> [[UInt8]] {
         let wanted = BlockRead(block, ranges: ranges)
-        if let bucket = database.bucket { return try await bucket.read([wanted], through: self)[0] }
+        if let bucket = cluster.bucket { return try await bucket.read([wanted], through: self)[0] }
         return try await perform { try $0.read(wanted) }
     }
 
     func read(_ wanted: [BlockRead]) async throws -> [[[UInt8]]] {
-        if let bucket = database.bucket { return try await bucket.read(wanted, through: self) }
+        if let bucket = cluster.bucket { return try await bucket.read(wanted, through: self) }
         return try await perform { database in try wanted.map { try database.read($0) } }
     }
 
@@ -112,7 +121,12 @@ struct DatabaseClient: BlockMaintenance, LeaseStore, DeletionStore, RingStore, D
         holder: String,
         lasting: Duration
     ) async throws -> Lease? {
-        try await perform { $0.acquireLease(name, of: tenant, lasting: lasting) }
+        try await perform {
+            guard plantedBug == .ruleLeasesIgnored else {
+                return $0.acquireLease(name, of: tenant, lasting: lasting)
+            }
+            return Lease(tenant: tenant, name: name, epoch: 1)
+        }
     }
 
     func renewLease(_ lease: Lease, lasting: Duration) async throws {
@@ -140,6 +154,7 @@ struct DatabaseClient: BlockMaintenance, LeaseStore, DeletionStore, RingStore, D
         try await perform { database in
             database.deletions.filter {
                 $0.tenant == tenant && $0.phase != .done && $0.range.overlaps(range)
+                    && bugOfQuerier != .tombstoneIgnored
             }
         }
     }
@@ -148,6 +163,7 @@ struct DatabaseClient: BlockMaintenance, LeaseStore, DeletionStore, RingStore, D
         of tenant: TenantID,
         overlapping range: TimeRange
     ) async throws -> [SeriesDeletion] {
+        guard bugOfQuerier != .tombstoneIgnored else { return [] }
         let all = try await deletions(of: tenant, overlapping: range)
         let done = all.last { $0.phase == .done }
         return all.filter { $0.phase != .done || $0.number == done?.number }
@@ -220,14 +236,17 @@ struct DatabaseClient: BlockMaintenance, LeaseStore, DeletionStore, RingStore, D
         }
     }
 
-    /// The size of each tenant's shard.
-    func shardSizes() async throws -> [TenantID: Int] { try await perform { $0.shardSizes } }
-
     // MARK: DataLossStore
 
-    func record(_ loss: DataLoss) async throws { try await perform { $0.losses.append(loss) } }
+    func record(_ loss: DataLoss) async throws {
+        try await perform {
+            if !loss.range.isEmpty, !$0.losses.contains(loss) { $0.losses.append(loss) }
+        }
+    }
 
-    func unacknowledgedLosses() async throws -> [DataLoss] { try await perform { $0.losses } }
+    func unacknowledgedLosses() async throws -> [DataLoss] {
+        try await perform { bugOfQuerier == .lossNotSaid ? [] : $0.losses }
+    }
 
     // MARK: RingStore
 
@@ -245,5 +264,13 @@ struct DatabaseClient: BlockMaintenance, LeaseStore, DeletionStore, RingStore, D
 
     func members() async throws -> [RingMember] {
         try await perform { $0.allMembers() }
+    }
+
+    func changes(_ request: RingChanges.Request) async throws -> RingChanges {
+        var members = try await members()
+        if bugOfQuerier == .newcomersUnreported {
+            members.removeAll { $0.registeredAge ?? 0 < process.uptime - 30_000 }
+        }
+        return RingChanges(of: members, for: request)
     }
 }

@@ -102,8 +102,11 @@ extension SimulatedDatabase {
         {
             [
                 rows, publishedSamples, deletions, deletionNumber, members, ringEpochs, departures,
-                leases, leaseEpoch, losses, terms, unchecked, objects
+                leases, leaseEpoch, losses, terms, unchecked, objects, departed, elections,
+                retentionPolicies
             ] in
+            (self.departed, self.elections) = (departed, elections)
+            self.retentionPolicies = retentionPolicies
             self.objects = objects
             (self.rows, self.publishedSamples) = (rows, publishedSamples)
             (self.deletions, self.deletionNumber) = (deletions, deletionNumber)
@@ -132,7 +135,8 @@ extension DatabaseClient: StoreHistory {
     }
 
     func absentBlocks(_ ids: [BlockID], of tenant: TenantID) async throws -> [BlockID] {
-        try await perform { database in
+        guard plantedBug != .flushedBlocksNotKept else { return [] }
+        return try await perform { database in
             ids.filter { id in !database.rows.keys.contains { $0.tenant == tenant && $0.id == id } }
         }
     }

@@ -14,6 +14,7 @@ final class SimulatedDatabase: @unchecked Sendable {
         var isLive: Bool
         /// When the bytes may be removed, in milliseconds by the database's clock; nil while the block is live.
         var removeAfter: Int64?
+        var retentionDigest: Int64 = 0
     }
 
     struct BlockKey: Hashable {
@@ -48,10 +49,14 @@ final class SimulatedDatabase: @unchecked Sendable {
     var ringEpochs: [String: Int64] = [:]
     /// For each member that has left, the number of the last deletion that was processed with it.
     var departures: [String: Int64] = [:]
-    /// The size of each tenant's shard.
-    ///
-    /// A tenant without a size is on all ingesters.
-    var shardSizes: [TenantID: Int] = [:]
+    /// The zone of each member that has left, and when it left.
+    var departed: [String: (zone: String, at: Int64)] = [:]
+    /// All versions of the limits of tenants, oldest first.
+    var overrides: [TenantOverridesRow] = []
+    /// The time of the last heartbeat of each distributor.
+    var distributors: [String: Int64] = [:]
+    var elections = ElectionTable()
+    var retentionPolicies: [TenantID: [RetentionHistory.Entry]] = [:]
     var leases: [String: LeaseRow] = [:]
     var leaseEpoch: Int64 = 0
     /// All versions of rule groups, oldest first.
@@ -64,8 +69,6 @@ final class SimulatedDatabase: @unchecked Sendable {
     var terms: [String: Term] = [:]
     var unchecked: [StoreStatus.Unchecked] = []
     var objects = ObjectTables()
-    /// Has the bytes of moved blocks; nil in runs without one.
-    weak var bucket: SimulatedBucket?
     /// The name of this run of the server.
     private(set) var term = ""
     private let simulator: Simulator
@@ -329,72 +332,5 @@ final class SimulatedDatabase: @unchecked Sendable {
         guard leases["\(lease.tenant.name)/\(lease.name)"]?.epoch == lease.epoch else {
             throw StoreError.leaseLost(lease.name)
         }
-    }
-
-    // MARK: Ring
-
-    func register(_ member: RingMember) -> RingMember {
-        ringEpochs[member.instance, default: 0] += 1
-        var member = member
-        member.epoch = ringEpochs[member.instance] ?? 1
-        if member.tokens.isEmpty { member.tokens = members[member.instance]?.member.tokens ?? [] }
-        member.deletionsSeen = members[member.instance]?.member.deletionsSeen
-        if let seen = departures.removeValue(forKey: member.instance),
-            deletions.contains(where: { $0.number > seen })
-        {
-            member.deletionsSeen = seen
-        }
-        member.cluster = "simulated"
-        members[member.instance] = MemberRow(
-            member: member,
-            heartbeatAt: now,
-            registeredAt: members[member.instance]?.registeredAt ?? now
-        )
-        members[member.instance]?.storedThrough = member.unstoredAge.map { now - $0 }
-        return member
-    }
-
-    func heartbeat(_ member: RingMember) throws {
-        try requireEpoch(of: member)
-        guard members[member.instance] != nil else {
-            throw StoreError.missing("ring member \"\(member.instance)\"")
-        }
-        members[member.instance]?.member.state = member.state
-        members[member.instance]?.member.tokens = member.tokens
-        members[member.instance]?.member.deletionsSeen = member.deletionsSeen
-        members[member.instance]?.member.gap = member.gap
-        members[member.instance]?.member.logStamp = member.logStamp
-        members[member.instance]?.heartbeatAt = now
-        members[member.instance]?.storedThrough = member.unstoredAge.map { now - $0 }
-    }
-
-    func unregister(_ member: RingMember) throws {
-        try requireEpoch(of: member)
-        guard let row = members.removeValue(forKey: member.instance) else { return }
-        departures[member.instance] = row.member.deletionsSeen ?? lastDeletionNotPending
-    }
-
-    /// No deletion up to this number is pending, for any tenant.
-    var lastDeletionNotPending: Int64 {
-        let ordered = deletions.filter { $0.phase == .ordered }.map(\.number).min()
-        return ordered.map { $0 - 1 } ?? deletions.map(\.number).max() ?? 0
-    }
-
-    private func requireEpoch(of member: RingMember) throws {
-        guard let row = members[member.instance], row.member.epoch != member.epoch else { return }
-        throw StoreError.fenced(instance: member.instance, epoch: row.member.epoch)
-    }
-
-    func allMembers() -> [RingMember] {
-        members.values.map { row in
-            var member = row.member
-            let silence = max(0, now - row.heartbeatAt)
-            member.heartbeatAge = silence
-            member.unstoredAge = row.storedThrough.map { max(0, now - $0) }
-            member.registeredAge = max(0, now - row.registeredAt)
-            member.gap?.startAge += silence
-            member.gap?.endAge += silence
-            return member
-        }.sorted { $0.instance < $1.instance }
     }
 }

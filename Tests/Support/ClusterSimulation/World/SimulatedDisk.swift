@@ -1,5 +1,6 @@
 internal import ClusterInterface
 internal import Ingestion
+internal import LocalFiles
 
 /// The log files of one machine, and how much of each is synced.
 ///
@@ -27,7 +28,9 @@ final class SimulatedDisk: @unchecked Sendable {
     /// Whether writes fail.
     var isFull = false
     /// As `LogIdentityFile`; nil on a new disk.
-    var identity: (id: String, isComplete: Bool)?
+    var identity: (id: String, state: LogIdentityFile.State)?
+    /// The small files, which are durable at once.
+    var texts: [String: String] = [:]
     var keptBlocks: [UInt64: NewBlock] = [:]
     var flushNotes = FlushNotes()
 
@@ -103,6 +106,6 @@ final class SimulatedDisk: @unchecked Sendable {
     /// Replaces the disk by an empty one.
     func replace() {
         remove(numbers)
-        (identity, keptBlocks, flushNotes) = (nil, [:], FlushNotes())
+        (identity, texts, keptBlocks, flushNotes) = (nil, [:], [:], FlushNotes())
     }
 }

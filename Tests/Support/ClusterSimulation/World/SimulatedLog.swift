@@ -5,8 +5,9 @@ internal import WriteAheadLog
 ///
 /// Sendable because only the thread of the simulation uses it; see ``Simulator``.
 final class SimulatedLog: SampleLog, @unchecked Sendable {
-    private let disk: SimulatedDisk
-    private let process: SimulatedProcess
+    let disk: SimulatedDisk
+    let process: SimulatedProcess
+    let plantedBug: PlantedBug?
     private(set) var currentSegment: UInt64
     private(set) var failureReason: String?
     private var frame: RecordFrame
@@ -15,16 +16,15 @@ final class SimulatedLog: SampleLog, @unchecked Sendable {
     private var isSyncing = false
     private var waiters: [(sequence: UInt64, continuation: CheckedContinuation<Void, any Error>)] =
         []
-    /// See ``PlantedBug/acknowledgedBeforeSync``.
-    private let answersEarly: Bool
+    private var answersEarly: Bool { plantedBug == .acknowledgedBeforeSync }
 
     /// Size of a segment in bytes; small, so that a run has many.
     private static let segmentSize = 6000
 
-    init(_ disk: SimulatedDisk, of process: SimulatedProcess, answersEarly: Bool) {
+    init(_ disk: SimulatedDisk, of process: SimulatedProcess, plantedBug: PlantedBug?) {
         self.disk = disk
         self.process = process
-        self.answersEarly = answersEarly
+        self.plantedBug = plantedBug
         currentSegment = disk.newestNumber + 1
         frame = RecordFrame(salt: 0)
         frame = begin(currentSegment)

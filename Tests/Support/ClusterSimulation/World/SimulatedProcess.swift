@@ -17,10 +17,13 @@ final class SimulatedProcess: ProcessClock, @unchecked Sendable {
     var slowness = Duration.zero
     /// Until when it gets no time to run, in microseconds since the start of the simulation.
     var pausedUntil: Int64 = 0
+    /// Where its connection to the database reads moved blocks.
+    var bucket: (any ObjectStore)?
     /// The term of the database's server that has answered last.
     private(set) var databaseTerm: String?
     private var databaseTermSeenAt = 0
-    private let startedAt: Int64
+    /// When it started, in microseconds since the start of the simulation.
+    let startedAt: Int64
     private var onEnd: [() -> Void] = []
 
     init(_ name: String, clockError: Int64, in simulator: Simulator) {
@@ -46,6 +49,7 @@ final class SimulatedProcess: ProcessClock, @unchecked Sendable {
         isAlive = false
         for action in onEnd { action() }
         onEnd = []
+        bucket = nil
     }
 
     /// Calls the closure when the process ends.
@@ -84,15 +88,4 @@ final class SimulatedProcess: ProcessClock, @unchecked Sendable {
     }
 
     func note(_ text: String) { simulator.trace.note("\(name): \(text)", at: simulator.now) }
-}
-
-/// Runs long computations on the only thread.
-struct InlineWorkers: WorkerPool {
-    func run<Value: Sendable>(
-        _ work: @escaping @Sendable () throws -> Value
-    ) async throws -> Value {
-        try work()
-    }
-
-    func submit(_ work: @escaping @Sendable (_ mayRun: Bool) -> Void) { work(true) }
 }
