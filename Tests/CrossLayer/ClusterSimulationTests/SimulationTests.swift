@@ -32,7 +32,7 @@ import Testing
         #expect(report.isGood, "\(report.text)")
         #expect(report.figures.writesFailed == 0)
         #expect(report.figures.queriesFailed == 0)
-        #expect(report.figures.cachedAnswersCompared > 0)
+        #expect(report.figures[.resultsCache] > 0)
         #expect(report.figures.partsDelivered > 0)
         #expect(report.figures.steps > 1000)
     }
@@ -43,7 +43,7 @@ import Testing
         settings.hasRollouts = true
         let report = SimulatedCluster(seed: seed, settings: settings).run()
         #expect(report.isGood, "\(report.text)")
-        #expect(report.figures.faults > 2 && report.figures.writesAcknowledged > 100)
+        #expect(report.figures[.rollout] > 2 && report.figures.writesAcknowledged > 100)
     }
 
     @Test(arguments: [1, 2, 3] as [UInt64])
@@ -52,7 +52,7 @@ import Testing
         settings.hasBucket = true
         let report = SimulatedCluster(seed: seed, settings: settings).run()
         #expect(report.isGood, "\(report.text)")
-        #expect(report.figures.blocksMoved > 10 && report.figures.objectsRemoved > 5)
+        #expect(report.figures.blocksMoved > 10 && report.figures[.removedObject] > 5)
         guard seed == 1 else { return }
         #expect(
             SimulatedCluster(seed: seed, settings: settings).run().traceHash == report.traceHash
@@ -63,7 +63,7 @@ import Testing
     func `all checks of rules and alerts hold`(seed: UInt64) {
         let report = SimulatedRules(seed: seed).run()
         #expect(report.isGood, "\(report.text)")
-        #expect(report.figures.ruleEvaluations > 100 && report.figures.alertsChecked > 0)
+        #expect(report.figures[.evaluation] > 100 && report.figures[.alertDelivery] > 0)
         if seed == 1 { #expect(SimulatedRules(seed: seed).run().traceHash == report.traceHash) }
     }
 

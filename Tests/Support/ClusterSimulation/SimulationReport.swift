@@ -10,7 +10,8 @@ public struct SimulationReport: Sendable {
     public var figures = SimulationFigures()
     /// The cluster and the faults of the run, as text.
     public var scene = ""
-    var hasBucket = false
+    /// The variables of `make simulate` that repeat the run, each after a space.
+    var variables = ""
 
     public init(seed: UInt64) { self.seed = seed }
 
@@ -23,7 +24,7 @@ public struct SimulationReport: Sendable {
         lines.append("What happened last (seconds of virtual time):")
         lines += trace.map { "  " + $0 }
         lines.append(
-            "To see everything that happened: make simulate SEED=\(seed)\(hasBucket ? " BUCKET=1" : "")"
+            "To see everything that happened: make simulate SEED=\(seed)\(variables)"
         )
         return lines.joined(separator: "\n")
     }
@@ -36,10 +37,6 @@ public struct SimulationFigures: Sendable, Equatable {
     public var samplesAcknowledged = 0
     public var queriesAnswered = 0
     public var queriesFailed = 0
-    /// Queries that the ingesters answered alone while the database was away.
-    public var answersWithoutDatabase = 0
-    /// Answers with parts from the results cache that were compared with computed ones.
-    public var cachedAnswersCompared = 0
     /// Parts of queries that another querier computed.
     public var partsDelivered = 0
     public var deletions = 0
@@ -49,11 +46,9 @@ public struct SimulationFigures: Sendable, Equatable {
     public var merges = 0
     /// Into the bucket, or back.
     public var blocksMoved = 0
-    public var objectsRemoved = 0
-    public var ruleEvaluations = 0
-    /// Times that a condition of an alert was true, and whose notification was checked.
-    public var alertsChecked = 0
     public var steps = 0
+    /// How often each check applied.
+    package var checks: [Check: Int] = [:]
 
     public init() {}
 
@@ -63,8 +58,6 @@ public struct SimulationFigures: Sendable, Equatable {
         samplesAcknowledged += other.samplesAcknowledged
         queriesAnswered += other.queriesAnswered
         queriesFailed += other.queriesFailed
-        answersWithoutDatabase += other.answersWithoutDatabase
-        cachedAnswersCompared += other.cachedAnswersCompared
         partsDelivered += other.partsDelivered
         deletions += other.deletions
         crashes += other.crashes
@@ -72,9 +65,27 @@ public struct SimulationFigures: Sendable, Equatable {
         blocksStored += other.blocksStored
         merges += other.merges
         blocksMoved += other.blocksMoved
-        objectsRemoved += other.objectsRemoved
-        ruleEvaluations += other.ruleEvaluations
-        alertsChecked += other.alertsChecked
         steps += other.steps
+        checks.merge(other.checks, uniquingKeysWith: +)
+    }
+
+    package subscript(check: Check) -> Int {
+        get { checks[check, default: 0] }
+        set { checks[check] = newValue }
+    }
+
+    /// What happened, and a line for each check.
+    package var text: String {
+        let events = """
+            \(writesAcknowledged) writes of \(samplesAcknowledged) samples (\(writesFailed) failed), \
+            \(queriesAnswered) queries (\(queriesFailed) failed, \(partsDelivered) shared parts), \(deletions) deletions
+            \(faults) faults, \(crashes) crashes, \(blocksStored) blocks, \(merges) merges, \(blocksMoved) moves, \(steps) steps
+            How often each check applied:
+            """
+        return Check.allCases.reduce(events) { text, check in
+            let count = String(self[check])
+            let padding = String(repeating: " ", count: max(0, 10 - count.count))
+            return "\(text)\n\(padding)\(count)  \(check.rawValue)"
+        }
     }
 }

@@ -42,6 +42,13 @@ public struct SimulationSettings: Sendable {
     var replicationFactor: Int { 3 }
     var limits: TenantLimits { hasRules ? RuleWorkload.limits : TenantLimits() }
 
+    /// See ``SimulationReport/variables``.
+    var variables: String {
+        let names = faults.description.filter { $0 != " " }
+        return (hasBucket ? " BUCKET=1" : "") + (hasRollouts ? " ROLLOUTS=1" : "")
+            + (faults == .all || hasRules ? "" : " FAULTS=\(names)")
+    }
+
     /// The settings of one server.
     func roles(of name: String) -> RoleSettings {
         var roles = RoleSettings()

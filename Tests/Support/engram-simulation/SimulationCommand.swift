@@ -67,7 +67,7 @@ internal import Glibc
             for line in report.trace { print(line) }
             for failure in report.failures { print("FAILED: \(failure)") }
             show(
-                "seed \(seed): \(report.isGood ? "all checks held" : "a check failed"); \(report.figures)"
+                "seed \(seed): \(report.isGood ? "all checks held" : "a check failed")\n\(report.figures.text)"
             )
             return report.isGood
         }
@@ -95,7 +95,7 @@ internal import Glibc
             )
         }
         let elapsed = (ContinuousClock.now - start).components.seconds
-        show("\(done) seeds from \(first) in \(elapsed) s: \(figures)")
+        show("\(done) seeds from \(first) in \(elapsed) s\n\(figures.text)")
         show(
             failed.isEmpty
                 ? "all checks held" : "failed: \(failed.map(String.init).joined(separator: ", "))"

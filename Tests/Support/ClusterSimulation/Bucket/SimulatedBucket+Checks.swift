@@ -15,6 +15,7 @@ extension SimulatedBucket {
             else {
                 return cluster.fail("the catalog names \(key), which is missing or damaged")
             }
+            cluster.figures[.namedObject] += 1
             namedAt[key] = cluster.simulator.now
         }
         cluster.simulator.after(.seconds(2)) { [self] in watch() }
@@ -22,7 +23,7 @@ extension SimulatedBucket {
 
     /// Checks that no backup within the keeping time names an object that has just been deleted.
     func checkRemoval(of key: String) {
-        cluster.figures.objectsRemoved += 1
+        cluster.figures[.removedObject] += 1
         let age = cluster.simulator.now - (namedAt[key] ?? .min / 2)
         if Self.foreignKeys.contains(key) {
             cluster.fail("\(key) is deleted, which is no object of this store")

@@ -37,6 +37,7 @@ extension Client {
             request = self.request(text, from: now, to: now)
         }
         guard let (result, question) = await ask(request, querier, about: times) else { return }
+        cluster.figures[.counts] += 1
         for series in 0..<Self.seriesCount {
             let counts = model.sampleCounts(series: series, for: question)
             let expected = min(counts.lowerBound, most)...min(counts.upperBound, most)

@@ -21,7 +21,7 @@ final class Dashboard: @unchecked Sendable {
     /// Values are whole numbers, so their sums are exact.
     private static let query = "sum_over_time(simulated[\(step)ms] offset \(offset)ms)"
     /// The lengths of the range in hours; they give pieces of different lengths.
-    private static let zooms: [Int64] = [1, 3]
+    private static let zooms: [Int64] = [1, 1, 1, 3]
 
     init(of client: Client, in cluster: SimulatedCluster) {
         self.client = client
@@ -30,8 +30,10 @@ final class Dashboard: @unchecked Sendable {
     }
 
     func start() {
-        process.repeatedly(every: 10_000...20_000) { [self] in
-            if cluster.isStorm { await refresh() }
+        process.repeatedly(every: 5000...15_000) { [self] in
+            await refresh()
+            // After the faults, only flushes, merges and deletions change the samples.
+            if !cluster.isStorm { try? await process.sleep(.seconds(30)) }
         }
     }
 
@@ -47,13 +49,17 @@ final class Dashboard: @unchecked Sendable {
             step: Self.step,
             features: .standard
         )
+        // The first answer fills the cache, and samples may come or go before the second one uses it.
+        guard await answer(to: request, from: querier) != nil,
+            (try? await process.sleep(simulator.chance.seconds(0...15))) != nil
+        else { return }
         let start = simulator.now
         guard let cached = await answer(to: request, from: querier) else { return }
         request.usesKeptResults = false
         guard let computed = await answer(to: request, from: querier), !cluster.hasUnseenDamage
         else { return }
         if cached.statistics.totalQueryableSamples < computed.statistics.totalQueryableSamples {
-            cluster.figures.cachedAnswersCompared += 1
+            cluster.figures[.resultsCache] += 1
         }
         for series in 0..<Client.seriesCount {
             guard let text = difference(cached, computed, series: series, since: start) else {
@@ -67,12 +73,17 @@ final class Dashboard: @unchecked Sendable {
     }
 
     /// Nil if the query fails, or if a warning says that the answer may lack something.
+    ///
+    /// Once the cluster has recovered, a loss is the same for all answers.
     private func answer(
         to request: QueryRequest,
         from querier: Endpoint<RingQuerier>
     ) async -> QueryResult? {
         let result = try? await cluster.query(request, from: process, to: querier)
-        return result?.warnings.isEmpty == true ? result : nil
+        return result?.warnings.allSatisfy {
+            $0.hasPrefix("data loss") && cluster.figures[.recovery] > 0
+        } == true
+            ? result : nil
     }
 
     /// What is wrong with one series of the cached answer; nil if nothing is.

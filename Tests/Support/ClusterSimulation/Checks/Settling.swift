@@ -14,10 +14,13 @@ extension SimulatedCluster {
     /// of a flush.
     private static let flushSeconds: Int64 = 400
 
-    func settle() {
+    func settle(_ pair: HAPair, _ retention: RetentionWorkload) {
         serveAgain()
         guard failures.isEmpty else { return }
-        storeEverything()
+        figures[.recovery] += 1
+        let idleSince = simulator.now
+        pair.checkFailover()
+        storeEverything(idleSince: idleSince)
         guard failures.isEmpty else { return }
         hasUnseenDamage = false
         // Other faults keep ingesters away for so long that they are given up, or damage logs.
@@ -30,6 +33,7 @@ extension SimulatedCluster {
         guard failures.isEmpty else { return }
         mergeDays()
         askAll("after days were merged")
+        if failures.isEmpty { retention.checkRemoval() }
         guard failures.isEmpty, let bucket else { return }
         bucket.settle()
         if failures.isEmpty { askAll("after all blocks were moved") }
@@ -74,9 +78,9 @@ extension SimulatedCluster {
     }
 
     /// Checks that every ingester stores what it has, even without the other ingesters.
-    private func storeEverything() {
+    private func storeEverything(idleSince: Int64) {
         let window = settings.ingestion.blockDuration / 1000
-        run(forSeconds: window + Self.flushSeconds)
+        run(forSeconds: window + Self.flushSeconds - (simulator.now - idleSince) / 1_000_000)
         guard failures.isEmpty else { return }
         for machine in machines where machine.isServing {
             let limit = 2 * window + Self.flushSeconds
@@ -97,6 +101,7 @@ extension SimulatedCluster {
         let isUndisturbed = faults.isEmpty && figures.deletions == 0 && bucket == nil
         let limit = client.model.count * (isUndisturbed ? 1 : settings.replicationFactor + 2)
         let published = database.publishedSamples[client.tenant, default: 0]
+        figures[.storedCopies] += 1
         guard published > limit else { return }
         fail(
             "ingesters stored \(published) samples of \(client.tenant), expected at most \(limit)"
@@ -115,6 +120,7 @@ extension SimulatedCluster {
             let stored = records.filter { $0.range.start < midnight }.reduce(0) {
                 $0 + $1.sampleCount
             }
+            figures[.mergedDay] += 1
             guard stored <= sent else {
                 return fail(
                     "\(client.tenant) has \(stored) samples of the finished day in blocks, "

@@ -11,7 +11,11 @@ internal import TestSupport
 /// Sendable because only the thread of the simulation uses it; see ``Simulator``.
 final class Client: @unchecked Sendable {
     let tenant: TenantID
-    private(set) var model: SampleModel
+    var model: SampleModel
+    /// A series whose samples may or may not be hidden at present.
+    var uncheckedSeries: Int?
+    /// How old all its samples are when they arrive, in milliseconds; a loss is recorded by the time of arrival.
+    var lateness: Int64 = 0
     let process: SimulatedProcess
     let cluster: SimulatedCluster
     var simulator: Simulator { cluster.simulator }
@@ -25,7 +29,7 @@ final class Client: @unchecked Sendable {
     /// Milliseconds.
     private static let longestLateness: Int64 = 400_000
 
-    private struct Sample {
+    struct Sample {
         var series: Int
         var timestamp: Int64
         var value: Double
@@ -74,7 +78,14 @@ final class Client: @unchecked Sendable {
     /// - Parameter distributor: If nil, each try goes to a random one.
     /// - Returns: Whether it was acknowledged.
     func write(tries: Int, to distributor: Endpoint<Distributor>? = nil) async -> Bool {
-        let samples = newSamples()
+        await write(newSamples(), tries: tries, to: distributor)
+    }
+
+    func write(
+        _ samples: [Sample],
+        tries: Int,
+        to distributor: Endpoint<Distributor>? = nil
+    ) async -> Bool {
         for sample in samples { model.noteSent(sample.series, sample.timestamp, sample.value) }
         let body = Self.body(samples)
         for attempt in 0..<tries {
@@ -190,7 +201,8 @@ final class Client: @unchecked Sendable {
             cluster.figures.queriesAnswered += 1
             let isFromMemory = result.warnings.contains { !$0.hasPrefix("data loss") }
             let isLossSaid = result.warnings.contains { $0.hasPrefix("data loss") }
-            if isFromMemory { cluster.figures.answersWithoutDatabase += 1 }
+            if isLossSaid { cluster.figures[.lossWarning] += 1 }
+            if isFromMemory { cluster.figures[.withoutDatabase] += 1 }
             process.note(
                 "\(request.text) through \(target.name) is answered\(isFromMemory ? " from memory" : "")"
             )
@@ -213,7 +225,7 @@ final class Client: @unchecked Sendable {
     /// The times of the recorded losses.
     private var lostTimes: [Range<Int64>] {
         cluster.database.losses.filter { $0.affects(tenant, in: .all) }
-            .map { $0.range.start..<$0.range.end }
+            .map { max(0, $0.range.start) - lateness..<$0.range.end }
     }
 
     private func check(
@@ -238,7 +250,8 @@ final class Client: @unchecked Sendable {
             }
             answers[number] = zip(series.timestamps, series.values).map { ($0, $1) }
         }
-        for number in answers.indices {
+        cluster.figures[.samples] += 1
+        for number in answers.indices where number != uncheckedSeries {
             guard let fault = model.fault(of: answers[number], series: number, to: question) else {
                 continue
             }

@@ -21,7 +21,7 @@ final class RolloutDirector: @unchecked Sendable {
             case 1: restart(present.map { [$0] })
             default: scale()
             }
-            cluster.figures.faults += 1
+            cluster.figures[.rollout] += 1
         }
         for machine in removed { machine.start() }
         let (writes, queries) = (cluster.figures.writesFailed, cluster.figures.queriesFailed)

@@ -136,6 +136,20 @@ extension SimulatedCluster {
         }
     }
 
+    /// Runs the cluster until a querier has answered a range selector; nil if the query fails.
+    func series(
+        _ selector: String,
+        of client: Client
+    ) -> [(labels: Labels, timestamps: [Int64], values: [Double])]? {
+        let request = client.request(selector, from: simulator.wallClock, to: simulator.wallClock)
+        let target = queriers.first { $0.process != nil } ?? queriers[0]
+        let result = perform(withinSeconds: 90) {
+            try? await self.query(request, from: client.process, to: target)
+        }
+        guard case .matrix(let series)? = result??.value else { return nil }
+        return series.map { ($0.labels, $0.timestamps, $0.values) }
+    }
+
     /// The oldest time of the deletions that any querier uses while the database is away.
     var deletionsReadAt: Int64 {
         let times = queriers.map { querier -> Int64 in

@@ -97,6 +97,9 @@ public final class SimulatedCluster: @unchecked Sendable {
         let scene = "\(machines.count) ingesters\(hasZones ? " in 3 zones" : ""), faults: \(faults)"
         simulator.trace.note(scene, at: 0)
         start()
+        let (pair, retention) = (HAPair(in: self), RetentionWorkload(in: self))
+        pair.start()
+        retention.start()
         let director = FaultDirector(self)
         run(forSeconds: 40)
         isStorm = true
@@ -109,7 +112,7 @@ public final class SimulatedCluster: @unchecked Sendable {
         }
         isStorm = false
         director.heal()
-        if failures.isEmpty { settle() }
+        if failures.isEmpty { settle(pair, retention) }
         return end(scene: scene)
     }
 
@@ -123,7 +126,7 @@ public final class SimulatedCluster: @unchecked Sendable {
         report.traceHash = simulator.trace.hash
         report.figures = figures
         report.scene = scene
-        report.hasBucket = settings.hasBucket
+        report.variables = settings.variables
         return report
     }
 

@@ -50,7 +50,7 @@ final class AlertModel: @unchecked Sendable {
 
     /// Each evaluation time is evaluated by one process, unless that could not store it.
     func evaluated(of tenant: TenantID, at slot: Int64, by process: SimulatedProcess) {
-        rules.cluster.figures.ruleEvaluations += 1
+        rules.cluster.figures[.evaluation] += 1
         guard
             let first = evaluations[tenant, default: [:]].updateValue((process, now), forKey: slot),
             first.process !== process, !isExcused(first, repeatedBy: process)
@@ -219,7 +219,7 @@ final class AlertModel: @unchecked Sendable {
             let mayBeReplaced =
                 isDelayed
                 && (!route.isWebhook || subject.name == "Recorded")
-            rules.cluster.figures.alertsChecked += 1
+            rules.cluster.figures[.alertDelivery] += 1
             if arrival == nil, !mayBeReplaced {
                 return fail(
                     "\(receiver) never hears of \(subject), which is true from \(history.text(start))"

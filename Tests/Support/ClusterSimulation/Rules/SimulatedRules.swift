@@ -90,9 +90,9 @@ public final class SimulatedRules: @unchecked Sendable {
             )
         }
         for (time, value) in zip(copy.timestamps, copy.values)
-        where time - Int64(value) > SampleSender.longestLag
-            && !mayLackSamples(of: sender, at: time)
-        {
+        where !mayLackSamples(of: sender, at: time) {
+            cluster.figures[.recording] += 1
+            guard time - Int64(value) > SampleSender.longestLag else { continue }
             return cluster.fail(
                 "\(sender.tenant): the recording of \(history.text(time)) is from the sample of \(history.text(Int64(value)))"
             )

@@ -1,0 +1,21 @@
+/// The checks of the simulation, so that a run can tell how often each of them applied.
+package enum Check: String, Sendable, CaseIterable {
+    case samples = "samples of a query"
+    case withoutDatabase = "query without the database"
+    case lossWarning = "query with a warning of a loss"
+    case counts = "counts of series or samples"
+    case resultsCache = "cached result against a computed one"
+    case recovery = "all servers work after the faults"
+    case storedCopies = "copies that ingesters stored"
+    case mergedDay = "merged day has each sample once"
+    case rollout = "step of a rollout fails no request"
+    case haSamples = "samples of an HA pair"
+    case haFailover = "HA failover without gap or overlap"
+    case retentionHides = "retention hides only expired samples"
+    case retentionRemoves = "retention removes only after its delay"
+    case namedObject = "named object is in the bucket"
+    case removedObject = "removed object is in no backup"
+    case evaluation = "rule group is evaluated once"
+    case recording = "recording is from a recent sample"
+    case alertDelivery = "alert reaches its receiver"
+}
