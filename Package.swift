@@ -568,6 +568,13 @@ let realProcesses: [Target.Dependency] = [
 /// Tests of several layers that `make test` runs.
 let crossLayer = layer("CrossLayer") {
     tests("ArchitectureTests", [])
+    tests(
+        "ScenarioTests",
+        [
+            "Assembly", "ClusterInterface", "ClusterMembership", "ClusterSimulation", "HashRing",
+            "Ingestion", "Limits", "MetricsModel", "Ruling", "ServerAssembly",
+        ]
+    )
     tests("ClusterSimulationTests", ["ClusterSimulation"])
     tests(
         "FuzzTests",

@@ -1,0 +1,95 @@
+import ClusterInterface
+import MetricsModel
+import Ruling
+import ServerAssembly
+import Testing
+
+@testable import ClusterSimulation
+
+@Suite struct RuleTests {
+    private let webhook = Webhook()
+
+    @Test func `queriers take over rules from each other, and no evaluation is missing`() throws {
+        try Scenario.play(webhook: webhook) { scenario in
+            for number in 0..<12 {
+                scenario.setGroup("g\(number)", every: 5, "{record: time_\(number), expr: time()}")
+            }
+            try scenario.wait { scenario.areGroupsShared(12, by: 2) }
+            scenario.cluster.queriers[0].process?.kill()
+            try scenario.wait { scenario.areGroupsShared(12, by: 1) }
+            scenario.cluster.start("querier-1")
+            try scenario.wait { scenario.areGroupsShared(12, by: 2) }
+            scenario.cluster.servers["querier-2"]?.terminate()
+            try scenario.wait(atMost: 15) { scenario.areGroupsShared(12, by: 1) }
+            scenario.wait(30)
+
+            let recorded = try #require(
+                scenario.cluster.series("{__name__=~'time_.*'}[1h]", of: scenario.client)
+            )
+            #expect(recorded.count == 12)
+            for (_, times, values) in recorded {
+                #expect(Set(zip(times.dropFirst(), times).map(-)) == [5000])
+                #expect(values == times.map { Double($0) / 1000 })
+                #expect(times.max() ?? 0 > scenario.cluster.simulator.wallClock - 6000)
+            }
+        }
+    }
+
+    @Test func `alerts fire and end after the database has been away for longer than a lease`()
+        throws
+    {
+        try Scenario.play(webhook: webhook) { scenario in
+            let start = scenario.cluster.simulator.wallClock / 1000
+            scenario.setGroup(
+                "g",
+                every: 5,
+                "{record: newest, expr: 'max(timestamp(simulated)) - \(start)'}, {alert: High, expr: newest > 240 < 270}"
+            )
+            scenario.wait(180)
+            scenario.database.stopServer()
+            scenario.wait(55)
+            #expect(webhook.messages == [])
+            scenario.wait(60)
+            #expect(webhook.messages == ["High fires", "High is resolved"])
+            scenario.database.startServer(clockError: 0)
+        }
+    }
+
+    @Test func `a rule waits for the backlog if ingesters restart between two evaluations`() throws
+    {
+        try Scenario.play(webhook: webhook) { scenario in
+            scenario.writer.kill()
+            let sender = SampleSender(of: scenario.client.tenant, in: scenario.cluster)
+            sender.start()
+            scenario.setGroup("g", every: 60, "{record: lag, expr: time() - max(clock) / 1000}")
+            func lags() -> [Double] {
+                scenario.cluster.series("lag[1h]", of: scenario.client)?.first?.values ?? []
+            }
+            try scenario.wait(atMost: 200) { lags().count == 2 }
+
+            // The sender tries again only after the next evaluation is due.
+            sender.isAway = true
+            for ingester in scenario.ingesters { ingester.crash() }
+            for ingester in scenario.ingesters { ingester.start() }
+            scenario.wait(75)
+            sender.isAway = false
+            try scenario.wait { lags().count == 3 }
+            #expect(lags().filter { $0 > 10 } == [])
+        }
+    }
+}
+
+extension Scenario {
+    fileprivate func setGroup(_ name: String, every seconds: Int, _ rules: String) {
+        database.write(
+            "{name: \(name), interval: \(seconds)s, rules: [\(rules)]}",
+            as: RuleGroupKey(tenant: client.tenant, namespace: "story", name: name)
+        )
+    }
+
+    /// Whether so many queriers run, and each evaluates some of the groups.
+    fileprivate func areGroupsShared(_ count: Int, by queriers: Int) -> Bool {
+        let counts = cluster.queriers.compactMap { $0.role?.ruler?.groups(of: client.tenant).count }
+        return counts.count == queriers && counts.reduce(0, +) == count && !counts.contains(0)
+    }
+}

@@ -1,0 +1,65 @@
+import Testing
+
+@testable import ClusterSimulation
+
+@Suite struct ScalingTests {
+    @Test func `an ingester joins, takes samples and leaves, and no request fails`() throws {
+        try Scenario.play { scenario in
+            try scenario.withoutFailures {
+                let newcomer = scenario.cluster.addMachine()
+                newcomer.start()
+                try scenario.waitUntilReady()
+                #expect(scenario.writtenIngesters().map(\.name).contains(newcomer.name))
+
+                newcomer.terminate()
+                try scenario.wait { !newcomer.isRunning }
+                #expect(newcomer.server?.failure == nil && scenario.ring.count == 3)
+            }
+        }
+    }
+
+    @Test func `of two processes with one identity the older one stops`() throws {
+        try Scenario.play { scenario in
+            let (first, second) = (scenario.ingesters[0], scenario.cluster.addMachine())
+            second.instance = first.instance
+            for (older, newer) in [(first, second), (second, first)] {
+                try scenario.withoutFailures {
+                    newer.start()
+                    try scenario.wait { !older.isRunning && newer.isReady }
+                }
+                #expect(older.server?.failure?.contains("another process has taken") == true)
+            }
+        }
+    }
+
+    @Test func `writes follow the size of a shard, and no query is incomplete meanwhile`() throws {
+        try Scenario.play(ingestersPerZone: 2) { scenario in
+            for size in [3, 6, 3] {
+                try scenario.withoutFailures {
+                    scenario.database.setShardSize(size, of: scenario.client.tenant)
+                    scenario.wait(110)
+                }
+                let written = scenario.writtenIngesters()
+                #expect((written.count == 3) == (size == 3))
+                #expect(Set(written.map(\.zone)).count == 3)
+            }
+        }
+    }
+
+    @Test func `a tenant does not notice the death of all ingesters outside its shard`() throws {
+        try Scenario.play(ingestersPerZone: 2) { scenario in
+            scenario.database.setShardSize(3, of: scenario.client.tenant)
+            scenario.wait(300)
+            #expect(scenario.flush())
+            scenario.wait(10)
+            let shard = scenario.writtenIngesters().map(\.name)
+            try scenario.withoutFailures {
+                for ingester in scenario.ingesters where !shard.contains(ingester.name) {
+                    ingester.crash()
+                }
+                scenario.wait(20)
+            }
+            #expect(scenario.query(as: scenario.cluster.clients[1]) == [false, false])
+        }
+    }
+}

@@ -1,0 +1,105 @@
+import ClusterInterface
+import Testing
+
+@testable import ClusterSimulation
+
+@Suite struct StoreOutageTests {
+    @Test func `without the database writes continue, and all samples are stored later`() throws {
+        try Scenario.play { scenario in
+            #expect(scenario.flush())
+            scenario.database.stopServer()
+            scenario.wait(120)
+            #expect(scenario.query() == [false, false])
+            #expect(!scenario.flush())
+
+            scenario.database.startServer(clockError: 0)
+            scenario.wait(15)
+            #expect(scenario.flush())
+            #expect(scenario.cluster.figures.writesFailed == 0)
+        }
+    }
+
+    @Test func `after a rollout, recent samples are answered without the database`() throws {
+        try Scenario.play(webhook: Webhook()) { scenario in
+            for ingester in scenario.ingesters { try scenario.restart(ingester) }
+            scenario.wait(60)
+            for server in scenario.cluster.servers.keys {
+                scenario.cluster.network.cut(from: server, to: "database", true)
+            }
+            scenario.wait(60)
+            #expect(scenario.query(last: 60) == [true, true])
+            #expect(scenario.cluster.figures[.withoutDatabase] == 2)
+            #expect(scenario.cluster.figures.writesFailed == 0)
+            scenario.cluster.network.mendAll()
+        }
+    }
+
+    @Test func `ingesters store again what a promoted standby lacks`() throws {
+        try Scenario.play { scenario in
+            let standby = scenario.database.copy()
+            #expect(scenario.flush())
+            scenario.wait(10)
+            standby()
+            scenario.database.startServer(clockError: 0)
+            try scenario.wait { scenario.logged("stored again what was kept") == 3 }
+            scenario.wait(5)
+        }
+    }
+
+    @Test func `a restored ring loses the ingesters that had left, and queries warn`() throws {
+        try Scenario.play(ingestersPerZone: 2) { scenario in
+            let backup = scenario.database.copy()
+            for ingester in scenario.ingesters.suffix(2) {
+                ingester.leave()
+                try scenario.wait { !ingester.isRunning }
+                scenario.wait(10)
+            }
+            backup()
+            scenario.database.startServer(clockError: 0)
+            scenario.cluster.mayRecordLoss = true
+            #expect(scenario.ring.count == 6)
+
+            try scenario.wait(atMost: 60) { scenario.ring.count == 4 }
+            scenario.wait(10)
+            try scenario.withoutFailures { scenario.wait(10) }
+            #expect(scenario.cluster.figures[.lossWarning] > 0)
+        }
+    }
+
+    @Test func `an ingester that was given up after a restore joins again with its samples`() throws
+    {
+        try Scenario.play { scenario in
+            let backup = scenario.database.copy()
+            scenario.wait(10)
+            scenario.ingesters[0].crash()
+            backup()
+            scenario.database.startServer(clockError: 0)
+            try scenario.wait { scenario.ring.count == 2 }
+
+            scenario.ingesters[0].start()
+            try scenario.waitUntilReady()
+            scenario.cluster.mayRecordLoss = true
+            #expect(scenario.ring.count == 3)
+            let found = scenario.cluster.series("simulated[10h]", of: scenario.client)
+            #expect(found?.flatMap(\.timestamps).count == scenario.client.model.acknowledgedCount)
+        }
+    }
+
+    @Test func `a bucket that is away fails only the queries of old blocks`() throws {
+        try Scenario.play(hasBucket: true) { scenario in
+            let bucket = try #require(scenario.cluster.bucket)
+            #expect(scenario.flush())
+            try scenario.wait(atMost: 400) {
+                scenario.database.blocksToMove(endingBy: .max).isEmpty
+            }
+            bucket.stop()
+            // New queriers have nothing in their caches.
+            for querier in scenario.cluster.queriers { scenario.cluster.restart(querier.name) }
+            scenario.wait(30)
+            #expect(scenario.query() == [false, false])
+            #expect(scenario.query(last: 20) == [true, true])
+            #expect(scenario.write() && scenario.flush())
+            bucket.serve()
+        }
+    }
+}
