@@ -16,7 +16,7 @@ MINUTES ?= 10
 # For `engram version`.
 export GIT_COMMIT ?= $(shell git rev-parse --short HEAD 2>/dev/null)
 # With the runtime linked in, calls into it are direct: small answers take a tenth less.
-RELEASE := -c release --static-swift-stdlib -j $(JOBS)
+RELEASE = -c release --static-swift-stdlib -j $(JOBS) -debug-info-format $(DEBUG_INFO)
 # Debug information makes a build slower, and only a debugger needs it: DEBUG_INFO=dwarf. The toolchain comes with lld.
 DEBUG_INFO ?= none
 DEBUG := --disable-index-store -j $(JOBS) -debug-info-format $(DEBUG_INFO) -Xswiftc -use-ld=lld

@@ -83,5 +83,5 @@ jobs:
         with:
           cache: products
       - name: Build all products
-        run: swift build -c release --static-swift-stdlib
+        run: swift build -c release --static-swift-stdlib -debug-info-format none
       - *save

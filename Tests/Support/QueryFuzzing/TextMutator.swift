@@ -44,10 +44,9 @@ public struct TextMutator<Random: RandomNumberGenerator> {
         let first = token(bytes, at: Int.random(in: 0..<bytes.count, using: &random))
         let second = token(bytes, at: Int.random(in: 0..<bytes.count, using: &random))
         guard first.upperBound <= second.lowerBound else { return }
-        bytes =
-            Array(bytes[..<first.lowerBound]) + bytes[second]
-            + bytes[first.upperBound..<second.lowerBound] + bytes[first]
-            + bytes[second.upperBound...]
+        let (earlier, later) = (bytes[first], bytes[second])
+        bytes.replaceSubrange(second, with: earlier)
+        bytes.replaceSubrange(first, with: later)
     }
 
     /// Repeats an opening bracket many times, mostly with as many closing ones.
