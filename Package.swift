@@ -545,7 +545,7 @@ let support = layer("Support", in: "Tests") {
     plain("TestSupport", ["CSnappy", "ClusterInterface"])
     plain("ProcessSupport", ["MetricsModel", "RemoteWrite", "TestSupport"])
     plain("QueryFuzzing", ["MetricsModel", "PromQL"])
-    plain(
+    optimized(
         "ClusterSimulation",
         [
             "Assembly", "BackgroundWork", "ChunkCoding", "ClusterInterface", "ClusterMembership",
@@ -717,6 +717,12 @@ func fast(_ name: String, _ uses: [Target.Dependency]) -> Target {
         .when(configuration: .release)
     )
     return .target(name: name, dependencies: uses, swiftSettings: strict() + [across])
+}
+
+/// A target of tests that is optimised in debug builds too, because it would take longer than the code under test.
+func optimized(_ name: String, _ uses: [Target.Dependency]) -> Target {
+    let flag = SwiftSetting.unsafeFlags(["-O"], .when(configuration: .debug))
+    return .target(name: name, dependencies: uses, swiftSettings: strict() + [flag])
 }
 
 func executable(_ name: String, _ uses: [Target.Dependency]) -> Target {

@@ -35,7 +35,7 @@ struct Scenario {
         (settings.faults, settings.keepsWholeTrace, settings.adjust) = ([], true, adjust)
         (settings.ingestersPerZone, settings.hasBucket) = (ingestersPerZone, hasBucket)
         settings.hasRules = webhook != nil
-        let cluster = SimulatedCluster(seed: 1, settings: settings)
+        let cluster = SimulatedCluster(seed: 0, settings: settings)
         let writer = SimulatedProcess("writer", clockError: 0, in: cluster.simulator)
         let scenario = Scenario(cluster: cluster, writer: writer)
         defer { _ = cluster.end(scene: "") }

@@ -24,6 +24,8 @@ public final class SimulatedCluster: @unchecked Sendable {
     /// The kinds of faults in this run.
     let faults: FaultKinds
     let hasZones: Bool
+    /// See ``SimulatedProcess/hasCoarseTimers``; every tenth seed has exact timers.
+    var hasCoarseTimers: Bool { !seed.isMultiple(of: 10) }
     var figures = SimulationFigures()
     private(set) var failures: [String] = []
     /// Whether clients are active and faults occur.

@@ -47,6 +47,10 @@ final class SimulatedServer: @unchecked Sendable {
             environment: environment,
             logger: Logger(label: "") { _ in TraceLog(process: process, cluster: cluster) }
         )
+        // The checks of alerts rely on the timing of rulers.
+        let evaluates =
+            cluster.ruleSetup != nil && cluster.queriers.contains { $0.name == process.name }
+        process.hasCoarseTimers = cluster.hasCoarseTimers && !evaluates
         cluster.servers[process.name] = self
     }
 

@@ -17,7 +17,9 @@ final class SimulatedNetwork: @unchecked Sendable {
 
     /// Adds or removes a cut of the connection from one process to another.
     func cut(from sender: String, to receiver: String, _ isCut: Bool) {
-        cuts["\(sender)>\(receiver)", default: 0] += isCut ? 1 : -1
+        let key = "\(sender)>\(receiver)"
+        cuts[key, default: 0] += isCut ? 1 : -1
+        if cuts[key] == 0 { cuts[key] = nil }
     }
 
     func mendAll() { cuts = [:] }
@@ -96,7 +98,7 @@ final class SimulatedNetwork: @unchecked Sendable {
     }
 
     func isLost(from sender: String, to receiver: String) -> Bool {
-        cuts["\(sender)>\(receiver)", default: 0] > 0
+        !cuts.isEmpty && cuts["\(sender)>\(receiver)", default: 0] > 0
             || simulator.chance.happens(faults.lostPerMille)
     }
 

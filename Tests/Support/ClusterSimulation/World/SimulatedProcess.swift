@@ -17,6 +17,10 @@ final class SimulatedProcess: ProcessClock, @unchecked Sendable {
     var slowness = Duration.zero
     /// Until when it gets no time to run, in microseconds since the start of the simulation.
     var pausedUntil: Int64 = 0
+    /// Whether waits of a quarter of a second and more take at least a second.
+    ///
+    /// Most events of a run are ticks of idle services, so this halves its time.
+    var hasCoarseTimers = false
     /// Where its connection to the database reads moved blocks.
     var bucket: (any ObjectStore)?
     /// The term of the database's server that has answered last.
@@ -59,7 +63,8 @@ final class SimulatedProcess: ProcessClock, @unchecked Sendable {
 
     /// - Throws: `CancellationError` if the task is cancelled or the process is dead.
     func sleep(_ duration: Duration) async throws {
-        try await simulator.sleep(duration)
+        let isStretched = hasCoarseTimers && duration >= .milliseconds(250)
+        try await simulator.sleep(isStretched ? max(duration, .seconds(1)) : duration)
         try await resume()
     }
 
