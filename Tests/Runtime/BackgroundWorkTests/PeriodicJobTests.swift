@@ -1,10 +1,11 @@
 import BackgroundWork
 import Logging
 import ServiceLifecycle
+import TestSupport
 import Testing
 
 @Suite(.timeLimit(.minutes(1))) struct PeriodicJobTests {
-    private let clock = SkippingClock()
+    private let clock = ManualClock(sleep: .skips)
 
     @Test(arguments: zip([true, false], [[0, 1100, 2200], [1000, 2100, 3200]] as [[Int64]]))
     func `the pause begins when a round has ended`(startsAtOnce: Bool, expected: [Int64]) async {
@@ -12,14 +13,14 @@ import Testing
         let job = PeriodicJob(every: .seconds(1), startsAtOnce: startsAtOnce, on: clock)
         await job.run(until: times.count == 3) {
             times.append(clock.uptime)
-            clock.skip(.milliseconds(100))
+            clock.advance(by: .milliseconds(100))
         }
         #expect(times == expected)
     }
 
     @Test func `each pause has the current interval, times the jitter`() async {
         var times: [Int64] = []
-        let job = PeriodicJob(every: .seconds(times.count + 1), jitter: 0.5...1, on: clock)
+        let job = PeriodicJob(every: .seconds(times.count + 1), jitter: 0.25...0.5, on: clock)
         await job.run(until: times.count == 3) { times.append(clock.uptime) }
         #expect(times == [500, 1500, 3000])
     }
@@ -30,7 +31,7 @@ import Testing
 
             func run() async {
                 var rounds = 0
-                await PeriodicJob(every: .seconds(1), on: SkippingClock()).run {
+                await PeriodicJob(every: .seconds(1), on: ManualClock(sleep: .skips)).run {
                     begun.continuation.finish()
                     let endless = AsyncStream.makeStream(of: Never.self)
                     for await _ in endless.stream {}

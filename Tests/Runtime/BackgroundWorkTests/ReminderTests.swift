@@ -1,12 +1,13 @@
 import BackgroundWork
+import TestSupport
 import Testing
 
 @Suite struct ReminderTests {
     @Test func `a warning is repeated at its interval for as long as its reason lasts`() {
-        let clock = SkippingClock()
+        let clock = ManualClock(sleep: .skips)
         var reminder = Reminder(every: .seconds(60), on: clock)
         func isDue(_ lasts: Bool, after seconds: Int) -> Bool {
-            clock.skip(.seconds(seconds))
+            clock.advance(by: .seconds(seconds))
             return reminder.isDue(while: lasts)
         }
         #expect(!isDue(false, after: 0))
