@@ -616,6 +616,7 @@ let system = layer("System") {
 /// The tests that only `make nightly` runs.
 let nightly = layer("Nightly") {
     tests("EnduranceTests", realProcesses)
+    tests("PlantedBugTests", ["ClusterSimulation"])
 }
 
 let package = Package(

@@ -1,11 +1,12 @@
 import ClusterSimulation
+import TestSupport
 import Testing
 
 @Suite(.timeLimit(.minutes(10))) struct SimulationTests {
-    /// A few, since each takes a second in a debug build; `make simulate` runs many.
-    static let seeds: [UInt64] = Array(1...12)
+    /// A few, since each takes seconds in a debug build; `make simulate` runs many.
+    static let seeds: [UInt64] = Effort.quick([1], thorough: Array(1...12))
     /// Few, as each takes seconds.
-    static let ruleSeeds: [UInt64] = [1, 2, 26]
+    static let ruleSeeds: [UInt64] = Effort.quick([2], thorough: [1, 2, 26])
 
     @Test(arguments: seeds)
     func `all checks hold`(seed: UInt64) {
@@ -15,16 +16,18 @@ import Testing
         #expect(report.figures.queriesAnswered > 8)
     }
 
-    @Test(arguments: [3, 77] as [UInt64])
+    @Test(arguments: Effort.seeds([3, 77] as [UInt64]))
     func `a seed gives the same run each time`(seed: UInt64) {
         let first = SimulatedCluster(seed: seed).run()
         let second = SimulatedCluster(seed: seed).run()
+        #expect(first.isGood, "\(first.text)")
         #expect(first.traceHash == second.traceHash)
         #expect(first.figures == second.figures)
+        guard Effort.isThorough else { return }
         #expect(SimulatedCluster(seed: seed + 1).run().traceHash != first.traceHash)
     }
 
-    @Test(arguments: [1, 2] as [UInt64])
+    @Test(arguments: Effort.seeds([1, 2] as [UInt64]))
     func `without faults nothing fails and each sample is stored once`(seed: UInt64) {
         var settings = SimulationSettings()
         settings.faults = []
@@ -32,12 +35,12 @@ import Testing
         #expect(report.isGood, "\(report.text)")
         #expect(report.figures.writesFailed == 0)
         #expect(report.figures.queriesFailed == 0)
-        #expect(report.figures[.resultsCache] > 0)
+        #expect(report.figures[.resultsCache] > 20)
         #expect(report.figures.partsDelivered > 0)
         #expect(report.figures.steps > 1000)
     }
 
-    @Test(arguments: [1, 2, 4] as [UInt64])
+    @Test(arguments: Effort.seeds([1, 2, 4] as [UInt64]))
     func `no request fails while all zones are restarted and scaled at once`(seed: UInt64) {
         var settings = SimulationSettings()
         settings.hasRollouts = true
@@ -46,7 +49,7 @@ import Testing
         #expect(report.figures[.rollout] > 2 && report.figures.writesAcknowledged > 100)
     }
 
-    @Test(arguments: [1, 2, 3] as [UInt64])
+    @Test(arguments: Effort.seeds([2, 1, 3] as [UInt64]))
     func `nothing is lost or left behind while blocks move into a bucket and back`(seed: UInt64) {
         var settings = SimulationSettings()
         settings.hasBucket = true

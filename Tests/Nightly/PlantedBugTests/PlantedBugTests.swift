@@ -2,7 +2,7 @@ import ClusterSimulation
 import Testing
 
 /// Proves that the simulation finds bugs.
-@Suite(.timeLimit(.minutes(10))) struct PlantedBugTests {
+@Suite(.timeLimit(.minutes(30))) struct PlantedBugTests {
     /// A bug, the faults that expose it, and the seeds of which one has to find it, best the first.
     struct Case: Sendable, CustomTestStringConvertible {
         var bug: PlantedBug
@@ -38,6 +38,8 @@ import Testing
         Case(bug: .lostPartReplaced, faults: [.loss, .crashes]),
         Case(bug: .newcomersUnreported, faults: [.scaling]),
         Case(bug: .leavingWithoutWait),
+        Case(bug: .failoverBufferLost, faults: []),
+        Case(bug: .retentionDelayIgnored, faults: []),
         Case(bug: .uploadNotVerified, faults: [.delay]),
         Case(bug: .objectsNotKept, faults: [.goingBack]),
         Case(bug: .unknownObjectsIgnored, faults: [.goingBack]),
@@ -65,7 +67,6 @@ import Testing
             settings.plantedBug = planted.bug
             guard !settings.run(seed: seed).allSatisfy(\.isGood) else { continue }
             // Without the bug the same seed must pass.
-            if planted.bug.isOfRules, SimulationTests.ruleSeeds.contains(seed) { return }
             settings.plantedBug = nil
             for sound in settings.run(seed: seed) { #expect(sound.isGood, "\(sound.text)") }
             return
