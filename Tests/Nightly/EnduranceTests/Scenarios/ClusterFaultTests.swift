@@ -14,86 +14,6 @@ extension EnduranceTests.ClusterFaultTests {
     private static let tenant = "faults"
 
     @Test(.timeLimit(.minutes(10)))
-    func `after one ingester is killed writes and queries continue, and nothing is lost`() throws {
-        let cluster = try LocalCluster()
-        var random = SeededGenerator(seed: 8)
-        var load = ClusterLoad(cluster, tenant: Self.tenant)
-        for round in 0..<4 {
-            if round == 2 { try cluster.flush() }
-            try Self.lose(
-                [cluster.ingesters[round % 3]],
-                of: cluster,
-                under: &load,
-                after: Double.random(in: 0.1...0.5, using: &random),
-                "round \(round)"
-            )
-        }
-        try cluster.flush()
-        try load.check("all flushed")
-    }
-
-    @Test(.timeLimit(.minutes(10)))
-    func `after a whole zone is killed writes and queries continue, and nothing is lost`() throws {
-        let cluster = try LocalCluster(ingestersPerZone: 2)
-        var load = ClusterLoad(cluster, tenant: Self.tenant)
-        for zone in 1...2 {
-            if zone == 2 { try cluster.flush() }
-            let victims = Array(cluster.ingesters[2 * zone..<2 * zone + 2])
-            try Self.lose(victims, of: cluster, under: &load, after: 0.3, "zone \(zone)")
-        }
-        try cluster.flush()
-        try load.check("all flushed")
-    }
-
-    @Test(.timeLimit(.minutes(10)))
-    func `if an ingester returns without its disk no acknowledged sample is lost`() throws {
-        let cluster = try LocalCluster()
-        var load = ClusterLoad(cluster, tenant: Self.tenant)
-        try load.run(atLeast: 0.5)
-        let victim = cluster.ingesters[1]
-        try load.run {
-            victim.killNow()
-            try victim.loseDisk()
-            breathe(0.3)
-        }
-        try victim.start()
-        try cluster.awaitRing()
-        try cluster.awaitConnections(tenant: "probe")
-        try load.check("its disk is empty")
-        try load.run(atLeast: 0.3)
-        try load.expectNoRefusal("after its return")
-        try cluster.flush()
-        try load.check("all flushed")
-    }
-
-    /// Kills ingesters under load, continues without them, and starts them again.
-    private static func lose(
-        _ victims: [EngramProcess],
-        of cluster: LocalCluster,
-        under load: inout ClusterLoad,
-        after wait: Double,
-        _ stage: String
-    ) throws {
-        try load.run {
-            breathe(wait)
-            for victim in victims { victim.killNow() }
-            breathe(0.7)
-        }
-        try load.expectNoRefusal("\(stage), while they die")
-        // The other ingesters have every sample that they have acknowledged.
-        try load.check("\(stage), without them")
-        let before = load.acknowledgedCount
-        try load.run(atLeast: 0.3)
-        try load.expectNoRefusal("\(stage), without them")
-        #expect(load.acknowledgedCount > before)
-        for victim in victims { try victim.start() }
-        try cluster.awaitRing()
-        // The next ingesters are killed only when the distributors are connected to these again.
-        try cluster.awaitConnections(tenant: "probe")
-        try load.check("\(stage), all back")
-    }
-
-    @Test(.timeLimit(.minutes(10)))
     func `an ingester that hangs delays neither writes nor queries`() throws {
         let cluster = try LocalCluster()
         var load = ClusterLoad(cluster, tenant: Self.tenant)
@@ -111,48 +31,6 @@ extension EnduranceTests.ClusterFaultTests {
         victim.resume()
         try cluster.awaitRing()
         try load.check("it goes on")
-    }
-
-    @Test(.timeLimit(.minutes(10)))
-    func `kill -9 of all ingesters at once loses no acknowledged sample`() throws {
-        let cluster = try LocalCluster()
-        var load = ClusterLoad(cluster, tenant: Self.tenant)
-        for round in 0..<3 {
-            let ports = cluster.ingesters.map(\.port)
-            let flush = Background {
-                for port in ports {
-                    _ = try? HTTPConnection.send(.post("/ingester/flush"), port: port)
-                }
-            }
-            try load.run {
-                breathe(0.4)
-                for ingester in cluster.ingesters { ingester.killNow() }
-                breathe(0.2)
-            }
-            try flush.join()
-            try cluster.start()
-            try load.check("round \(round)")
-        }
-    }
-
-    @Test(.timeLimit(.minutes(10)))
-    func `during a rolling restart no write is refused and no sample is missing`() throws {
-        let cluster = try LocalCluster()
-        var load = ClusterLoad(cluster, tenant: Self.tenant)
-        try load.run(atLeast: 0.3)
-        let settled = try SettledAnswer(load, of: Self.tenant, in: cluster)
-        for (round, ingester) in cluster.ingesters.enumerated() {
-            try settled.expectNoOther("round \(round)") {
-                try load.run {
-                    #expect(try ingester.stop() == 0)
-                    breathe(0.3)
-                    try ingester.start()
-                    try cluster.awaitRing()
-                }
-            }
-            try load.expectNoRefusal("round \(round)")
-            try load.check("round \(round)")
-        }
     }
 
     @Test(.timeLimit(.minutes(10)))

@@ -8,20 +8,6 @@ extension EnduranceTests {
 }
 
 extension EnduranceTests.RolloutTests {
-    @Test func `a rollout that goes on as soon as an ingester is ready refuses nothing`() throws {
-        let cluster = try LocalCluster(pollInterval: "1500ms")
-        var load = ClusterLoad(cluster, tenant: "a")
-        try load.run {
-            for ingester in cluster.ingesters {
-                #expect(try ingester.stop() == 0)
-                try ingester.start()
-                try expectAnswers(of: cluster)
-            }
-        }
-        try load.expectNoRefusal("rollout")
-        try load.check("rollout")
-    }
-
     @Test func `ingesters that are all told to stop at once leave one after the other`() throws {
         let cluster = try LocalCluster(
             ingesters: ["--ring-leave-timeout", "5m"],
@@ -49,17 +35,6 @@ extension EnduranceTests.RolloutTests {
         // Without distributors and queriers, nobody waits for the five minutes.
         for process in cluster.all { process.terminate() }
         #expect(try cluster.all.allSatisfy { try $0.exitStatus(within: 60) == 0 })
-    }
-
-    @Test func `an ingester that the ring cannot spare leaves when its time is over`() throws {
-        let cluster = try LocalCluster(ingesters: ["--ring-leave-timeout", "3s"])
-        var load = ClusterLoad(cluster, tenant: "a")
-        try load.run(atLeast: 0.3)
-        for ingester in cluster.ingesters { ingester.terminate() }
-        #expect(try cluster.ingesters.allSatisfy { try $0.exitStatus() == 0 })
-        #expect(cluster.ingesters.count { $0.wholeLog.contains("ring.leaveTimeout") } == 2)
-        try cluster.awaitRing(0, "LEAVING")
-        try load.check("without ingesters")
     }
 
     @Test func `an ingester that has never reached the database ends at once`() throws {

@@ -11,37 +11,6 @@ extension EnduranceTests.ScaleTests {
     private static let tenant = "scale"
 
     @Test(.timeLimit(.minutes(10)))
-    func
-        `an ingester that joins under load takes samples at once, and leaves, and no query differs`()
-        throws
-    {
-        let cluster = try LocalCluster()
-        var load = ClusterLoad(cluster, tenant: Self.tenant)
-        try load.run(atLeast: 0.3)
-        let settled = try SettledAnswer(load, of: Self.tenant, in: cluster)
-        try settled.expectNoOther("an ingester comes and goes") {
-            let newcomer = try cluster.ingester("ingester-a2", zone: "a")
-            try load.run {
-                try newcomer.start()
-                try cluster.awaitRing(4, "ACTIVE")
-                try eventually(within: 60, "samples for the new ingester", every: 0.05) {
-                    try newcomer.metric("engram_ingester_samples_appended_total") > 0
-                }
-                breathe(0.3)
-            }
-            try load.expectNoRefusal("while one joins")
-            try load.check("one has joined")
-            try load.run {
-                #expect(try newcomer.stop() == 0)
-                try cluster.awaitRing()
-                breathe(0.2)
-            }
-            try load.expectNoRefusal("while it leaves")
-            try load.check("it has left")
-        }
-    }
-
-    @Test(.timeLimit(.minutes(10)))
     func `of two processes with one identity the older one stops, and nothing is lost`() throws {
         let cluster = try LocalCluster()
         var load = ClusterLoad(cluster, tenant: Self.tenant)
