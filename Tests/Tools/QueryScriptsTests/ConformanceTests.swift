@@ -1,6 +1,7 @@
 import PromQL
 import QueryScripts
 import Querying
+import TestSupport
 import Testing
 
 /// Runs our own scripts and those of Prometheus.
@@ -32,8 +33,9 @@ import Testing
         ),
         arguments: ScriptFiles.references
     )
-    func `scripts with the answers of Prometheus pass in every storage`(path: String) async throws {
-        try await expectPass(path, ScriptRunner())
+    func `scripts with the answers of Prometheus pass`(path: String) async throws {
+        let storages = Effort.quick([.memory], thorough: ScriptStorage.allCases)
+        try await expectPass(path, ScriptRunner(storages: storages))
     }
 
     private func expectPass(_ path: String, _ runner: ScriptRunner) async throws {
