@@ -107,7 +107,7 @@ import Testing
         }
     }
 
-    private static let actionCount = Effort.quick(25, thorough: 100)
+    private static let actionCount = 100
 
     private static let queries =
         [
