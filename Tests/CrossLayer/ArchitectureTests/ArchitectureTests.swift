@@ -56,7 +56,7 @@ import Testing
         }
     }
 
-    @Test func `only SystemClock reads the time of day`() throws {
+    @Test func `only the system clock reads the time of day`() throws {
         let words = ["Date()", "Date.now", "CLOCK_REALTIME", "gettimeofday", "time(nil)"]
         let readers = try productFiles().filter { !$0.lines(with: words).isEmpty }
         // A POSIX semaphore takes its deadline by that clock.

@@ -65,6 +65,6 @@ enum OwnNames {
         "PromQL/Evaluation/Resources/MemoryAccount.swift",
         "PromQL/Parsing/ParseError.swift",
         // Only for tests.
-        "ClusterSimulation/", "QueryFuzzing/", "TestSupport/",
+        "ClusterSimulation/", "ProcessSupport/", "QueryFuzzing/", "TestSupport/",
     ]
 }
