@@ -14,7 +14,7 @@ class Tier:
     timeout_seconds: float
 
 
-FIRST = Tier("test", width=2, timeout_seconds=300)
+FIRST = Tier("test", width=1, timeout_seconds=300)
 # These tests mostly wait for other processes.
 SYSTEM = Tier("test-system", width=4, timeout_seconds=900)
 NIGHTLY = Tier("test-nightly", width=1, timeout_seconds=3600)

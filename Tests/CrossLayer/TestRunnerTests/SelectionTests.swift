@@ -13,7 +13,7 @@ import Testing
     }
 
     @Test(arguments: [
-        ("test", ["LargeTests", "SmallTests"], "-width 2"),
+        ("test", ["LargeTests", "SmallTests"], "--no-parallel"),
         ("test-system", ["PeerTests"], "-width 4"),
         ("test-nightly", ["LongTests"], "--no-parallel"),
     ])

@@ -90,7 +90,9 @@ import Testing
         let expected = [
             "9.0 s  ATests.a", "5.0 s  ATests.cases", "2.0 s  ATests.b", "1.0 s  ATests.c",
         ]
-        #expect(try package.run().lines(below: "Slowest tests:", count: 4) == expected)
+        #expect(
+            try package.run("--width", "2").lines(below: "Slowest tests:", count: 4) == expected
+        )
     }
 
     @Test(arguments: [false, true])
