@@ -4,8 +4,6 @@ import StorageSchema
 
 /// The tables `store_terms` and `unchecked_ingesters`.
 extension PostgresStore: StoreHistory {
-    /// An ingester whose last heartbeat is this much older than the progress had stopped before; in milliseconds.
-    private static let longestSilence = 120_000
     /// The lock for changes of both tables, except for progress and finished checks.
     private static let historyLock = "store terms"
     private static let now = SQLStatement.milliseconds(of: "clock_timestamp()")
@@ -139,7 +137,9 @@ extension PostgresStore: StoreHistory {
         }
     }
 
-    /// Adds the row of the current term, and lists the ingesters that ran at the end of the one before.
+    /// Adds the row of the current term, and lists the ingesters that were on the ring at the end of the one before.
+    ///
+    /// A dead one is listed too, because it may have returned and flushed in the time that the database has lost.
     ///
     /// - Returns: false if the row exists.
     @discardableResult
@@ -158,7 +158,7 @@ extension PostgresStore: StoreHistory {
             select instance, \(.milliseconds(of: "coalesce(stored_through, registered_at)")), \(now),
                 reached, \(now)
             from ring_members, (select max(progress) from store_terms) as earlier (reached)
-            where \(.milliseconds(of: "heartbeat_at")) > reached - \(longestSilence)
+            where reached is not null
             on conflict (instance) do nothing
             """
         )

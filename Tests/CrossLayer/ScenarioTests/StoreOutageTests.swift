@@ -66,6 +66,27 @@ import Testing
         }
     }
 
+    @Test func `the loss is reported of an ingester that was dead at the time of a backup`() throws
+    {
+        try Scenario.play { scenario in
+            let ingester = scenario.ingesters[0]
+            ingester.crash()
+            scenario.wait(130)
+            let backup = scenario.database.copy()
+            ingester.start()
+            try scenario.waitUntilReady()
+            #expect(scenario.flush())
+
+            ingester.crash()
+            ingester.disk.replace()
+            backup()
+            scenario.database.startServer(clockError: 0)
+            scenario.cluster.mayRecordLoss = true
+            ingester.start()
+            try scenario.waitUntilReady()
+        }
+    }
+
     @Test func `an ingester that was given up after a restore joins again with its samples`() throws
     {
         try Scenario.play { scenario in

@@ -182,6 +182,11 @@ final class RestoredDatabaseTests {
         let keeper = try keeper()
         let (follower, guarded) = follower(timeout: hasNewDisk ? 3_600_000 : 0)
         _ = try await keeper.check()
+        // In the backup, it has been dead for long.
+        _ = try postgres.query(
+            "update ring_members set heartbeat_at = now() - interval '1 hour'",
+            url: url
+        )
         try backUp()
         _ = try await keeper.publish(Self.block(1))
         _ = try await keeper.check()

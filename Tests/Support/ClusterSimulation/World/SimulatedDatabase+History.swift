@@ -9,9 +9,6 @@ extension SimulatedDatabase {
         var wentBackAt: Int64?
     }
 
-    /// An ingester whose last heartbeat is this much older than the progress had stopped before; in milliseconds.
-    private static let longestSilence: Int64 = 120_000
-
     func status(advancing: StoreStatus.Advance) -> StoreStatus {
         var isMarkNew = recordTerm()
         var row = terms[term] ?? Term(progress: now)
@@ -63,7 +60,7 @@ extension SimulatedDatabase {
         return true
     }
 
-    /// Adds the row of the current term, and lists the ingesters that ran at the end of the one before.
+    /// Adds the row of the current term, and lists the ingesters that were on the ring at the end of the one before.
     ///
     /// - Returns: false if the row exists.
     @discardableResult
@@ -76,9 +73,7 @@ extension SimulatedDatabase {
         }
         if let reached = terms.values.map(\.progress).max() {
             for (instance, row) in members
-            where row.heartbeatAt > reached - Self.longestSilence
-                && !unchecked.contains(where: { $0.instance == instance })
-            {
+            where !unchecked.contains(where: { $0.instance == instance }) {
                 let range = TimeRange(start: row.storedThrough ?? row.registeredAt, end: now)
                 unchecked.append(
                     StoreStatus.Unchecked(
