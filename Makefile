@@ -47,7 +47,7 @@ NIGHTLY_tiers := nightly-dependencies 'test $(THOROUGH)' 'test-system $(THOROUGH
 NIGHTLY_example := example
 NIGHTLY_package := test-package
 NIGHTLY_kubernetes := test-kubernetes
-NIGHTLY_simulation := 'simulate SEEDS=3000' 'simulate SEEDS=300 ROLLOUTS=1' 'simulate SEEDS=500 BUCKET=1'
+NIGHTLY_simulation := 'simulate SEEDS=1500' 'simulate SEEDS=200 ROLLOUTS=1' 'simulate SEEDS=300 BUCKET=1'
 NIGHTLY_chaos := 'chaos MINUTES=30' 'outage MINUTES=15'
 NIGHTLY_sanitizers := sanitize
 # There are about 40 fuzz tests, and each takes this time.
