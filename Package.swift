@@ -138,7 +138,7 @@ let roles = layer("Roles") {
     fast(
         "Distribution",
         [
-            "ClusterInterface", "HashRing", "MetricsModel", "RemoteWrite", "Scheduling",
+            "ClusterInterface", "HashRing", "MetricsModel", "PromQL", "RemoteWrite", "Scheduling",
             "Telemetry", metrics,
         ]
     )

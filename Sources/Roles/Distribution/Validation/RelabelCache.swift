@@ -1,4 +1,6 @@
 internal import MetricsModel
+// The recorded API of this module lists the conformances of `Optional`, one of which is declared in PromQL.
+internal import PromQL
 
 /// The result of relabelling for known series, so that the rules are applied once for a series instead of once for a
 /// request.
