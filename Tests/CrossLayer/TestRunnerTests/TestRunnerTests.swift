@@ -42,7 +42,7 @@ import Testing
             events: [.started("a"), .started("b"), .started("waiting")],
             ending: "echo Fatal error: oops >&2; " + ending
         )
-        let run = try package.run()
+        let run = try package.run("--width", "2")
         #expect(run.status == 1)
         let message = "did not end: ATests ended unexpectedly with \(cause)"
         let expected = ["ATests.a", message, "ATests.b", message]
