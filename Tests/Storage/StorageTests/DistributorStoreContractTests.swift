@@ -25,12 +25,10 @@ import Testing
     ) async throws {
         try await kind.withStore { store in
             _ = try await store.beat(distributor: "silent", timeout: .seconds(600))
-            // By the store's clock a millisecond passes in a bounded number of calls.
-            var count = 2
-            for _ in 0..<10_000 where count == 2 {
-                count = try await store.beat(distributor: "a", timeout: .milliseconds(1))
-            }
-            #expect(count == 1)
+            // Each statement reads the clock anew, so only a heartbeat that begins after the timeout removes the row.
+            let timeout = Duration.milliseconds(1)
+            while try await store.distributorCount(timeout: timeout) > 0 {}
+            #expect(try await store.beat(distributor: "a", timeout: timeout) == 1)
             // Its row was removed, not only ignored.
             #expect(try await store.beat(distributor: "a", timeout: .seconds(600)) == 1)
             #expect(try await store.beat(distributor: "silent", timeout: .seconds(600)) == 2)
