@@ -544,6 +544,7 @@ let fixtures = layer("Fixtures") {
 let support = layer("Support", in: "Tests") {
     plain("TestSupport", ["CSnappy", "ClusterInterface"])
     plain("ProcessSupport", ["MetricsModel", "RemoteWrite", "TestSupport"])
+    plain("SuiteScheduling", [])
     plain("QueryFuzzing", ["MetricsModel", "PromQL"])
     optimized(
         "ClusterSimulation",
@@ -596,7 +597,7 @@ let system = layer("System") {
         [
             "ClusterInterface", "Compaction", "EmbeddedStorage", "Engram", "HashRing", "Importing",
             "LocalFiles", "Machine", "MetricsModel", "PostgresStorage", "Querying",
-            "StorageFixtures", "StorageSchema", "TextFormats", "WriteAheadLog",
+            "StorageFixtures", "StorageSchema", "SuiteScheduling", "TextFormats", "WriteAheadLog",
         ]
     )
     tests(
@@ -605,12 +606,15 @@ let system = layer("System") {
             "AccessControl", "AlertSending", "ClusterInterface", "ClusterTransport",
             "ConfigurationText", "Credentials", "JSONCoding", "Machine", "MetricsModel",
             "NetworkFixtures", "ObjectStorage", "PromQL", "PrometheusAPI", "QueryClient",
-            "Querying", "RuleScripts", "Ruling", "Services", "Settings", "Telemetry",
-            "TraceSending", lifecycle, logging, nioCore,
+            "Querying", "RuleScripts", "Ruling", "Services", "Settings", "SuiteScheduling",
+            "Telemetry", "TraceSending", lifecycle, logging, nioCore,
         ]
     )
-    tests("DifferentialTests", ["MetricsModel", "PromQL", "QueryFuzzing", "RemoteWrite"])
-    tests("IntegrationTests", realProcesses, exclude: ["Clients/Python"])
+    tests(
+        "DifferentialTests",
+        ["MetricsModel", "PromQL", "QueryFuzzing", "RemoteWrite", "SuiteScheduling"]
+    )
+    tests("IntegrationTests", realProcesses + ["SuiteScheduling"], exclude: ["Clients/Python"])
 }
 
 /// The tests that only `make nightly` runs.

@@ -1,9 +1,10 @@
 import QueryFuzzing
+import SuiteScheduling
 import TestSupport
 import Testing
 
 /// Runs random queries over random data in our engine and in a Prometheus.
-@Suite(.serialized) struct DifferentialTests {
+@Suite(.sideBySide) struct DifferentialTests {
     static let isRunnable: Comment = "prometheus is not installed: nothing to compare with"
 
     @Test(.enabled(if: PrometheusServer.isInstalled, isRunnable))

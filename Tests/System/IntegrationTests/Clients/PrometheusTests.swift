@@ -1,5 +1,6 @@
 import Foundation
 import ProcessSupport
+import SuiteScheduling
 import TestSupport
 import Testing
 

@@ -2,6 +2,7 @@ import Glibc
 import MetricsModel
 import ProcessSupport
 import RemoteWrite
+import SuiteScheduling
 import TestSupport
 import Testing
 

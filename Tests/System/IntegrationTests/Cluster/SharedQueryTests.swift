@@ -1,6 +1,7 @@
 import MetricsModel
 import ProcessSupport
 import RemoteWrite
+import SuiteScheduling
 import TestSupport
 import Testing
 

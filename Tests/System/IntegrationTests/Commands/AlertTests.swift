@@ -2,6 +2,7 @@ import Foundation
 import MetricsModel
 import ProcessSupport
 import RemoteWrite
+import SuiteScheduling
 import TestSupport
 import Testing
 

@@ -2,6 +2,7 @@ import AlertSending
 import MetricsModel
 import ProcessSupport
 import RemoteWrite
+import SuiteScheduling
 import TestSupport
 import Testing
 

@@ -1,4 +1,5 @@
 import ProcessSupport
+import SuiteScheduling
 import TestSupport
 import Testing
 

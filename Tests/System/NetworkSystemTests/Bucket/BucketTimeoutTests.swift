@@ -1,4 +1,5 @@
 import ClusterInterface
+import SuiteScheduling
 import TestSupport
 import Testing
 
@@ -6,7 +7,7 @@ import Testing
 @testable import ObjectStorage
 
 /// Requests to a bucket that stalls.
-@Suite(.timeLimit(.minutes(3)))
+@Suite(.sideBySide, .timeLimit(.minutes(3)))
 struct BucketTimeoutTests {
     typealias Reply = ScriptedServer.Reply
 

@@ -1,6 +1,7 @@
 import ClusterInterface
 import Foundation
 import Machine
+import SuiteScheduling
 import TestSupport
 import Testing
 
@@ -8,7 +9,7 @@ import Testing
 @testable import ObjectStorage
 
 /// The contract of `ObjectStore`, against real servers.
-@Suite(.serialized, .timeLimit(.minutes(5))) struct RealServerTests {
+@Suite(.sideBySide, .timeLimit(.minutes(5))) struct RealServerTests {
     private static let products = ThrowawayS3.Product.allCases
 
     private func server(_ product: ThrowawayS3.Product) throws -> ThrowawayS3 {

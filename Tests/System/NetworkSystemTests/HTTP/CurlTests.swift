@@ -1,4 +1,5 @@
 import AccessControl
+import SuiteScheduling
 import TestSupport
 import Testing
 
@@ -6,7 +7,7 @@ import Testing
 @testable import PrometheusAPI
 
 /// HTTP/2 without TLS, with curl as the client.
-@Suite(.timeLimit(.minutes(3)))
+@Suite(.sideBySide, .timeLimit(.minutes(3)))
 struct CurlTests {
     /// The body, the version of HTTP and the status.
     private static func curl(_ server: LoopbackServer, _ arguments: [String]) throws -> String {

@@ -1,3 +1,4 @@
+import SuiteScheduling
 import TestSupport
 import Testing
 
@@ -5,7 +6,7 @@ import Testing
 @testable import QueryClient
 
 /// Requests to servers that stall, or that have a private authority.
-@Suite(.timeLimit(.minutes(3)))
+@Suite(.sideBySide, .timeLimit(.minutes(3)))
 struct OutgoingConnectionTests {
     @Test func `a query ends after its timeout if the server does not answer`() async throws {
         // The request may arrive in several parts.

@@ -2,6 +2,7 @@ import AccessControl
 import ClusterTransport
 import Foundation
 import NIOCore
+import SuiteScheduling
 import TestSupport
 import Testing
 
@@ -10,6 +11,7 @@ import Testing
 
 /// Connections with TLS.
 @Suite(
+    .sideBySide,
     .enabled(if: TestAuthority.unavailableReason == nil, "openssl is not installed"),
     .timeLimit(.minutes(1))
 )

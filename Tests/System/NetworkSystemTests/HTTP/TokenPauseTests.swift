@@ -1,10 +1,11 @@
+import SuiteScheduling
 import Testing
 
 @testable import NetworkFixtures
 @testable import PrometheusAPI
 
 /// The pause that slows down clients which guess tokens.
-@Suite(.timeLimit(.minutes(3)))
+@Suite(.sideBySide, .timeLimit(.minutes(3)))
 struct TokenPauseTests {
     @Test func `a wrong token is refused only after a pause`() async throws {
         let pause = Duration.milliseconds(200)

@@ -1,10 +1,11 @@
+import SuiteScheduling
 import Synchronization
 import TestSupport
 import Testing
 
 @testable import Querying
 
-@Suite(.timeLimit(.minutes(1))) struct DeadlineWatchTests {
+@Suite(.sideBySide, .timeLimit(.minutes(1))) struct DeadlineWatchTests {
     private let watch = DeadlineWatch()
 
     @Test func `a query is ended when its deadline passes, whichever is watched first`()

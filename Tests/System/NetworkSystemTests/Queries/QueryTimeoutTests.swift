@@ -1,13 +1,14 @@
 import ClusterInterface
 import MetricsModel
 import PromQL
+import SuiteScheduling
 import Testing
 
 @testable import NetworkFixtures
 @testable import Querying
 
 /// Queries whose ingester never answers.
-@Suite(.timeLimit(.minutes(3)))
+@Suite(.sideBySide, .timeLimit(.minutes(3)))
 struct QueryTimeoutTests {
     private let events = AsyncStream.makeStream(of: LoopbackServer.Event.self)
 

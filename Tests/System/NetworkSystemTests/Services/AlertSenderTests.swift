@@ -7,12 +7,13 @@ import MetricsModel
 import QueryClient
 import RuleScripts
 import Ruling
+import SuiteScheduling
 import TestSupport
 import Testing
 
 @testable import AlertSending
 
-@Suite(.timeLimit(.minutes(2))) struct AlertSenderTests {
+@Suite(.sideBySide, .timeLimit(.minutes(2))) struct AlertSenderTests {
     /// The year 2100, so that no alert is too old to be sent.
     private static let start: Int64 = 4_102_444_800_000
 

@@ -1,9 +1,10 @@
 import Glibc
+import SuiteScheduling
 import Testing
 
 @testable import Telemetry
 
-@Suite struct KernelMetricsTests {
+@Suite(.sideBySide) struct KernelMetricsTests {
     private func value(_ name: String) -> Double? {
         ProcessMetrics.collect().first { $0.name == name }?.series.first?.value.asDouble
     }

@@ -1,6 +1,7 @@
 import AccessControl
 import ConfigurationText
 import Settings
+import SuiteScheduling
 import TestSupport
 import Testing
 
@@ -9,6 +10,7 @@ import Testing
 
 /// A key set that `openssl` serves over TLS.
 @Suite(
+    .sideBySide,
     .enabled(if: TestAuthority.unavailableReason == nil, "openssl is not installed"),
     .timeLimit(.minutes(2))
 )

@@ -2,6 +2,7 @@ import AccessControl
 import Foundation
 import Logging
 import ServiceLifecycle
+import SuiteScheduling
 import TestSupport
 import Testing
 
@@ -9,7 +10,7 @@ import Testing
 @testable import QueryClient
 
 /// The keys for JSON Web Tokens while the process runs.
-@Suite(.timeLimit(.minutes(2))) struct KeySetWatchTests {
+@Suite(.sideBySide, .timeLimit(.minutes(2))) struct KeySetWatchTests {
     private static let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
 
     private static func token(_ issuer: TestIssuer) throws -> String {

@@ -2,13 +2,14 @@ import Glibc
 import Logging
 import Machine
 import ServiceLifecycle
+import SuiteScheduling
 import Synchronization
 import Testing
 
 @testable import Services
 
 /// The tests run one after the other, since each run of services traps the signals of the process.
-@Suite(.serialized) struct ServiceRunnerTests {
+@Suite(.sideBySide) struct ServiceRunnerTests {
     private final class Events: Sendable {
         private let events = Mutex<[String]>([])
 

@@ -1,6 +1,7 @@
 import Glibc
 import Logging
 import ServiceLifecycle
+import SuiteScheduling
 import Synchronization
 import Telemetry
 import TestSupport
@@ -8,7 +9,7 @@ import Testing
 
 @testable import TraceSending
 
-@Suite(.timeLimit(.minutes(2))) struct SpanSenderTests {
+@Suite(.sideBySide, .timeLimit(.minutes(2))) struct SpanSenderTests {
     private final class Log: Sendable {
         let text = Mutex("")
     }

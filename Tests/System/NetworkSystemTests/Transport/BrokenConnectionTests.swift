@@ -1,11 +1,12 @@
 import ClusterInterface
 import ClusterTransport
 import MetricsModel
+import SuiteScheduling
 import Testing
 
 @testable import NetworkFixtures
 
-@Suite(.timeLimit(.minutes(3))) struct BrokenConnectionTests {
+@Suite(.sideBySide, .timeLimit(.minutes(3))) struct BrokenConnectionTests {
     private let batch = WriteBatch.steady(tenant: .anonymous, rows: 5)
 
     @Test func `pending writes fail at once when the peer dies`() async throws {

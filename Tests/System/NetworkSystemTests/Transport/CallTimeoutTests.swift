@@ -1,13 +1,14 @@
 import ClusterInterface
 import MetricsModel
 import NIOCore
+import SuiteScheduling
 import Testing
 
 @testable import ClusterTransport
 @testable import NetworkFixtures
 
 /// Calls between processes whose other end falls silent.
-@Suite(.timeLimit(.minutes(3)))
+@Suite(.sideBySide, .timeLimit(.minutes(3)))
 struct CallTimeoutTests {
     @Test func `a server that accepts and says nothing is given up`() async throws {
         var settings = Loopback.settings

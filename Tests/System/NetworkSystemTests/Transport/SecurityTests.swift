@@ -1,6 +1,7 @@
 import ClusterInterface
 import Foundation
 import MetricsModel
+import SuiteScheduling
 import Synchronization
 import TestSupport
 import Testing
@@ -10,6 +11,7 @@ import Testing
 
 /// TLS with certificates on both ends, made by `openssl` for each test.
 @Suite(
+    .sideBySide,
     .timeLimit(.minutes(2)),
     .enabled(if: TestAuthority.unavailableReason == nil, "openssl is not installed")
 )

@@ -2,6 +2,7 @@ import ClusterInterface
 import Foundation
 import Glibc
 import MetricsModel
+import SuiteScheduling
 import TestSupport
 import Testing
 
@@ -12,7 +13,7 @@ import Testing
 ///
 /// Runs on purpose only, with `ENGRAM_MEASURE_TRANSPORT=1` and a release build.
 @Suite(
-    .serialized,
+    .sideBySide,
     .enabled(
         if: ProcessInfo.processInfo.environment["ENGRAM_MEASURE_TRANSPORT"] == "1",
         "a measurement; set ENGRAM_MEASURE_TRANSPORT=1"

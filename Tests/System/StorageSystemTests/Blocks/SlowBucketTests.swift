@@ -4,13 +4,14 @@ import EmbeddedStorage
 import MetricsModel
 import Querying
 import StorageSchema
+import SuiteScheduling
 import Synchronization
 import Testing
 
 @testable import StorageFixtures
 
 /// Queries of blocks in a bucket whose requests take real time.
-@Suite(.timeLimit(.minutes(3)))
+@Suite(.sideBySide, .timeLimit(.minutes(3)))
 struct SlowBucketTests {
     private let bucket = MemoryBucket()
 

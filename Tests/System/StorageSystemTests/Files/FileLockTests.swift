@@ -5,11 +5,12 @@ import Foundation
 import LocalFiles
 import MetricsModel
 import StorageSchema
+import SuiteScheduling
 import Testing
 
 @testable import StorageFixtures
 
-@Suite struct FileLockTests {
+@Suite(.sideBySide) struct FileLockTests {
     @Test func `a lock that is released soon is waited for`() throws {
         let directory = try ScratchDirectory()
         let first = try #require(try FileLock(directory.path + "/lock"))

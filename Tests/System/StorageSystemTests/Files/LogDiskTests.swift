@@ -1,5 +1,6 @@
 import ClusterInterface
 import Machine
+import SuiteScheduling
 import TestSupport
 import Testing
 import WriteAheadLog
@@ -8,7 +9,7 @@ import WriteAheadLog
 @testable import StorageFixtures
 
 /// The log on a real disk that is full or read-only, and with its real timer.
-@Suite(.timeLimit(.minutes(3)))
+@Suite(.sideBySide, .timeLimit(.minutes(3)))
 struct LogDiskTests {
     @Test(.enabled(if: SmallDisk.isPossible, "the machine allows no mount of a small disk"))
     func `a full disk stops the log, which continues once there is room`() async throws {

@@ -4,12 +4,13 @@ import EmbeddedStorage
 import Importing
 import MetricsModel
 import StorageSchema
+import SuiteScheduling
 import Testing
 
 @testable import StorageFixtures
 
 /// An import beside a lease that ends by the clock of the store.
-@Suite(.timeLimit(.minutes(3)))
+@Suite(.sideBySide, .timeLimit(.minutes(3)))
 struct ImportLeaseTests {
     private let up: Labels = ["__name__": "up"]
 

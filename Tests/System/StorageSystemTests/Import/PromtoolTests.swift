@@ -1,4 +1,5 @@
 import Foundation
+import SuiteScheduling
 import TestSupport
 import Testing
 import TextFormats
@@ -6,7 +7,7 @@ import TextFormats
 @testable import StorageFixtures
 
 /// Exported text as the input of Prometheus.
-@Suite(.timeLimit(.minutes(3)))
+@Suite(.sideBySide, .timeLimit(.minutes(3)))
 struct PromtoolTests {
     @Test(.enabled(if: Command.find("promtool") != nil, "promtool is not installed"))
     func `promtool makes a block of OpenMetrics text`() throws {

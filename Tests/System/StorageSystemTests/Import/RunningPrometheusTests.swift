@@ -1,12 +1,13 @@
 import Foundation
 import MetricsModel
+import SuiteScheduling
 import TestSupport
 import Testing
 
 @testable import StorageFixtures
 
 /// Reads the data directory of a real Prometheus that scrapes itself.
-@Suite struct RunningPrometheusTests {
+@Suite(.sideBySide) struct RunningPrometheusTests {
     private static let program = Command.find("prometheus")
 
     @Test(.enabled(if: program != nil, "prometheus is not installed"))

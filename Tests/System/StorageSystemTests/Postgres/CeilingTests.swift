@@ -3,6 +3,7 @@ import Foundation
 import MetricsModel
 import PostgresStorage
 import StorageSchema
+import SuiteScheduling
 import TestSupport
 import Testing
 
@@ -12,7 +13,7 @@ import Testing
 /// should run at the same time. `ENGRAM_STORE_BENCHMARK_SETTINGS` adds settings of the server as `name=value`,
 /// separated by spaces.
 @Suite(
-    .serialized,
+    .sideBySide,
     .enabled(
         if: ProcessInfo.processInfo.environment["ENGRAM_STORE_BENCHMARK"] == "1",
         "a measurement; set ENGRAM_STORE_BENCHMARK=1"

@@ -1,5 +1,6 @@
 import ClusterInterface
 import Foundation
+import SuiteScheduling
 import TestSupport
 import Testing
 
@@ -7,6 +8,7 @@ import Testing
 @testable import StorageFixtures
 
 @Suite(
+    .sideBySide,
     .disabled(
         if: (ThrowawayPgBouncer.unavailableReason ?? TestAuthority.unavailableReason) != nil,
         "pgbouncer, PostgreSQL or openssl is not installed"

@@ -1,6 +1,7 @@
 import ClusterInterface
 import MetricsModel
 import StorageSchema
+import SuiteScheduling
 import TestSupport
 import Testing
 
@@ -8,7 +9,7 @@ import Testing
 @testable import StorageFixtures
 
 /// A real primary with a real standby.
-@Suite(.disabled(if: TestDatabase.isMissing, TestDatabase.skipReason))
+@Suite(.sideBySide, .disabled(if: TestDatabase.isMissing, TestDatabase.skipReason))
 struct FailoverTests {
     private let primary: ThrowawayPostgres
     private let database: String
@@ -182,7 +183,7 @@ struct FailoverTests {
     }
 }
 
-@Suite struct ServerAddressTests {
+@Suite(.sideBySide) struct ServerAddressTests {
     @Test(arguments: [
         ("postgres://u@a/db", ["a"]),
         ("postgres://u@a:1,[::1]:2,c/db?sslmode=require", ["a:1", "::1:2", "c"]),

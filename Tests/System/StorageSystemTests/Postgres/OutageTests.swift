@@ -2,13 +2,14 @@ import ClusterInterface
 import HashRing
 import MetricsModel
 import StorageSchema
+import SuiteScheduling
 import TestSupport
 import Testing
 
 @testable import PostgresStorage
 @testable import StorageFixtures
 
-@Suite(.disabled(if: TestDatabase.isMissing, TestDatabase.skipReason))
+@Suite(.sideBySide, .disabled(if: TestDatabase.isMissing, TestDatabase.skipReason))
 struct OutageTests {
     /// Expects that a call fails for a cause of its own, and not because it has waited as long as it may.
     private func expectUnavailable(_ call: () async throws -> Void) async {

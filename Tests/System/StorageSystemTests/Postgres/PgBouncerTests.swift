@@ -3,12 +3,14 @@ import HashRing
 import MetricsModel
 import PostgresStorage
 import StorageSchema
+import SuiteScheduling
 import TestSupport
 import Testing
 
 @testable import StorageFixtures
 
 @Suite(
+    .sideBySide,
     .timeLimit(.minutes(5)),
     .disabled(
         if: ThrowawayPgBouncer.unavailableReason != nil,

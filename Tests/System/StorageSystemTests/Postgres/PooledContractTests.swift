@@ -1,9 +1,11 @@
 import Foundation
+import SuiteScheduling
 import TestSupport
 import Testing
 
 /// Runs the contract tests of `StorageTests` on one more kind of store, in a child process.
 @Suite(
+    .sideBySide,
     .enabled(
         if: ThrowawayPgBouncer.unavailableReason == nil,
         "pgbouncer or PostgreSQL is not installed"

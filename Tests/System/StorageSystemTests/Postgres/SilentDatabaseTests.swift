@@ -2,13 +2,18 @@ import ClusterInterface
 import MetricsModel
 import PostgresStorage
 import StorageSchema
+import SuiteScheduling
 import TestSupport
 import Testing
 
 @testable import StorageFixtures
 
 /// A database on another host, because a cut of the loopback shows at once.
-@Suite(.disabled(if: TestDatabase.isMissing, TestDatabase.skipReason), .timeLimit(.minutes(2)))
+@Suite(
+    .sideBySide,
+    .disabled(if: TestDatabase.isMissing, TestDatabase.skipReason),
+    .timeLimit(.minutes(2))
+)
 struct SilentDatabaseTests {
     private let host: IsolatedHost
     private let postgres: ThrowawayPostgres
