@@ -53,7 +53,7 @@ NIGHTLY_sanitizers := sanitize
 # There are about 40 fuzz tests, and each takes this time.
 NIGHTLY_fuzzing := 'fuzz SECONDS=120'
 # These runs last as long as their caller asks, and print reports.
-RUN_LONG_TESTS := scripts/run-tests --tier all --width 1 --timeout inf --show-output
+RUN_LONG_TESTS := scripts/run-tests --tier all --timeout inf --show-output
 
 .PHONY: help dependencies test-dependencies system-dependencies nightly-dependencies deno browser-tools test-clients \
 	build run demo build-shared install package build-tests test test-system test-web test-nightly test-package \
@@ -180,7 +180,7 @@ sanitize: system-dependencies ## core and role tests under the thread and the ad
 		swift build --build-tests --disable-index-store -j $(JOBS) --sanitize=$$sanitizer --scratch-path .build-$$sanitizer && \
 		TSAN_OPTIONS="suppressions=$(CURDIR)/scripts/thread-sanitizer-suppressions.txt" \
 		LSAN_OPTIONS="suppressions=$(CURDIR)/scripts/leak-sanitizer-suppressions.txt" \
-		scripts/run-tests --build .build-$$sanitizer/debug --width 1 --timeout 3600 \
+		scripts/run-tests --build .build-$$sanitizer/debug --timeout 3600 \
 			"^($$(tr ' ' '|' <<<'$(SANITIZED)'))Tests\." || failed=1; \
 	done; [ -z "$$failed" ]
 

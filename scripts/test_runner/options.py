@@ -16,7 +16,6 @@ class Options(argparse.Namespace):
     package: Path
     build: Path
     jobs: int
-    width: int | None
     timeout: float | None
     grace: float
     show_output: bool
@@ -36,7 +35,6 @@ def parse() -> Options:
     add("--package", type=Path, default=Path(__file__).parents[2], help="the folder that has Package.swift")
     add("--build", type=Path, default=".build/debug", help="the folder of the test program (%(default)s)")
     add("--jobs", type=int, default=cores, help="the number of test processes, at most one for each core")
-    add("--width", type=int, help="the number of tests that a process runs at a time (depends on the tier)")
     add("--timeout", type=float, help="seconds without progress until a process is killed (depends on the tier)")
     add("--grace", type=float, default=10, help="seconds that servers get to stop after the tests (%(default)s)")
     add("--show-output", action="store_true", help="print the output of the tests instead of writing it to logs")

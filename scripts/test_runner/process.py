@@ -16,8 +16,7 @@ class TargetProcess:
 
     def __init__(self, target: Target, options: Options, folder: Path) -> None:
         self.target = target
-        width = options.width or target.tier.width
-        self.results = Results(target.name, width, is_ci=bool(os.environ.get("CI")))
+        self.results = Results(target.name, is_ci=bool(os.environ.get("CI")))
         self.log = folder / f"{target.name}.log"
         # Why the run is incomplete, if it is.
         self.abort_cause: str | None = None
@@ -28,7 +27,7 @@ class TargetProcess:
         self._partial_line = b""
         with self.log.open("wb") as log:
             self._child = subprocess.Popen(
-                [*options.command, *arguments(target, options.filter, width, self._events.name)],
+                [*options.command, *arguments(target, options.filter, self._events.name)],
                 stdin=subprocess.DEVNULL,
                 stdout=None if options.show_output else log,
                 stderr=subprocess.STDOUT,
@@ -67,8 +66,8 @@ class TargetProcess:
             self._last_event = time.monotonic()
 
 
-def arguments(target: Target, pattern: str, width: int, events: str) -> list[str]:
+def arguments(target: Target, pattern: str, events: str) -> list[str]:
     # The library runs the union of several filters, so one expression has to hold both conditions.
     both = rf"^(?={target.name}\.).*(?:{pattern})" if pattern else rf"^{target.name}\."
-    parallelism = ["--no-parallel"] if width == 1 else ["--experimental-maximum-parallelization-width", str(width)]
-    return ["--filter", both, *parallelism, "--event-stream-version", "0", "--event-stream-output-path", events]
+    parallelism = "--parallel" if target.tier.is_parallel else "--no-parallel"
+    return ["--filter", both, parallelism, "--event-stream-version", "0", "--event-stream-output-path", events]

@@ -5,8 +5,6 @@ import re
 from dataclasses import dataclass, field
 from typing import Any, Literal
 
-from .slots import Slots
-
 NO_REASON = "no reason given"
 # Version 0 has the reason of a skip only inside its message.
 REASON = re.compile(r' (?:skipped|was cancelled after [^:]*): "(.*)"$', re.DOTALL)
@@ -32,13 +30,14 @@ class Result:
 class Results:
     """The results of tests by ID. A suite or the target itself has a result only if it fails outside of its tests."""
 
-    def __init__(self, target: str, width: int, is_ci: bool) -> None:
+    def __init__(self, target: str, is_ci: bool) -> None:
         self.target = target
         self.is_ci = is_ci
         self.by_id: dict[str, Result] = {}
         # The keys are the IDs of all test functions, without those of suites.
         self.is_parameterized: dict[str, bool] = {}
-        self.slots = Slots(width)
+        # When each unfinished test started, in seconds on the clock of the test process.
+        self.running: dict[str, float] = {}
         self.has_ended = False
         # The failures that are not printed yet, as the name of the test and the message.
         self.new_failures: list[tuple[str, str]] = []
@@ -64,13 +63,12 @@ class Results:
 
     def abort(self, cause: str) -> None:
         """Fails the tests that were running, and names those that were still to run."""
-        running = self.slots.running()
-        for test in running:
+        for test in self.running:
             self._fail(test, f"did not end: {cause}")
         others = [name_of(test) for test in self.is_parameterized if test not in self.by_id]
         if others:
             self._fail(self.target, "\n".join([f"{cause}; tests without a result: {len(others)}", *others]))
-        elif not running:
+        elif not self.running:
             self._fail(self.target, cause)
 
     def _handle(self, event: dict[str, Any]) -> None:
@@ -89,16 +87,12 @@ class Results:
 
     def _follow(self, test: str, kind: str, now: float) -> None:
         match kind:
-            case "testStarted" if not self.is_parameterized[test]:
-                self.slots.enqueue(test, now)
-            case "testCaseStarted":
-                self.slots.start_case(test, now)
+            case "testStarted":
+                self.running[test] = now
             case "testCaseCancelled" if self.is_parameterized[test]:
                 self._result(test).cancelled_cases += 1
-            case "testCaseEnded":
-                self.slots.end_case(test, now)
             case "testEnded":
-                self._result(test).seconds = self.slots.end_test(test, now)
+                self._result(test).seconds = now - self.running.pop(test, now)
 
     def _skip(self, test: str, message: str) -> None:
         match = REASON.search(message)

@@ -8,16 +8,16 @@ from pathlib import Path
 class Tier:
     # The make target that runs the tier.
     name: str
-    # The number of tests that one process runs at the same time.
-    width: int
+    # Whether a process starts all suites at once. Their trait `sideBySide` then decides how many of them run.
+    is_parallel: bool
     # A process counts as hanging if no test starts or ends for this long.
     timeout_seconds: float
 
 
-FIRST = Tier("test", width=1, timeout_seconds=300)
+FIRST = Tier("test", is_parallel=False, timeout_seconds=300)
 # These tests mostly wait for other processes.
-SYSTEM = Tier("test-system", width=4, timeout_seconds=900)
-NIGHTLY = Tier("test-nightly", width=1, timeout_seconds=3600)
+SYSTEM = Tier("test-system", is_parallel=True, timeout_seconds=900)
+NIGHTLY = Tier("test-nightly", is_parallel=False, timeout_seconds=3600)
 ALL = (FIRST, SYSTEM, NIGHTLY)
 
 

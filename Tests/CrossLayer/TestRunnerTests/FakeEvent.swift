@@ -9,7 +9,12 @@ struct FakeEvent {
 
     static let runEnded = FakeEvent(kind: "runEnded", test: "Suite")
 
-    static func started(_ test: String) -> Self { Self(kind: "testStarted", test: test) }
+    static func started(_ test: String, at second: Int = 0) -> Self {
+        Self(kind: "testStarted", test: test, second: second)
+    }
+
+    /// The runner ignores this event, so the test is only declared.
+    static func planned(_ test: String) -> Self { Self(kind: "planStepStarted", test: test) }
 
     static func ended(_ test: String, at second: Int = 0) -> Self {
         Self(kind: "testEnded", test: test, second: second)

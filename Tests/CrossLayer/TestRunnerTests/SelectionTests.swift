@@ -14,14 +14,14 @@ import Testing
 
     @Test(arguments: [
         ("test", ["LargeTests", "SmallTests"], "--no-parallel"),
-        ("test-system", ["PeerTests"], "-width 4"),
+        ("test-system", ["PeerTests"], "--parallel"),
         ("test-nightly", ["LongTests"], "--no-parallel"),
     ])
-    func `the folder decides the tier`(tier: String, targets: [String], width: String) throws {
+    func `the folder decides the tier`(tier: String, targets: [String], option: String) throws {
         let run = try package.run("--tier", tier)
         #expect(run.status == 0)
         #expect(run.targets == targets)
-        #expect(run.starts.allSatisfy { $0.contains(width) })
+        #expect(run.starts.allSatisfy { $0.contains(option) })
         #expect(run.verdict == "Passed: \(targets.count) passed, 0 failed, 0 skipped")
     }
 

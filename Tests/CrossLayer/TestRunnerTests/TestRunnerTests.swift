@@ -39,10 +39,10 @@ import Testing
         cause: String
     ) throws {
         try package.add(
-            events: [.started("a"), .started("b"), .started("waiting")],
+            events: [.started("a"), .started("b"), .planned("waiting")],
             ending: "echo Fatal error: oops >&2; " + ending
         )
-        let run = try package.run("--width", "2")
+        let run = try package.run()
         #expect(run.status == 1)
         let message = "did not end: ATests ended unexpectedly with \(cause)"
         let expected = ["ATests.a", message, "ATests.b", message]
@@ -79,20 +79,18 @@ import Testing
         #expect(exist == [false, false])
     }
 
-    @Test func `the slowest tests are listed without the time that they were queued`() throws {
+    @Test func `the slowest tests are listed with their own times`() throws {
         try package.add(events: [
-            .started("a"), .started("b"), .started("cases"), .started("c"),
-            .ended("b", at: 2),
+            .started("a"), .started("b"), .ended("b", at: 2), .started("cases", at: 2),
             FakeEvent(kind: "testCaseStarted", test: "cases", second: 2),
             FakeEvent(kind: "testCaseEnded", test: "cases", second: 7),
-            .ended("cases", at: 7), .ended("c", at: 8), .ended("a", at: 9), .runEnded,
+            .ended("cases", at: 7), .started("c", at: 7), .ended("c", at: 8), .ended("a", at: 9),
+            .runEnded,
         ])
         let expected = [
             "9.0 s  ATests.a", "5.0 s  ATests.cases", "2.0 s  ATests.b", "1.0 s  ATests.c",
         ]
-        #expect(
-            try package.run("--width", "2").lines(below: "Slowest tests:", count: 4) == expected
-        )
+        #expect(try package.run().lines(below: "Slowest tests:", count: 4) == expected)
     }
 
     @Test(arguments: [false, true])
