@@ -30,11 +30,13 @@ final class FaultHistory: @unchecked Sendable {
     }
 
     /// Call it every second while a part does not work.
-    func note(_ part: Part) {
+    ///
+    /// - Parameter since: An earlier time that the fault also affects.
+    func note(_ part: Part, since: Int64? = nil) {
         let now = simulator.wallClock
-        var begin = now - 1000
+        var begin = min(since ?? now, now - 1000)
         if let last = outages[part]?.last, last.upperBound >= begin {
-            begin = last.lowerBound
+            begin = min(begin, last.lowerBound)
             outages[part]?.removeLast()
         }
         outages[part, default: []].append(begin...now + 1000)

@@ -64,7 +64,11 @@ final class RuleFaultDirector: CustomStringConvertible, @unchecked Sendable {
         if hasBacklog { history.note(.ingesters) }
         for sender in rules.senders {
             if sender.isAway { lagging.insert(sender.tenant) }
-            if lagging.contains(sender.tenant) { history.note(.sender(sender.tenant)) }
+            // Rules do not wait long for a sender that is away, so they also miss its backlog from before.
+            let since = sender.isAway && !areIngestersDown ? sender.oldestUnsent : nil
+            if lagging.contains(sender.tenant) {
+                history.note(.sender(sender.tenant), since: since)
+            }
             if !sender.isAway, !sender.hasBacklog { lagging.remove(sender.tenant) }
         }
         for route in rules.receivers.faults.keys { history.note(.receiver(route)) }

@@ -33,6 +33,8 @@ final class SampleSender: @unchecked Sendable {
     }
 
     var hasBacklog: Bool { backlog.count > 1 }
+    /// The time of the oldest scrape that is not stored.
+    var oldestUnsent: Int64? { backlog.first }
 
     func start() {
         process.repeatedly(every: Self.scrapeInterval...Self.scrapeInterval) { [self] in scrape() }
