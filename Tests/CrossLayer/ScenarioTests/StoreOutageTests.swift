@@ -87,6 +87,25 @@ import Testing
         }
     }
 
+    @Test func `without the database, the last ingester does not answer for those that left`()
+        throws
+    {
+        try Scenario.play { scenario in
+            for ingester in scenario.ingesters.suffix(2) {
+                ingester.leave()
+                try scenario.wait(atMost: 400) { !ingester.isRunning }
+            }
+            scenario.wait(10)
+            #expect(scenario.ring.count == 1)
+            scenario.database.stopServer()
+            scenario.wait(20)
+            #expect(scenario.query() == [false, false])
+
+            scenario.database.startServer(clockError: 0)
+            scenario.wait(15)
+        }
+    }
+
     @Test func `an ingester that was given up after a restore joins again with its samples`() throws
     {
         try Scenario.play { scenario in

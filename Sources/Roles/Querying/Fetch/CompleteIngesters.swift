@@ -13,7 +13,7 @@ struct CompleteIngesters: IngesterDirectory {
     let clock: any Clock<Duration>
 
     func readers() -> ReadSet {
-        var set = base.readers()
+        var set = readersWithOneRequired()
         for index in set.members.indices {
             let member = set.members[index]
             set.members[index].client = CompleteIngester(client: member.client) { [set, request] in
@@ -29,7 +29,7 @@ struct CompleteIngesters: IngesterDirectory {
 
     /// The earliest time from which ingesters can answer without blocks now; nil if there is none.
     func answerableSince() async -> Int64? {
-        let set = base.readers()
+        let set = readersWithOneRequired()
         var domains: [UInt32: Int64] = [:]
         for missing in set.missing { domains[missing.domain] = .max }
         let times = await times(set)
@@ -41,11 +41,25 @@ struct CompleteIngesters: IngesterDirectory {
         return needed.first == .max ? nil : needed.first
     }
 
+    /// The ingesters on the ring, of which at least one failure domain has to answer, however few there are.
+    ///
+    /// Only a member that answers shows that the ingesters which have left had no samples of the requested times.
+    private func readersWithOneRequired() -> ReadSet {
+        var set = base.readers()
+        if set.members.isEmpty, set.missing.isEmpty {
+            set.missing = [ReadSet.Missing(instance: "the ingesters that have left", domain: 0)]
+        }
+        let domains = Set(set.members.map(\.domain) + set.missing.map(\.domain))
+        set.tolerated = min(set.tolerated, domains.count - 1)
+        return set
+    }
+
     /// The time from which each member has all samples, by index.
     ///
     /// Members that do not answer soon are left out.
     private func times(_ set: ReadSet) async -> [Int: Int64] {
-        await withTaskGroup(of: (Int, Int64)?.self) { group in
+        guard !set.members.isEmpty else { return [:] }
+        return await withTaskGroup(of: (Int, Int64)?.self) { group in
             for (index, member) in set.members.enumerated() {
                 group.addTask {
                     let since = try? await member.client.wholeSince(

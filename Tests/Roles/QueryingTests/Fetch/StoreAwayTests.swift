@@ -42,6 +42,11 @@ import Testing
         ([100_000, 100_000], ["i2"], true),
         ([100_000, 100_001], ["i2"], false),
         ([.max, .max, .max], [], false),
+        // One ingester has to have all samples, also if no other is left on the ring.
+        ([100_000], [], true),
+        ([100_001], [], false),
+        ([], ["i0"], false),
+        ([], [], false),
     ])
     func `ingesters that dropped samples of the range count as missing`(
         whole: [Int64],
