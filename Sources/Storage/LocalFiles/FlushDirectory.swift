@@ -9,6 +9,8 @@ public final class FlushDirectory: FlushArchive {
     private let calls: LogFileCalls
 
     private static let notesName = "notes"
+    /// The name of the notes while they lack a flush; renaming a file needs no room.
+    private static let incompleteNotesName = "notes.incomplete"
     private static let blockSuffix = ".block"
     private static let unfinishedSuffix = ".tmp"
     /// Bytes of the disk that blocks leave to the log: without room for it, writes would be refused.
@@ -26,10 +28,14 @@ public final class FlushDirectory: FlushArchive {
     public func load() throws -> FlushArchiveContents {
         try LocalDirectory.create(path)
         var contents = FlushArchiveContents()
-        for name in try names() {
+        let names = try names()
+        for name in names {
             do {
                 if name == Self.notesName {
                     contents.notes = try FlushFile.notes(try read(name))
+                } else if name == Self.incompleteNotesName, !names.contains(Self.notesName) {
+                    contents.notes = try FlushFile.notes(try read(name))
+                    contents.notes.completeSince = nil
                 } else if name.hasSuffix(Self.unfinishedSuffix) {
                     unlink("\(path)/\(name)")
                 } else if name.hasSuffix(Self.blockSuffix),
@@ -63,6 +69,16 @@ public final class FlushDirectory: FlushArchive {
 
     public func save(_ notes: FlushNotes) throws {
         try write([FlushFile.bytes(of: notes)], as: Self.notesName, leaving: 0)
+        unlink("\(path)/\(Self.incompleteNotesName)")
+    }
+
+    public func markNotesIncomplete() throws {
+        let file = "\(path)/\(Self.notesName)"
+        guard rename(file, "\(path)/\(Self.incompleteNotesName)") == 0 else {
+            if errno == ENOENT { return }
+            throw FileLogError.system(operation: "rename", path: file, code: errno)
+        }
+        try syncDirectory(of: file)
     }
 
     private static func name(_ number: UInt64) -> String { "\(number)\(blockSuffix)" }
@@ -130,9 +146,18 @@ public final class FlushDirectory: FlushArchive {
         }
         try require(calls.sync(handle), "sync")
         try require(rename(unfinished, file) == 0 ? 0 : errno, "rename")
+        try syncDirectory(of: file)
+    }
+
+    private func syncDirectory(of file: String) throws(FileLogError) {
         let directory = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-        try require(directory >= 0 ? 0 : errno, "open the directory of")
+        guard directory >= 0 else {
+            throw .system(operation: "open the directory of", path: file, code: errno)
+        }
         defer { close(directory) }
-        try require(calls.syncDirectory(directory), "sync the directory of")
+        let code = calls.syncDirectory(directory)
+        guard code == 0 else {
+            throw .system(operation: "sync the directory of", path: file, code: code)
+        }
     }
 }

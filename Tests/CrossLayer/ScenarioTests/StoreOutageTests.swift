@@ -1,4 +1,6 @@
+import Assembly
 import ClusterInterface
+import Ingestion
 import Testing
 
 @testable import ClusterSimulation
@@ -84,6 +86,35 @@ import Testing
             scenario.cluster.mayRecordLoss = true
             ingester.start()
             try scenario.waitUntilReady()
+        }
+    }
+
+    @Test(arguments: [true, false])
+    func `the loss of a block is reported if a crash follows a flush that kept nothing`(
+        isDiskFull: Bool
+    ) throws {
+        let settings: @Sendable (inout RoleSettings) -> Void = {
+            if !isDiskFull { $0.ingester.keeping.duration = 0 }
+        }
+        try Scenario.play(settings: settings) { scenario in
+            let (machine, backup) = (scenario.ingesters[0], scenario.database.copy())
+            let ingester = try #require(machine.ingester)
+            // An ingester whose log fails flushes by itself.
+            machine.disk.isFull = isDiskFull
+            scenario.wait(10)
+            machine.process?.spawn {
+                _ = await ingester.flushAll()
+                machine.crash()
+            }
+            try scenario.wait { !machine.isRunning }
+
+            backup()
+            scenario.database.startServer(clockError: 0)
+            scenario.cluster.mayRecordLoss = true
+            machine.disk.isFull = false
+            machine.start()
+            try scenario.waitUntilReady()
+            scenario.wait(10)
         }
     }
 

@@ -110,6 +110,27 @@ import Testing
         withExtendedLifetime(scratch) {}
     }
 
+    @Test func `notes are marked as incomplete on a full disk, until the next save`() throws {
+        let scratch = try ScratchDirectory()
+        var calls = LogFileCalls.posix
+        calls.freeSize = { _ in 0 }
+        let full = FlushDirectory(path: scratch.path, calls: calls)
+        let directory = FlushDirectory(path: scratch.path)
+        try full.markNotesIncomplete()
+        #expect(try directory.load().notes == FlushNotes())
+
+        try directory.save(Self.notes)
+        #expect(throws: FileLogError.self) { try full.save(Self.notes) }
+        for _ in 0..<2 { try full.markNotesIncomplete() }
+        var incomplete = Self.notes
+        incomplete.completeSince = nil
+        #expect(try directory.load().notes == incomplete)
+
+        try directory.save(Self.notes)
+        #expect(try directory.load().notes == Self.notes)
+        #expect(try FileManager.default.contentsOfDirectory(atPath: scratch.path) == ["notes"])
+    }
+
     @Test func `blocks leave room for the log`() throws {
         let scratch = try ScratchDirectory()
         var calls = LogFileCalls.posix

@@ -15,6 +15,21 @@ public protocol FlushArchive: Sendable {
 
     /// Replaces the notes.
     func save(_ notes: FlushNotes) throws
+
+    /// Marks that the saved notes lack a flush: until the next save, they are loaded without
+    /// ``FlushNotes/completeSince``.
+    ///
+    /// It has to work on a full disk.
+    func markNotesIncomplete() throws
+}
+
+extension FlushArchive {
+    /// Saves the notes again, which needs room on the disk.
+    public func markNotesIncomplete() throws {
+        var notes = try load().notes
+        notes.completeSince = nil
+        try save(notes)
+    }
 }
 
 /// What an archive holds.

@@ -83,6 +83,13 @@ struct FlushJournal {
     /// Notes that earlier flushes may be missing.
     mutating func doubtPast() { notes.completeSince = nil }
 
+    /// The notes for the disk, which are not complete while a block has neither its bytes nor its trace there.
+    var notesToSave: FlushNotes {
+        var notes = notes
+        if entries.contains(where: { !$0.isKept }) { notes.completeSince = nil }
+        return notes
+    }
+
     /// Whether a block waits for its receipt.
     var needsMark: Bool { firstWithoutReceipt < entries.count }
 

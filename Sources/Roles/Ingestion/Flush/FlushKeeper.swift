@@ -120,11 +120,15 @@ public final class FlushKeeper: BlockStore {
         kept.deletionsSeen = block.deletionsSeen ?? seen
         let (entry, evicted) = state.withLock { $0.journal.add(block.record, in: term) }
         notKept.increment(by: evicted.count)
+        if !entry.isKept || !evicted.isEmpty { await markNotesIncomplete() }
         let isWritten = await useArchive { [kept] archive in
             for number in evicted { archive.remove(number: number) }
             if entry.isKept { try archive.write(kept, number: entry.number) }
         }
-        if !isWritten { state.withLock { $0.journal.noteNotKept(entry.number) } }
+        if !isWritten {
+            state.withLock { $0.journal.noteNotKept(entry.number) }
+            await markNotesIncomplete()
+        }
         if isKeeping, !isWritten || !entry.isKept { notKept.increment() }
         return isNew
     }
@@ -274,7 +278,7 @@ public final class FlushKeeper: BlockStore {
     /// Saves the notes if they have changed, and then removes blocks that have become traces.
     private func save(removing expired: [UInt64]) async {
         let (notes, saved, size) = state.withLock {
-            ($0.journal.notes, $0.saved, $0.journal.keptSize)
+            ($0.journal.notesToSave, $0.saved, $0.journal.keptSize)
         }
         keptSize.record(size)
         var coarse = notes
@@ -289,7 +293,17 @@ public final class FlushKeeper: BlockStore {
             defer { for number in expired { archive.remove(number: number) } }
             try archive.save(notes)
         }
-        if isSaved { state.withLock { $0.saved = notes } }
+        if isSaved {
+            state.withLock { $0.saved = notes }
+        } else if !expired.isEmpty {
+            await markNotesIncomplete()
+        }
+    }
+
+    /// Keeps the next process from vouching for a block of which the disk has neither the bytes nor a trace.
+    private func markNotesIncomplete() async {
+        state.withLock { $0.saved.completeSince = nil }
+        await useArchive { try $0.markNotesIncomplete() }
     }
 
     /// - Returns: Whether the work has succeeded; the next report has its error.

@@ -31,6 +31,8 @@ struct SimulatedArchive: FlushArchive {
         disk.flushNotes = notes
     }
 
+    func markNotesIncomplete() { if process.isAlive { disk.flushNotes.completeSince = nil } }
+
     private func requireRoom() throws {
         guard process.isAlive, !disk.isFull else { throw LogFailure(reason: "cannot write") }
     }
