@@ -146,6 +146,7 @@ import Testing
             backup()
             scenario.database.startServer(clockError: 0)
             try scenario.wait { scenario.ring.count == 2 }
+            try scenario.wait { scenario.logged("removed a dead ingester from the ring") > 0 }
 
             scenario.ingesters[0].start()
             try scenario.waitUntilReady()

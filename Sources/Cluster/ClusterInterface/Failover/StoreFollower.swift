@@ -13,6 +13,8 @@ public final class StoreFollower: Sendable {
         public var lostMark: StoreMark?
         /// Ingesters that were given up; their ranges are recorded as lost.
         public var givenUp: [StoreStatus.Unchecked] = []
+        /// Those of them that were dead, and were removed from the ring.
+        package var removed: [String] = []
     }
 
     private struct State {
@@ -88,7 +90,7 @@ public final class StoreFollower: Sendable {
                 waiting.append(ingester)
                 continue
             }
-            report.givenUp.append(try await giveUp(ingester, in: status))
+            try await giveUp(ingester, &report)
         }
         if !isCheckedLocally(status.mark.term) { waiting.append(Self.ownIngester(in: status)) }
         state.withLock { state in
@@ -119,13 +121,9 @@ public final class StoreFollower: Sendable {
     ///
     /// The earlier state of the ring may have ingesters that have left for good since. Two of them would fail every query,
     /// and would keep each other on the ring. The loss covers all samples for which their rows stand.
-    ///
-    /// - Returns: The ingester with the range that was recorded.
-    private func giveUp(
-        _ ingester: StoreStatus.Unchecked,
-        in status: StoreStatus
-    ) async throws -> StoreStatus.Unchecked {
+    private func giveUp(_ ingester: StoreStatus.Unchecked, _ report: inout Report) async throws {
         var ingester = ingester
+        let status = report.status
         let dead = try await ring?.members().first {
             $0.instance == ingester.instance && $0.heartbeatAge >= timeout
         }
@@ -137,9 +135,12 @@ public final class StoreFollower: Sendable {
             )
         }
         try await losses.record(DataLoss(arrivedIn: ingester.range, cause: .databaseWentBack))
-        if let dead { try await ring?.unregister(dead) }
+        if let dead {
+            try await ring?.unregister(dead)
+            report.removed.append(dead.instance)
+        }
         try await history.noteChecked(ingester.instance, in: status.mark.term, isComplete: true)
-        return ingester
+        report.givenUp.append(ingester)
     }
 
     private static func ownIngester(in status: StoreStatus) -> StoreStatus.Unchecked {

@@ -62,5 +62,11 @@ struct TermWatch: Service {
                 ]
             )
         }
+        for instance in report.removed {
+            logger.warning(
+                "removed a dead ingester from the ring; if it returns with its disk, it stores its samples",
+                metadata: ["instance": "\(instance)"]
+            )
+        }
     }
 }
