@@ -26,18 +26,19 @@ final class BucketClient: ObjectStore, @unchecked Sendable {
         if isBlock, bucket.cluster.settings.plantedBug == .uploadNotVerified {
             lastUpload = (key, bytes)
         }
-        try await request { [self] bucket in
-            let simulator = process.simulator
-            var bytes = bytes
-            if bucket.hasFaults, simulator.chance.happens(60) {
-                bytes[simulator.chance.index(below: bytes.count)] ^= 1
-            }
+        let simulator = process.simulator
+        var bytes = bytes
+        // Requests have a checksum, so the damage comes before it, and a request that arrives twice has the same bytes.
+        if bucket.hasFaults, simulator.chance.happens(60) {
+            bytes[simulator.chance.index(below: bytes.count)] ^= 1
+        }
+        try await request { [self, bytes] bucket in
             guard bucket.hasFaults, simulator.chance.happens(120) else {
                 bucket.objects[key] = bytes
                 return
             }
             let delay = simulator.chance.seconds(simulator.chance.happens(500) ? 0...0 : 1...300)
-            simulator.after(delay) { [bytes] in bucket.objects[key] = bytes }
+            simulator.after(delay) { bucket.objects[key] = bytes }
             throw ObjectStoreError(.unavailable, at: location, cause: "status 500")
         }
     }
