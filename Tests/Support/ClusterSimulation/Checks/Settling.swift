@@ -97,8 +97,10 @@ extension SimulatedCluster {
     ///
     /// Otherwise once for each replica, and again if a crash made an ingester forget what it had stored.
     private func checkPublished(_ client: Client) {
-        // Ingesters do not look for their samples in moved blocks.
-        let isUndisturbed = faults.isEmpty && figures.deletions == 0 && bucket == nil
+        // Ingesters do not look for their samples in moved blocks. One that stops stores a part of a window, which is not
+        // equal to the series of the other replicas.
+        let isUndisturbed =
+            faults.isEmpty && figures.deletions == 0 && bucket == nil && !settings.hasRollouts
         let limit = client.model.count * (isUndisturbed ? 1 : settings.replicationFactor + 2)
         let published = database.publishedSamples[client.tenant, default: 0]
         figures[.storedCopies] += 1
