@@ -1,6 +1,8 @@
 internal import ClusterInterface
 internal import Ingestion
 internal import LocalFiles
+internal import MetricsModel
+internal import WriteAheadLog
 
 /// The log files of one machine, and how much of each is synced.
 ///
@@ -101,6 +103,20 @@ final class SimulatedDisk: @unchecked Sendable {
             segments[number] = segment
         }
         return count
+    }
+
+    /// How many different records of a tenant's cuts can be read from the segments; each is written twice.
+    func cutRecordCount(of tenant: TenantID) -> Int {
+        var (begun, finished) = (Set<UInt64>(), Set<UInt64>())
+        for segment in segments.values {
+            segment.bytes.withUnsafeBytes { bytes in
+                _ = SegmentReader.read(bytes) { record in
+                    if case .cutBegun(tenant, let id, _) = record { begun.insert(id) }
+                    if case .cutFinished(tenant, let id) = record { finished.insert(id) }
+                }
+            }
+        }
+        return begun.count + finished.count
     }
 
     /// Replaces the disk by an empty one.
