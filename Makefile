@@ -90,12 +90,12 @@ build: dependencies ## release build of all executables
 	done
 
 run: dependencies ## start engram on the embedded store in ./data
-	@[ -e .build/release/engram ] || echo 'The first build takes up to half an hour on two cores.'
+	@[ -e .build/release/engram ] || echo 'The first build takes about 15 minutes on two cores.'
 	@swift build $(RELEASE) --product engram
 	@exec .build/release/engram --data-directory $(DATA)
 
 demo: dependencies ## start engram with a made-up service mesh, in a temporary folder
-	@[ -e .build/release/engram ] || echo 'The first build takes up to half an hour on two cores.'
+	@[ -e .build/release/engram ] || echo 'The first build takes about 15 minutes on two cores.'
 	@swift build $(RELEASE) --product engram
 	@exec .build/release/engram demo
 
