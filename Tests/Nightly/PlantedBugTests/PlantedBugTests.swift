@@ -17,15 +17,15 @@ import Testing
         Case(
             bug: .flushMarkedBeforeStored,
             faults: [.loss, .outages, .zoneLoss],
-            // All replicas have to lose the same window, which is rare; 49 is the first seed.
-            seeds: 49...180
+            // All replicas have to lose the same window, which is rare; 78 is the first seed.
+            seeds: 78...180
         ),
         Case(bug: .forgottenTooEarly, faults: [.crashes]),
         Case(bug: .tombstoneIgnored, faults: []),
         Case(bug: .acknowledgedBeforeSync, faults: [.crashes]),
         Case(bug: .tooManyMissingTolerated, faults: [.crashes]),
         Case(bug: .readsBeforeReplay, faults: [.crashes]),
-        Case(bug: .formerShardsForgotten, faults: [.shards], seeds: 41...120),
+        Case(bug: .formerShardsForgotten, faults: [.shards], seeds: 64...140),
         Case(bug: .flushedSamplesForgotten, faults: [.outages]),
         Case(bug: .calleeNotChecked, faults: [.addresses]),
         Case(bug: .newDiskVouches, faults: [.lostDisks]),
@@ -48,7 +48,7 @@ import Testing
         Case(bug: .tenantLabelMissing),
         Case(bug: .receiptsLost),
         Case(bug: .sendersIgnored),
-        Case(bug: .alertsNeedDatabase, seeds: 14...40),
+        Case(bug: .alertsNeedDatabase, seeds: 27...60),
         Case(bug: .ruleLeasesIgnored),
     ]
 
