@@ -13,7 +13,7 @@ public final class StoreFollower: Sendable {
         public var lostMark: StoreMark?
         /// Ingesters that were given up; their ranges are recorded as lost.
         public var givenUp: [StoreStatus.Unchecked] = []
-        /// Those of them that were dead, and were removed from the ring.
+        /// The given-up ingesters that were dead, and were removed from the ring.
         package var removed: [String] = []
     }
 
