@@ -1,7 +1,6 @@
 import ClusterInterface
 import Foundation
 import HashRing
-import Ingestion
 import LocalFiles
 import MetricsModel
 import PostgresStorage
@@ -11,6 +10,7 @@ import TestSupport
 import Testing
 
 @testable import Assembly
+@testable import Ingestion
 
 /// An ingester's keeper and a querier's follower on a real database that is replaced by an earlier copy.
 @Suite(
@@ -67,7 +67,10 @@ final class RestoredDatabaseTests {
     }
 
     /// Each call is a new run on the same disk.
-    private func keeper(keeping duration: Int64 = 900_000) throws -> FlushKeeper {
+    private func keeper(
+        keeping duration: Int64 = 900_000,
+        on other: (any WorkerPool)? = nil
+    ) throws -> FlushKeeper {
         var settings = FlushKeeper.Settings()
         settings.duration = duration
         return try FlushKeeper(
@@ -77,7 +80,7 @@ final class RestoredDatabaseTests {
             history: store,
             losses: store,
             archive: FlushDirectory(path: directory),
-            workers: workers
+            workers: other ?? workers
         )
     }
 
@@ -175,6 +178,27 @@ final class RestoredDatabaseTests {
         await store.close()
     }
 
+    @Test func `notes that are saved during a flush that keeps nothing do not vouch for it`()
+        async throws
+    {
+        let held = HeldWorkers()
+        let keeper = try keeper(keeping: 0, on: held)
+        let check = Task { try await keeper.check() }
+        try await eventually { held.isHolding }
+        let isPublished = Mutex(false)
+        async let flush: Void = {
+            _ = try await keeper.publish(Self.block(1))
+            isPublished.withLock { $0 = true }
+        }()
+        try await eventually {
+            keeper.changingNotes.waitingCount == 1 || isPublished.withLock { $0 }
+        }
+        held.release()
+        _ = try await (check.value, flush)
+        #expect(try FlushDirectory(path: directory).load().notes.completeSince == nil)
+        await store.close()
+    }
+
     @Test(arguments: [false, true])
     func `an ingester that is silent or has a new disk is a loss of all tenants`(
         hasNewDisk: Bool
@@ -264,5 +288,23 @@ final class RestoredDatabaseTests {
 
     private final class Uptime: Sendable {
         let now = Atomic<Int64>(0)
+    }
+}
+
+/// Holds back the first piece of work until ``release()``.
+private final class HeldWorkers: WorkerPool {
+    private let hasBegun = Mutex(false)
+    private let released = AsyncStream.makeStream(of: Void.self)
+
+    var isHolding: Bool { hasBegun.withLock { $0 } }
+
+    func release() { released.continuation.finish() }
+
+    func run<Value: Sendable>(_ work: @escaping @Sendable () throws -> Value) async throws -> Value
+    {
+        if !hasBegun.withLock({ exchange(&$0, with: true) }) {
+            for await _ in released.stream {}
+        }
+        return try work()
     }
 }

@@ -52,6 +52,8 @@ public final class FlushKeeper: BlockStore {
     private let archive: any FlushArchive
     private let workers: any WorkerPool
     private let state: Mutex<State>
+    /// Notes that were read before a flush must not be saved after the mark that says that they lack it.
+    let changingNotes = FlushGate()
     private let keptSize = Gauge(
         label: "engram_ingester_kept_blocks_bytes",
         help:
@@ -120,14 +122,16 @@ public final class FlushKeeper: BlockStore {
         kept.deletionsSeen = block.deletionsSeen ?? seen
         let (entry, evicted) = state.withLock { $0.journal.add(block.record, in: term) }
         notKept.increment(by: evicted.count)
-        if !entry.isKept || !evicted.isEmpty { await markNotesIncomplete() }
+        if !entry.isKept || !evicted.isEmpty {
+            await changingNotes.exclusively(markNotesIncomplete)
+        }
         let isWritten = await useArchive { [kept] archive in
             for number in evicted { archive.remove(number: number) }
             if entry.isKept { try archive.write(kept, number: entry.number) }
         }
         if !isWritten {
             state.withLock { $0.journal.noteNotKept(entry.number) }
-            await markNotesIncomplete()
+            await changingNotes.exclusively(markNotesIncomplete)
         }
         if isKeeping, !isWritten || !entry.isKept { notKept.increment() }
         return isNew
@@ -189,7 +193,7 @@ public final class FlushKeeper: BlockStore {
             )
             return (expired, state.journal.notes.completeSince ?? .max)
         }
-        await save(removing: expired)
+        await changingNotes.exclusively { await save(removing: expired) }
         if let own = status.unchecked.first(where: { $0.instance == instance }), !own.cannotTell {
             try await history.noteChecked(
                 instance,
