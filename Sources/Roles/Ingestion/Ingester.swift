@@ -37,6 +37,10 @@ public final class Ingester: IngesterClient {
     let budget: MemoryBudget
     let memory = MemoryWatch()
     let deletionSource = Mutex<DeletionSource?>(nil)
+    /// Tenants without a head whose records may still be in the log, each with the last segment that may have some.
+    let forgottenTenants = Mutex<[TenantID: UInt64]>([:])
+    /// See ``SampleLog/earlierTrims``.
+    let trims: [TenantID: TenantTrim]
     /// When flushing for lack of memory is tried again.
     let relief = Mutex(FlushBackoff())
 
@@ -55,6 +59,7 @@ public final class Ingester: IngesterClient {
         self.settings = settings
         self.limits = limits
         self.log = log
+        trims = log.earlierTrims
         self.store = store
         self.workers = workers
         self.now = now

@@ -1,6 +1,7 @@
 public import ClusterInterface
 internal import Glibc
 internal import Machine
+public import MetricsModel
 internal import Synchronization
 public import WriteAheadLog
 
@@ -29,6 +30,8 @@ public final class FileLog: SampleLog {
     /// The most bytes that may wait to be written; see ``hasRoom``.
     public static let defaultQueueSize = 64 << 20
 
+    public let earlierTrims: [TenantID: TenantTrim]
+
     private let directory: LogDirectory
     private let queue: LogQueue
     private let firstSegment: UInt64
@@ -37,7 +40,7 @@ public final class FileLog: SampleLog {
     private let calls: LogFileCalls
     private let counters = LogCounters()
     private let finished = Semaphore()
-    /// Locked while the log restarts or closes.
+    /// Locked while the log restarts, closes or writes a trim.
     private let changing = Mutex(())
 
     /// Opens a log directory and begins a new segment after the existing ones.
@@ -74,6 +77,7 @@ public final class FileLog: SampleLog {
         // Otherwise a later segment with the same number might seem to belong to one of them.
         try directory.removeLostCheckpoints()
         firstSegment = (try directory.segments().last ?? 0) + 1
+        earlierTrims = try directory.readTrims(before: firstSegment, calls)
         let file = try SegmentFile.create(
             number: firstSegment,
             salt: .random(in: .min ... .max),
@@ -132,6 +136,14 @@ public final class FileLog: SampleLog {
     public func rotate() -> LogTicket { queue.rotate() }
 
     public func removeSegments(below segment: UInt64) { queue.removeSegments(below: segment) }
+
+    public func trim(_ tenant: TenantID, to trim: TenantTrim) throws {
+        try changing.withLock { _ in
+            // After the log is closed, the directory may belong to another process.
+            if let failure { throw failure }
+            try directory.write(trim, of: tenant, calls)
+        }
+    }
 
     /// Whether the disk keeps up with the appends: the bytes that wait to be written are below the limit.
     ///

@@ -68,19 +68,23 @@ final class LogDirectory: Sendable {
         }
     }
 
-    /// Deletes segments, oldest first, so that a crash in between leaves no gap in the log; and their checkpoints,
-    /// which are of no use without them.
+    /// Deletes segments, oldest first, so that a crash in between leaves no gap in the log; and their checkpoints and
+    /// trims, which are of no use without them.
     func remove(_ numbers: [UInt64], _ calls: LogFileCalls) throws(FileLogError) {
-        guard !numbers.isEmpty else { return }
+        guard let last = numbers.max() else { return }
         for number in numbers.sorted() {
             try remove(.segment, number)
             try remove(.checkpoint, number)
         }
         try sync(calls)
+        try removeTrims(through: last)
     }
 
     func remove(_ kind: Kind, _ number: UInt64) throws(FileLogError) {
-        let name = path(kind, number)
+        try removeFile(path(kind, number))
+    }
+
+    func removeFile(_ name: String) throws(FileLogError) {
         guard unlink(name) == 0 || errno == ENOENT else {
             throw .system(operation: "delete", path: name, code: errno)
         }
@@ -89,9 +93,7 @@ final class LogDirectory: Sendable {
     /// Deletes incomplete files that a crash left behind.
     func removeUnfinished() throws(FileLogError) {
         for name in try entries() where name.hasSuffix(Self.unfinishedSuffix) {
-            guard unlink(path + "/" + name) == 0 else {
-                throw .system(operation: "delete", path: path + "/" + name, code: errno)
-            }
+            try removeFile(path + "/" + name)
         }
     }
 

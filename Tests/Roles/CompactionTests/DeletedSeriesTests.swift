@@ -2,13 +2,13 @@ import ClusterInterface
 import Compaction
 import EmbeddedStorage
 import Foundation
-import Ingestion
 import MetricsModel
 import PromQL
 import Querying
 import StorageSchema
 import Testing
 
+@testable import Ingestion
 @testable import StorageFixtures
 
 /// What is left of deleted series besides their samples.
@@ -147,11 +147,38 @@ import Testing
             try await node.processDeletions()
             #expect(try await node.traces() == expected)
             try await node.group.restart(0)
-            #expect(try await node.traces() == expected)
+            // A series whose samples are all stored returns to memory with its next sample.
+            var restarted = expected
+            restarted.seriesInMemory = 0
+            #expect(try await node.traces() == restarted)
             // The same sample is no duplicate any more.
             try await node.write("junk", at: [Self.now])
             try await node.group.restart(0)
             #expect(try await node.names() == expected.names + ["junk"])
+        }
+    }
+
+    @Test func `nothing comes back if damage takes all records from the deletion on`() async throws
+    {
+        try await withNode { node in
+            let first = node.ingester.log.currentSegment
+            _ = try await node.place.store.order(["junk"], of: .anonymous, in: Self.untilNow)
+            try await node.processDeletions()
+            try await node.group.restart(0) { try Self.zeroSegments(after: first, in: $0) }
+            let expected = Traces(
+                names: ["good"],
+                exemplars: ["good -9", "good 0"],
+                metadata: ["good"],
+                seriesInMemory: 0
+            )
+            #expect(try await node.traces() == expected)
+        }
+    }
+
+    private static func zeroSegments(after first: UInt64, in directory: String) throws {
+        for name in try FileManager.default.contentsOfDirectory(atPath: directory)
+        where name.hasSuffix(".wal") && UInt64(name.dropLast(4)) ?? 0 > first {
+            try Data(count: 4096).write(to: URL(filePath: directory + "/" + name))
         }
     }
 

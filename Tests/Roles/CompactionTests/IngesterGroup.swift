@@ -82,8 +82,11 @@ final class IngesterGroup: IngesterDirectory {
     }
 
     /// Ends an ingester without a flush, and starts it again with its log.
-    func restart(_ number: Int) async throws {
+    ///
+    /// - Parameter damage: Gets the directory of the log.
+    func restart(_ number: Int, after damage: (String) throws -> Void = { _ in }) async throws {
         state.withLock { $0.members[number] }.log.close()
+        try damage("\(folder)/wal-\(number)")
         let member = try await start(number)
         state.withLock { $0.members[number] = member }
     }

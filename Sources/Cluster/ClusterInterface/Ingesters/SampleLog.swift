@@ -1,3 +1,5 @@
+public import MetricsModel
+
 /// The write-ahead log, which makes samples durable before they are acknowledged: numbered segments with records.
 ///
 /// The target `WriteAheadLog` encodes the records. They name series by references that are valid within one segment, so the
@@ -37,6 +39,14 @@ public protocol SampleLog: Sendable {
     /// Deletes all segments with smaller numbers, but never the current one.
     func removeSegments(below segment: UInt64)
 
+    /// Notes on stable storage, apart from the segments, that the older records of a tenant must not be replayed.
+    ///
+    /// It blocks the thread.
+    func trim(_ tenant: TenantID, to trim: TenantTrim) throws
+
+    /// The trims that earlier processes have left.
+    var earlierTrims: [TenantID: TenantTrim] { get }
+
     /// Starts again after a failure with a new segment, and deletes all others; without a failure it does nothing.
     ///
     /// Call it only when everything in memory is flushed: a head may have samples whose records were never written, and
@@ -72,6 +82,11 @@ extension SampleLog {
     public var end: LogPosition { LogPosition(segment: currentSegment, offset: 0) }
 
     public func beginCheckpoint(from start: LogPosition) throws -> (any CheckpointWriter)? { nil }
+
+    /// A log without trims depends on its records alone, which say the same unless they are damaged.
+    public func trim(_ tenant: TenantID, to trim: TenantTrim) throws {}
+
+    public var earlierTrims: [TenantID: TenantTrim] { [:] }
 
     /// Queues a record without definitions.
     public func append(_ record: [UInt8], encodedFor segment: UInt64) -> LogTicket? {

@@ -158,20 +158,13 @@ struct CheckpointCopy: Sendable {
 extension TenantHead.State {
     /// Copies everything but the series.
     fileprivate func copy(of tenant: TenantID, at position: LogPosition) -> [UInt8] {
-        let pending = exemplars.allPending.map {
-            LoggedExemplar(series: $0.labels, exemplar: $0.exemplar)
-        }
-        let entries = metadata.entries(before: .max)
-        var records: [[UInt8]] = []
-        if !pending.isEmpty { records.append(LogRecordEncoder.exemplars(pending, tenant: tenant)) }
-        if !entries.isEmpty { records.append(LogRecordEncoder.metadata(entries, tenant: tenant)) }
         let oldest = [exemplars.oldestSegmentNeeded, metadata.oldestSegmentNeeded]
         return CopiedTenant.encode(
             tenant,
             at: position,
             oldestSegment: oldest.compactMap(\.self).min() ?? position.segment,
             outline: head.copyOutline(),
-            records: records
+            records: exemplarAndMetadataRecords(of: tenant)
         )
     }
 }

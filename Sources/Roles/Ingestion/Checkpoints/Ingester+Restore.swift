@@ -13,7 +13,7 @@ extension Ingester {
     public func restore(
         _ read: ((UnsafeRawBufferPointer) throws -> Void) throws -> Int?
     ) throws -> RestoredLog? {
-        var restore = CheckpointRestore(heads: heads)
+        var restore = CheckpointRestore(heads: heads, trims: trims)
         do {
             guard let size = try read({ try restore.add($0) }) else { return nil }
             let restored = try restore.finish()
@@ -39,15 +39,21 @@ public struct RestoredLog: Sendable, Equatable {
 /// Adds the records of a checkpoint to heads.
 private struct CheckpointRestore {
     private let heads: HeadTable
+    private let trims: [TenantID: TenantTrim]
     private var start: LogPosition?
     private var end = LogPosition(segment: 0, offset: 0)
     private(set) var newestCut: UInt64 = 0
     private var tenant: TenantHead?
+    /// Whether the current tenant is left out, because the log after its trim has all that it needs.
+    private var isSkipping = false
     private var isComplete = false
 
     var hasBegun: Bool { start != nil }
 
-    init(heads: HeadTable) { self.heads = heads }
+    init(heads: HeadTable, trims: [TenantID: TenantTrim]) {
+        self.heads = heads
+        self.trims = trims
+    }
 
     mutating func add(_ bytes: UnsafeRawBufferPointer) throws {
         switch try CheckpointRecord(decoding: bytes) {
@@ -56,8 +62,10 @@ private struct CheckpointRestore {
             self.newestCut = newestCut
             end = start
         case .tenant(let copy):
-            tenant = try heads.restore(copy)
+            isSkipping = try isTrimmed(copy)
+            tenant = isSkipping ? nil : try heads.restore(copy)
             end = max(end, copy.position)
+        case .labels where isSkipping, .series where isSkipping: break
         case .labels(let copy):
             guard let tenant else { throw IncompleteCheckpoint() }
             try tenant.state.withLock { try $0.head.restoreLabels(copy) }
@@ -72,6 +80,15 @@ private struct CheckpointRestore {
         }
     }
 
+    /// - Throws: If the copy is out of date, and the replay after the checkpoint would not replace it.
+    private func isTrimmed(_ copy: CopiedTenant) throws -> Bool {
+        guard let trim = trims[copy.tenant], copy.position.segment < trim.rest else { return false }
+        guard let start, start.segment < trim.samples else {
+            throw OutdatedCheckpoint(tenant: copy.tenant)
+        }
+        return true
+    }
+
     func finish() throws -> RestoredLog {
         guard isComplete, let start else { throw IncompleteCheckpoint() }
         return RestoredLog(start: start, end: end)
@@ -81,6 +98,12 @@ private struct CheckpointRestore {
 /// The end of a checkpoint was lost, as by a power failure.
 private struct IncompleteCheckpoint: Error, CustomStringConvertible {
     var description: String { "the checkpoint is not complete" }
+}
+
+private struct OutdatedCheckpoint: Error, CustomStringConvertible {
+    let tenant: TenantID
+
+    var description: String { "it was written while series of tenant \"\(tenant)\" were deleted" }
 }
 
 extension HeadTable {

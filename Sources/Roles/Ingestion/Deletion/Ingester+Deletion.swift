@@ -22,16 +22,18 @@ extension Ingester {
         guard life.takesReads else { throw IngesterError.notAcceptingReads(state: life.name) }
         if let head = heads.existing(tenant) {
             let rules = try await deletionSource.withLock { $0 }?.pending(of: tenant)
-            let report = await flush([head], isUrgent: true) { _, _ in .max }
+            let report = await flush([head], isUrgent: true) { _, _ in
+                // The head is locked, so that the older segments have no sample that this flush leaves in memory.
+                log.rotate()
+                return .max
+            }
             if let failure = report.failures.first {
                 throw IngesterError.storageFailed(failure.cause)
             }
             if let rules { await removeDeleted(from: head, rules) }
         }
-        if let cause = log.failureReason { throw IngesterError.storageFailed(cause) }
-        // If the log does not say that a cut is finished, its blocks would be stored again after a crash; this includes
-        // cuts of earlier flushes.
-        try await wait(for: log.rotate())
+        // Otherwise a replay could store the samples again, also those of earlier flushes.
+        try await trimLog(of: tenant)
     }
 
     /// Removes what was deleted while the ingester was away; call it after ``flushAll()``.
@@ -41,8 +43,12 @@ extension Ingester {
         guard life.takesReads, let seen = deletionsSeen.withLock({ $0 }),
             let source = deletionSource.withLock({ $0 })
         else { return }
-        for head in heads.all {
-            await removeDeleted(from: head, try await source.missed(of: head.tenant, after: seen))
+        let tenants = Set(heads.all.map(\.tenant) + forgottenTenants.withLock { Array($0.keys) })
+        for tenant in tenants.sorted() {
+            let rules = try await source.missed(of: tenant, after: seen)
+            guard rules.concern(.memory) else { continue }
+            if let head = heads.existing(tenant) { await removeDeleted(from: head, rules) }
+            if log.failureReason == nil { try await trimLog(of: tenant) }
         }
         if log.failureReason == nil { try await wait(for: log.rotate()) }
     }

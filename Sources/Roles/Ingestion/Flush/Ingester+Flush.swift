@@ -152,7 +152,9 @@ extension Ingester {
                 min(now, state.arrivals.cutThrough)
             )
         }
-        if heads.forgetIfEmpty(tenant) { metrics.forgetSeries(of: tenant.tenant) }
+        guard heads.forgetIfEmpty(tenant) else { return }
+        metrics.forgetSeries(of: tenant.tenant)
+        forgottenTenants.withLock { $0[tenant.tenant] = log.currentSegment }
     }
 
     /// The time before which all received samples are stored.
@@ -349,50 +351,15 @@ extension Ingester {
 
     /// Appends the record of a cut twice.
     ///
-    /// If one copy is damaged, the other still prevents that samples are stored again after they were deleted from
-    /// blocks. Reading both copies has the same effect as reading one.
+    /// If one copy is damaged, the other still prevents that samples are stored again. Reading both copies has the same
+    /// effect as reading one.
     ///
     /// - Returns: nil if the record cannot be appended. While the old log is being read, the record would be in the
     ///   wrong order, and a log that has failed accepts nothing. After a crash these samples are then read and stored
     ///   again, which is harmless.
-    private func note(_ record: [UInt8]) -> LogTicket? {
+    func note(_ record: [UInt8]) -> LogTicket? {
         guard life.takesReads, log.failureReason == nil else { return nil }
         _ = append(record)
         return append(record)
-    }
-
-    /// Deletes the segments whose samples and exemplars are all stored; metadata in them is written again first.
-    private func trimLog() async {
-        // Read first, because a head that appears later needs no older segment.
-        var needed = log.currentSegment
-        let tenants = heads.all
-        for tenant in tenants {
-            let oldest = tenant.state.withLock { state in
-                [state.head.oldestSegmentNeeded, state.exemplars.oldestSegmentNeeded]
-                    .compactMap(\.self).min()
-            }
-            if let oldest { needed = min(needed, oldest) }
-        }
-        guard log.failureReason == nil else { return }
-        var last: LogTicket?
-        for tenant in tenants {
-            tenant.state.withLock { state in
-                guard let oldest = state.metadata.oldestSegmentNeeded, oldest < needed else {
-                    return
-                }
-                let entries = state.metadata.entries(before: needed)
-                // The current segment or a later one, because the record may go to a later one.
-                let segment = log.currentSegment
-                guard let ticket = note(LogRecordEncoder.metadata(entries, tenant: tenant.tenant))
-                else { return }
-                last = ticket
-                state.metadata.moveEntries(before: needed, to: segment)
-            }
-        }
-        if let last {
-            // The old copies stay until the new ones are durable. A log that has failed is not changed.
-            guard (try? await wait(for: last)) != nil else { return }
-        }
-        log.removeSegments(below: needed)
     }
 }

@@ -57,9 +57,10 @@ extension Ingester {
         replay(record, at: LogPosition(segment: segment, offset: .max))
     }
 
-    /// Repeats what a record of the log describes, unless the checkpoint that was restored includes it.
+    /// Repeats what a record of the log describes, unless the checkpoint that was restored includes it or it was trimmed.
     public func replay(_ record: LogRecord, at position: LogPosition) {
         if case .cutBegun(_, let id, _) = record { noteCut(id) }
+        if trims[record.tenant]?.excludes(record, in: position.segment) == true { return }
         let tenant =
             switch record {
             case .cutBegun, .cutFinished: heads.existing(record.tenant)

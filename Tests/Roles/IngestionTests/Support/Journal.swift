@@ -1,4 +1,5 @@
 import ClusterInterface
+import MetricsModel
 import Synchronization
 
 /// All changes that an ingester has made to its log and store, in order.
@@ -8,6 +9,7 @@ final class Journal: Sendable {
     enum Event {
         case appended([UInt8], segment: UInt64)
         case removed(below: UInt64)
+        case trimmed(TenantID, TenantTrim)
         case published(NewBlock)
         /// A checkpoint replaced the one before.
         case checkpointed([[UInt8]], segment: UInt64)
@@ -32,7 +34,7 @@ extension Sequence<Journal.Event> {
             switch event {
             case .appended(let bytes, let segment): records.append((segment, bytes))
             case .removed(let limit): records.removeAll { $0.segment < limit }
-            case .published, .checkpointed: break
+            case .trimmed, .published, .checkpointed: break
             }
         }
         return records
@@ -45,7 +47,7 @@ extension Sequence<Journal.Event> {
             switch event {
             case .checkpointed(let records, let segment): newest = (records, segment)
             case .removed(let limit): if let found = newest, found.segment < limit { newest = nil }
-            case .appended, .published: break
+            case .appended, .trimmed, .published: break
             }
         }
         return newest?.records

@@ -1,4 +1,5 @@
 import ClusterInterface
+import MetricsModel
 import Synchronization
 
 /// A log in memory whose records become durable when a test says so.
@@ -133,6 +134,14 @@ final class MemoryLog: SampleLog {
     func removeSegments(below segment: UInt64) {
         let limit = state.withLock { min(segment, $0.segment) }
         journal.add(.removed(below: limit))
+    }
+
+    func trim(_ tenant: TenantID, to trim: TenantTrim) { journal.add(.trimmed(tenant, trim)) }
+
+    var earlierTrims: [TenantID: TenantTrim] {
+        journal.events.reduce(into: [:]) { trims, event in
+            if case .trimmed(let tenant, let trim) = event { trims[tenant] = trim }
+        }
     }
 
     /// An offset is the number of records before it in the segment.

@@ -38,12 +38,14 @@ struct RandomRun {
     mutating func go(on fixture: Fixture, steps: Int) async throws {
         for _ in 0..<steps {
             fixture.clock.advance(by: .milliseconds(Int64(pick(below: 3_000))))
-            switch pick(below: 12) {
+            switch pick(below: 13) {
             case 0: fixture.store.fail(for: [Self.tenants[pick(below: 2)]])
             case 1: fixture.store.fail(for: [])
             case 2: _ = await fixture.ingester.flushAll()
             case 3...5: _ = await fixture.ingester.flushDue()
             case 6: _ = try await fixture.ingester.checkpointIfDue()
+            // This fails if the store does, and during a replay.
+            case 7: try? await fixture.ingester.storeSamples(of: Self.tenants[pick(below: 2)])
             default: try await write(to: fixture)
             }
         }

@@ -12,8 +12,11 @@ extension Fixture {
     ) -> Fixture {
         let journal = Journal(events)
         let newest = journal.events.compactMap { event -> UInt64? in
-            guard case .appended(_, let segment) = event else { return nil }
-            return segment
+            switch event {
+            case .appended(_, let segment): segment
+            case .trimmed(_, let trim): trim.rest
+            default: nil
+            }
         }.max()
         let log = MemoryLog(
             journal: journal,

@@ -210,14 +210,8 @@ final class FaultDirector: @unchecked Sendable {
         hasDamaged = true
         cluster.hasUnseenDamage = true
         machine.crash()
-        let cuts = cluster.clients.map { machine.disk.cutRecordCount(of: $0.tenant) }
         let count = machine.disk.corrupt(&simulator.chance)
         simulator.trace.note("\(machine.name): \(count) bytes damaged", at: simulator.now)
-        // Deleted samples stay deleted only while the log has one copy of each record that says that they were stored.
-        for (client, before) in zip(cluster.clients, cuts)
-        where machine.disk.cutRecordCount(of: client.tenant) < before {
-            client.doubtDeletions(since: 0)
-        }
         later(simulator.chance.seconds(1...30)) { machine.start() }
     }
 }

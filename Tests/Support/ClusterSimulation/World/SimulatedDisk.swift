@@ -2,7 +2,6 @@ internal import ClusterInterface
 internal import Ingestion
 internal import LocalFiles
 internal import MetricsModel
-internal import WriteAheadLog
 
 /// The log files of one machine, and how much of each is synced.
 ///
@@ -33,6 +32,7 @@ final class SimulatedDisk: @unchecked Sendable {
     var identity: (id: String, state: LogIdentityFile.State)?
     /// The small files, which are durable at once.
     var texts: [String: String] = [:]
+    var trims: [TenantID: TenantTrim] = [:]
     var keptBlocks: [UInt64: NewBlock] = [:]
     var flushNotes = FlushNotes()
 
@@ -97,31 +97,20 @@ final class SimulatedDisk: @unchecked Sendable {
             guard var segment = segments[number] else { continue }
             for _ in 0...chance.index(below: 4) {
                 let index = chance.index(below: segment.bytes.count)
-                segment.bytes[index] ^= UInt8(chance.number(in: 1...255))
-                count += 1
+                // A bad sector takes several records at once.
+                let end = min(index + (chance.happens(300) ? 512 : 1), segment.bytes.count)
+                let change = UInt8(chance.number(in: 1...255))
+                for place in index..<end { segment.bytes[place] ^= change }
+                count += end - index
             }
             segments[number] = segment
         }
         return count
     }
 
-    /// How many different records of a tenant's cuts can be read from the segments; each is written twice.
-    func cutRecordCount(of tenant: TenantID) -> Int {
-        var (begun, finished) = (Set<UInt64>(), Set<UInt64>())
-        for segment in segments.values {
-            segment.bytes.withUnsafeBytes { bytes in
-                _ = SegmentReader.read(bytes) { record in
-                    if case .cutBegun(tenant, let id, _) = record { begun.insert(id) }
-                    if case .cutFinished(tenant, let id) = record { finished.insert(id) }
-                }
-            }
-        }
-        return begun.count + finished.count
-    }
-
     /// Replaces the disk by an empty one.
     func replace() {
         remove(numbers)
-        (identity, texts, keptBlocks, flushNotes) = (nil, [:], [:], FlushNotes())
+        (identity, texts, trims, keptBlocks, flushNotes) = (nil, [:], [:], [:], FlushNotes())
     }
 }

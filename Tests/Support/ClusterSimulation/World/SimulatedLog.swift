@@ -1,4 +1,5 @@
 internal import ClusterInterface
+internal import MetricsModel
 internal import WriteAheadLog
 
 /// The log of an ingester process: real records and frames on a simulated disk, synced after a short delay.
@@ -80,6 +81,13 @@ final class SimulatedLog: SampleLog, @unchecked Sendable {
         guard process.isAlive else { return }
         disk.remove(disk.numbers.filter { $0 < min(segment, currentSegment) })
     }
+
+    func trim(_ tenant: TenantID, to trim: TenantTrim) throws {
+        guard process.isAlive, !disk.isFull else { throw LogFailure(reason: "cannot write") }
+        disk.trims[tenant] = trim
+    }
+
+    var earlierTrims: [TenantID: TenantTrim] { disk.trims }
 
     func restart() throws {
         guard failureReason != nil, process.isAlive else { return }

@@ -1,0 +1,104 @@
+internal import ClusterInterface
+internal import HeadStorage
+internal import MetricsModel
+internal import Synchronization
+internal import WriteAheadLog
+
+/// Drops what the log does not have to keep.
+extension Ingester {
+    /// Deletes the segments whose samples and exemplars are all stored; metadata in them is written again first.
+    func trimLog() async {
+        // Read first, because a head that appears later needs no older segment.
+        var needed = log.currentSegment
+        let tenants = heads.all
+        for tenant in tenants {
+            let oldest = tenant.state.withLock { state in
+                [state.head.oldestSegmentNeeded, state.exemplars.oldestSegmentNeeded]
+                    .compactMap(\.self).min()
+            }
+            if let oldest { needed = min(needed, oldest) }
+        }
+        guard log.failureReason == nil else { return }
+        var last: LogTicket?
+        for tenant in tenants {
+            tenant.state.withLock { state in
+                guard let oldest = state.metadata.oldestSegmentNeeded, oldest < needed else {
+                    return
+                }
+                let entries = state.metadata.entries(before: needed)
+                // The current segment or a later one, because the record may go to a later one.
+                let segment = log.currentSegment
+                guard let ticket = note(LogRecordEncoder.metadata(entries, tenant: tenant.tenant))
+                else { return }
+                last = ticket
+                state.metadata.moveEntries(before: needed, to: segment)
+            }
+        }
+        if let last {
+            // The old copies stay until the new ones are durable. A log that has failed is not changed.
+            guard (try? await wait(for: last)) != nil else { return }
+        }
+        log.removeSegments(below: needed)
+        forgottenTenants.withLock { $0 = $0.filter { $0.value >= needed } }
+    }
+
+    /// Keeps every later replay from reading what a tenant does not hold any more, although other tenants still need the
+    /// segments; see ``TenantTrim``.
+    ///
+    /// When it returns, all earlier records are on stable storage, in every sync mode.
+    func trimLog(of tenant: TenantID) async throws {
+        // No head is removed meanwhile.
+        try await flushing.exclusively {
+            if heads.existing(tenant) == nil { log.rotate() }
+            // Read first, because a head that appears later needs no older segment.
+            let current = log.currentSegment
+            let trim =
+                heads.existing(tenant).map(beginSegment(for:))
+                ?? TenantTrim(samples: current, rest: current)
+            try await wait(for: log.rotate())
+            if let cause = log.failureReason { throw IngesterError.storageFailed(cause) }
+            do {
+                try await workers.run { [log] in try log.trim(tenant, to: trim) }
+            } catch {
+                throw IngesterError.storageFailed(String(describing: error))
+            }
+        }
+    }
+
+    /// Begins a segment that repeats the exemplars and metadata of a tenant.
+    private func beginSegment(for tenant: TenantHead) -> TenantTrim {
+        tenant.state.withLock { state in
+            log.rotate()
+            let segment = log.currentSegment
+            for record in state.exemplarAndMetadataRecords(of: tenant.tenant) { _ = append(record) }
+            return TenantTrim(
+                samples: min(segment, state.head.oldestSegmentNeeded ?? .max),
+                rest: segment
+            )
+        }
+    }
+}
+
+extension TenantHead.State {
+    /// Records with the exemplars that are in no block yet, and with all metadata.
+    func exemplarAndMetadataRecords(of tenant: TenantID) -> [[UInt8]] {
+        let pending = exemplars.allPending.map {
+            LoggedExemplar(series: $0.labels, exemplar: $0.exemplar)
+        }
+        let entries = metadata.entries(before: .max)
+        var records: [[UInt8]] = []
+        if !pending.isEmpty { records.append(LogRecordEncoder.exemplars(pending, tenant: tenant)) }
+        if !entries.isEmpty { records.append(LogRecordEncoder.metadata(entries, tenant: tenant)) }
+        return records
+    }
+}
+
+extension TenantTrim {
+    /// Whether a record of the tenant must not be replayed.
+    func excludes(_ record: LogRecord, in segment: UInt64) -> Bool {
+        switch record {
+        case .samples, .cutBegun, .cutFinished: segment < samples
+        case .exemplars, .metadata: segment < rest
+        }
+    }
+}

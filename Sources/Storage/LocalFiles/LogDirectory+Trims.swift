@@ -1,0 +1,75 @@
+internal import ClusterInterface
+internal import Glibc
+internal import MetricsModel
+
+/// Each ``TenantTrim`` is an empty file, whose name says everything: it has no contents that could be damaged.
+extension LogDirectory {
+    private struct TrimFile {
+        let tenant: TenantID
+        let trim: TenantTrim
+
+        private static let suffix = ".trim"
+
+        var name: String { "\(trim.samples)-\(trim.rest)-\(tenant.name)\(Self.suffix)" }
+
+        init(_ tenant: TenantID, _ trim: TenantTrim) {
+            self.tenant = tenant
+            self.trim = trim
+        }
+
+        init?(name: String) {
+            guard name.hasSuffix(Self.suffix) else { return nil }
+            let parts = name.dropLast(Self.suffix.count).split(separator: "-", maxSplits: 2)
+            guard parts.count == 3, let samples = UInt64(parts[0]), let rest = UInt64(parts[1]),
+                let tenant = try? TenantID(String(parts[2]))
+            else { return nil }
+            self.init(tenant, TenantTrim(samples: samples, rest: rest))
+        }
+    }
+
+    /// Reads the newest trim of each tenant.
+    ///
+    /// - Parameter next: The segment that is about to be created. If the last segments were removed, their numbers are
+    ///   used again, so trims are cut back to this one.
+    func readTrims(
+        before next: UInt64,
+        _ calls: LogFileCalls
+    ) throws(FileLogError) -> [TenantID: TenantTrim] {
+        var trims: [TenantID: TenantTrim] = [:]
+        // A crash may have left an older file of the same tenant.
+        for file in try trimFiles().sorted(by: { $0.trim.rest < $1.trim.rest }) {
+            let trim = TenantTrim(
+                samples: min(file.trim.samples, next),
+                rest: min(file.trim.rest, next)
+            )
+            if trim != file.trim { try write(trim, of: file.tenant, calls) }
+            trims[file.tenant] = trim
+        }
+        return trims
+    }
+
+    /// Replaces the trim of a tenant; it is on stable storage when the call returns.
+    func write(_ trim: TenantTrim, of tenant: TenantID, _ calls: LogFileCalls) throws(FileLogError)
+    {
+        let name = path + "/" + TrimFile(tenant, trim).name
+        let handle = open(name, O_WRONLY | O_CREAT | O_CLOEXEC, 0o640)
+        guard handle >= 0 else { throw .system(operation: "create", path: name, code: errno) }
+        close(handle)
+        try sync(calls)
+        try removeTrims { $0.tenant == tenant && $0.trim != trim }
+        try sync(calls)
+    }
+
+    /// Deletes the trims that concern only the segments up to one, which were deleted.
+    func removeTrims(through segment: UInt64) throws(FileLogError) {
+        try removeTrims { $0.trim.rest <= segment + 1 }
+    }
+
+    private func removeTrims(where isMeant: (TrimFile) -> Bool) throws(FileLogError) {
+        for file in try trimFiles() where isMeant(file) { try removeFile(path + "/" + file.name) }
+    }
+
+    private func trimFiles() throws(FileLogError) -> [TrimFile] {
+        try entries().compactMap(TrimFile.init(name:))
+    }
+}
