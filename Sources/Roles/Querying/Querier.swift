@@ -27,7 +27,7 @@ public final class Querier: Sendable {
     /// The same for fetches that may wait for a bucket; others must not wait for them.
     let bucketFetchLimiter: ConcurrencyLimiter
     let scheduler: Scheduler
-    let deadlines = DeadlineWatch()
+    let deadlines: DeadlineWatch
     let resultsCache: ResultsCache
     let limitChanges: LimitChanges
     let metricSizes: MetricSizeCache
@@ -40,7 +40,7 @@ public final class Querier: Sendable {
     ///   - deletions: The store of tenants' deletions; nil if there are none.
     ///   - deletionCopy: A copy of the deletions for answers without the store; nil if such answers are not allowed.
     ///   - executor: Where queries run; nil for the executors of the settings.
-    ///   - clock: Measures how long slow ingesters are waited for.
+    ///   - clock: Measures the time limits of queries, and how long slow ingesters are waited for.
     public init(
         settings: QueryingSettings,
         directory: any IngesterDirectory,
@@ -57,6 +57,7 @@ public final class Querier: Sendable {
         self.workers = workers
         self.evaluationWorkers = evaluationWorkers
         self.executor = executor
+        deadlines = DeadlineWatch(clock: clock, executor: executor)
         memory = MemoryAccount(name: "querier.maxMemory", limit: settings.maximumMemory)
         fetcher = Fetcher(
             directory: directory,

@@ -282,7 +282,7 @@ import Testing
                 "sum(m)"
             )
             let clients = [Watched(cluster.clients[0], .hanging)] + cluster.clients.dropFirst()
-            let querier = Self.querier(clients, cluster.store, clock: ManualClock(sleep: .skips))
+            let querier = Self.querier(clients, cluster.store, clock: ImpatientClock())
             for _ in 0..<4 { #expect(try await Self.answer(querier, "sum(m)") == expected) }
         }
     }
@@ -316,5 +316,18 @@ import Testing
             for client in cluster.clients { try await client.storeSamples(of: .anonymous) }
             #expect(try await reads() == 4)
         }
+    }
+}
+
+/// Ends the waits for slow ingesters at once, but never reaches the time limit of a query.
+private struct ImpatientClock: Clock {
+    private let skipping = ManualClock(sleep: .skips)
+
+    var now: ManualClock.Instant { skipping.now }
+    var minimumResolution: Duration { skipping.minimumResolution }
+
+    func sleep(until deadline: ManualClock.Instant, tolerance: Duration?) async throws {
+        let clock = now.duration(to: deadline) < .seconds(60) ? skipping : ManualClock()
+        try await clock.sleep(until: deadline, tolerance: tolerance)
     }
 }

@@ -10,17 +10,21 @@ package struct ProcessEnvironment: Sendable {
     let timer: any Clock<Duration>
     /// Reads the time of day in seconds, with all fractions that the clock has.
     package private(set) var seconds: @Sendable () -> Double
+    /// Runs the tasks that belong to no service and no request; nil for the global executor.
+    let executor: (any TaskExecutor)?
     let disk: any ProcessDisk
     package let threads: any ProcessThreads
 
     package init(
         clock: any ProcessClock,
         timer: any Clock<Duration>,
+        executor: (any TaskExecutor)? = nil,
         disk: any ProcessDisk,
         threads: any ProcessThreads
     ) {
         self.clock = clock
         self.timer = timer
+        self.executor = executor
         seconds = { Double(clock.wallClock) / 1000 }
         self.disk = disk
         self.threads = threads

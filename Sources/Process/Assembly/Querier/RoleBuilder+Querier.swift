@@ -50,6 +50,7 @@ extension RoleBuilder {
             deletionCopy: deletionCopy,
             workers: workers,
             evaluationWorkers: workers,
+            executor: environment.executor,
             clock: environment.timer
         )
         memory.whileShort { [weak querier] in querier?.endLargestRequest() }

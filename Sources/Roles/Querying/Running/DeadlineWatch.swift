@@ -16,10 +16,27 @@ final class DeadlineWatch: Sendable {
         /// When the task that waits for the first deadline wakes; nil if there is none.
         ///
         /// Tasks that wake later have nothing to do.
-        var wake: ContinuousClock.Instant?
+        var wake: Duration?
     }
 
+    /// Times are durations since the watch was made.
+    private let now: @Sendable () -> Duration
+    private let waitUntil: @Sendable (Duration) async throws -> Void
+    private let executor: (any TaskExecutor)?
     private let state = Mutex(State())
+
+    /// - Parameter executor: Runs the task that sleeps; nil for the global executor.
+    init(clock: some Clock<Duration>, executor: (any TaskExecutor)? = nil) {
+        let start = clock.now
+        now = { start.duration(to: clock.now) }
+        waitUntil = { try await clock.sleep(until: start.advanced(by: $0), tolerance: nil) }
+        self.executor = executor
+    }
+
+    /// A deadline on the clock of this watch; it ends its query only after ``add(_:end:)``.
+    func deadline(after timeout: Duration) -> QueryDeadline {
+        QueryDeadline(timeout: timeout, now: now)
+    }
 
     /// The number of queries that are watched.
     var count: Int { state.withLock { $0.queries.count } }
@@ -40,7 +57,7 @@ final class DeadlineWatch: Sendable {
     func remove(_ id: Int) { state.withLock { $0.queries[id] = nil } }
 
     /// Whether a new task has to be started for this time.
-    private static func isFirst(_ time: ContinuousClock.Instant, _ state: inout State) -> Bool {
+    private static func isFirst(_ time: Duration, _ state: inout State) -> Bool {
         if let wake = state.wake, wake <= time { return false }
         state.wake = time
         return true
@@ -49,19 +66,19 @@ final class DeadlineWatch: Sendable {
     /// The task is detached because it outlives the query that started it.
     ///
     /// It does nothing once the querier is gone.
-    private func sleep(until time: ContinuousClock.Instant) {
-        Task.detached { [weak self] in
-            try? await Task.sleep(until: time, clock: .continuous)
+    private func sleep(until time: Duration) {
+        Task.detached(executorPreference: executor) { [weak self, waitUntil] in
+            guard (try? await waitUntil(time)) != nil else { return }
             self?.wake(from: time)
         }
     }
 
-    private func wake(from time: ContinuousClock.Instant) {
-        let now = max(time, ContinuousClock.now)
+    private func wake(from time: Duration) {
+        let now = max(time, now())
         let (over, next) = state.withLock { state in
             let over = state.queries.filter { $0.value.deadline.end <= now }
             for id in over.keys { state.queries[id] = nil }
-            guard state.wake == time else { return (over, ContinuousClock.Instant?.none) }
+            guard state.wake == time else { return (over, Duration?.none) }
             state.wake = state.queries.values.map(\.deadline.end).min()
             return (over, state.wake)
         }

@@ -47,7 +47,7 @@ extension Querier {
         _ work: @escaping @Sendable (_ check: () throws -> Void) throws -> Value
     ) async throws -> Value {
         let scheduled = scheduler.query(of: tenant, isForRule: isForRule, helpers: SerialWorkers())
-        let deadline = QueryDeadline(timeout: .milliseconds(settings.timeout))
+        let deadline = deadlines.deadline(after: .milliseconds(settings.timeout))
         let isMemoryShort = settings.isMemoryShort
         return try await withTaskCancellationHandler {
             do {
@@ -88,7 +88,7 @@ extension Querier {
         try checkMayRead(subject.tenants)
         let limit = min(timeout ?? settings.timeout, settings.timeout)
         // The time limit includes waiting for the concurrency limit.
-        let deadline = QueryDeadline(timeout: .milliseconds(limit))
+        let deadline = deadlines.deadline(after: .milliseconds(limit))
         // Whoever asks for the data of several tenants is counted as the first of them.
         let tenant = subject.tenants.tenants[0]
         let running = RunningQuery(

@@ -2,7 +2,9 @@ internal import Synchronization
 
 /// Ends a query, at its time limit or because the client went away.
 final class QueryDeadline: Sendable {
-    let end: ContinuousClock.Instant
+    /// A time of `now`.
+    let end: Duration
+    private let now: @Sendable () -> Duration
     private let isCancelled = Atomic(false)
     private let isExpired = Atomic(false)
     private let reason = Mutex<(any Error)?>(nil)
@@ -12,7 +14,11 @@ final class QueryDeadline: Sendable {
     /// That of the query whose task this is.
     @TaskLocal static var current: QueryDeadline?
 
-    init(timeout: Duration) { end = ContinuousClock.now + timeout }
+    /// - Parameter now: Reads the time since any fixed start.
+    init(timeout: Duration, now: @escaping @Sendable () -> Duration) {
+        end = now() + timeout
+        self.now = now
+    }
 
     func cancel() { isCancelled.store(true, ordering: .relaxed) }
 
@@ -27,7 +33,7 @@ final class QueryDeadline: Sendable {
 
     var wasCancelled: Bool { isCancelled.load(ordering: .relaxed) }
 
-    var isOver: Bool { ContinuousClock.now >= end }
+    var isOver: Bool { now() >= end }
 
     /// - Throws: ``QueryError`` if the query has to end.
     func check() throws {

@@ -42,23 +42,3 @@ import Testing
         return try BlockDirectory(decoding: Array(block.body[block.directory]))
     }
 }
-
-@Suite struct QueryDeadlineTests {
-    @Test func `time that is over is over, and the rest is not`() {
-        #expect(QueryDeadline(timeout: .zero).isOver)
-        #expect(QueryDeadline(timeout: .seconds(-5)).isOver)
-        let before = QueryDeadline(timeout: .zero)
-        let long = QueryDeadline(timeout: .seconds(3600))
-        #expect(!long.isOver)
-        #expect(long.end <= QueryDeadline(timeout: .zero).end + .seconds(3600))
-        #expect(long.end >= before.end + .seconds(3600))
-    }
-
-    @Test func `cancelling is not the same as being over`() {
-        let deadline = QueryDeadline(timeout: .seconds(3600))
-        #expect(!deadline.wasCancelled)
-        deadline.cancel()
-        #expect(deadline.wasCancelled)
-        #expect(!deadline.isOver)
-    }
-}

@@ -31,6 +31,7 @@ final class SimulatedServer: @unchecked Sendable {
         let environment = ProcessEnvironment(
             clock: process,
             timer: VirtualClock(simulator: cluster.simulator),
+            executor: cluster.simulator,
             disk: MountedDisk(
                 disk: disk,
                 process: process,
