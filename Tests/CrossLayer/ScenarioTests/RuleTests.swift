@@ -77,6 +77,68 @@ import Testing
             #expect(lags().filter { $0 > 10 } == [])
         }
     }
+
+    enum Restart: CaseIterable { case distributors, twoIngesters, sender }
+
+    @Test(arguments: Restart.allCases, [5, 60])
+    func `a rule waits for samples that a restart has delayed`(
+        restart: Restart,
+        interval: Int
+    ) throws {
+        try Scenario.play(webhook: webhook) { scenario in
+            scenario.writer.kill()
+            let cluster = scenario.cluster
+            let sender = SampleSender(of: scenario.client.tenant, in: cluster)
+            sender.start()
+            scenario.setGroup(
+                "g",
+                every: interval,
+                "{record: lag, expr: time() - max(clock) / 1000}"
+            )
+            scenario.setGroup("h", every: interval, "{alert: Old, expr: lag > 15}")
+            func lags() -> [Double] {
+                cluster.series("lag[1h]", of: scenario.client)?.first?.values ?? []
+            }
+            try scenario.wait(atMost: 400) { lags().count >= 5 }
+
+            scenario.wait(35)
+            // The sender tries again only after the next evaluation is due.
+            sender.isAway = true
+            switch restart {
+            case .distributors:
+                for endpoint in cluster.distributors { endpoint.process?.kill() }
+                for endpoint in cluster.distributors { cluster.start(endpoint.name) }
+            case .twoIngesters:
+                for ingester in scenario.ingesters.dropFirst() { ingester.crash() }
+                for ingester in scenario.ingesters.dropFirst() { ingester.start() }
+            case .sender: break
+            }
+            scenario.wait(40)
+            sender.isAway = false
+            scenario.wait(120)
+            #expect(lags().count >= 5 + 180 / interval)
+            #expect(lags().filter { $0 > 15 } == [])
+            #expect(webhook.messages == [])
+        }
+    }
+
+    @Test func `rules go on a minute after their sender has stopped, and are then on time`() throws
+    {
+        try Scenario.play(webhook: webhook) { scenario in
+            scenario.setGroup("g", every: 5, "{record: now, expr: time()}")
+            func age() -> Int64 {
+                let last = scenario.cluster.series("now[1h]", of: scenario.client)?.first?.1.last
+                return scenario.cluster.simulator.wallClock - (last ?? 0)
+            }
+            scenario.wait(60)
+            scenario.writer.kill()
+            scenario.wait(80)
+            for _ in 0..<30 {
+                #expect(age() < 7000)
+                scenario.wait(7)
+            }
+        }
+    }
 }
 
 extension Scenario {

@@ -1,4 +1,4 @@
-/// Holds back the evaluations of a group after an outage, until what they read has caught up.
+/// Holds back the evaluations of a group after an outage or a delay of samples, until what they read has caught up.
 ///
 /// The tenant's senders have to deliver their backlog, and other groups have to record what they have missed. Otherwise
 /// the evaluations would see the samples from before the outage, or none.
@@ -30,7 +30,7 @@ struct BacklogWait: Sendable {
     /// The longest wait in all.
     static let maximumWait: Int64 = 600_000
     /// How much more than usual a source may lag when it counts as having caught up.
-    private static let slack: Int64 = 5000
+    static let slack: Int64 = 5000
 
     /// When the cluster answered again; nil until it does.
     private var start: Int64?
@@ -57,7 +57,7 @@ struct BacklogWait: Sendable {
         var limits: [Int64?] = []
         // A large lag may be that of an earlier outage, so only senders that are long gone are not waited for.
         if let arrival, arrival.lag < RuleEvaluation.maximumSilence,
-            arrival.newest < now - arrival.lag - Self.slack
+            arrival.newest < now - min(arrival.lag, arrival.usualLag ?? .max) - Self.slack
         {
             limits.append(
                 senders.limit(

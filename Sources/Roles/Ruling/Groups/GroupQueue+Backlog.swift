@@ -10,18 +10,37 @@ extension GroupQueue {
         }
     }
 
-    /// Lets a group wait if the ingesters have restarted between two of its evaluations, and no sample has come since.
+    /// Lets a group wait if the senders may have a backlog although no evaluation has failed.
     ///
-    /// No evaluation has failed then, but the senders have a backlog.
+    /// That is so if their samples are later than usual, or if the ingesters have restarted and no sample has come since.
     ///
     /// - Parameter newestSent: The newest sample that the ingesters have taken since they started.
     /// - Returns: Whether the group may have to wait.
-    mutating func note(newestSent: Int64?, for key: RuleGroupKey, at now: Int64) -> Bool {
+    mutating func note(
+        newestSent: Int64?,
+        in state: inout GroupState,
+        of key: RuleGroupKey,
+        at now: Int64
+    ) -> Bool {
+        state.note(newestSent: newestSent)
+        if var arrival = state.arrival {
+            let isWaiting = entries[key]?.backlog != nil
+            let isLate = entries[key]?.lags.note(&arrival, isWaiting: isWaiting, at: now)
+            if isLate == true, !isWaiting { beginWait(of: key.tenant) }
+            state.arrival = arrival
+        }
         if newestSent == nil, entries[key]?.hadSentSamples == true, entries[key]?.backlog == nil {
             entries[key]?.backlog = BacklogWait(start: now)
         }
         entries[key]?.hadSentSamples = newestSent != nil
         return entries[key]?.backlog != nil
+    }
+
+    /// Lets all groups of a tenant wait: one that is due only when the samples are there may still lack recordings.
+    private mutating func beginWait(of tenant: TenantID) {
+        for key in entries.keys where key.tenant == tenant && entries[key]?.backlog == nil {
+            entries[key]?.backlog = BacklogWait()
+        }
     }
 
     /// The other groups of a tenant that record any of these metrics.

@@ -24,8 +24,9 @@ struct ScheduledGroup: Sendable {
     var interruptedAt: Int64 = .min
     /// Since when rules cannot read or write although the ingesters answer.
     var unavailableSince: Int64?
-    /// nil unless the evaluations were interrupted.
+    /// nil unless the evaluations were interrupted or samples are late.
     var backlog: BacklogWait?
+    var lags = LagHistory()
     /// Whether the ingesters knew a sample of the tenant's senders when the group was last due.
     var hadSentSamples = false
     var reminder = AlertReminder()

@@ -33,8 +33,7 @@ extension Ruler {
         } catch {
             return await postpone(due, from: state, error, hasIngesters: false, at: now)
         }
-        state.note(newestSent: sent)
-        let mayWait = queue.withLock { $0.note(newestSent: sent, for: due.key, at: now) }
+        let mayWait = queue.withLock { $0.note(newestSent: sent, in: &state, of: due.key, at: now) }
         let recorded = mayWait ? await recordedUntil(for: due, at: now) : nil
         let times = queue.withLock {
             $0.admit(due, state.arrival, recordedUntil: recorded, at: now)

@@ -8,7 +8,7 @@ internal import MetricsModel
 final class FaultHistory: @unchecked Sendable {
     enum Part: Hashable {
         case database
-        /// Too many are down for a query, or their senders have a backlog since.
+        /// Too many ingesters or distributors are down for a write, or the senders have a backlog since.
         case ingesters
         /// The database is away, and processes have started too lately to answer without it.
         case memory

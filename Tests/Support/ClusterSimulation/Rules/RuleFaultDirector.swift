@@ -5,7 +5,7 @@ internal import MetricsModel
 /// Sendable because only the thread of the simulation uses it; see ``Simulator``.
 final class RuleFaultDirector: CustomStringConvertible, @unchecked Sendable {
     private enum Kind: CaseIterable {
-        case crashes, pauses, cuts, outages, ingesters, senders, receivers, edits
+        case crashes, pauses, cuts, outages, ingesters, restarts, senders, receivers, edits
     }
 
     /// How long after a fault of a querier each group has one querier again, in seconds.
@@ -20,8 +20,8 @@ final class RuleFaultDirector: CustomStringConvertible, @unchecked Sendable {
     /// The queriers that are down, paused or cut off.
     private var disturbed: Set<Int> = []
     private var handoverLeft = 0
-    private var areIngestersDown = false
-    /// Those that lag since the ingesters were down, and those that lag since they were away.
+    private var isWritePathDown = false
+    /// Those that lag since writes failed, and those that lag since they were away.
     private var hasBacklog = false
     private var lagging: Set<TenantID> = []
 
@@ -60,12 +60,12 @@ final class RuleFaultDirector: CustomStringConvertible, @unchecked Sendable {
         if !disturbed.isEmpty || isAway && handoverLeft > 0 { handoverLeft = Self.handoverSeconds }
         if handoverLeft > 0 { history.note(.queriers) }
         handoverLeft = max(0, handoverLeft - 1)
-        hasBacklog = areIngestersDown || hasBacklog && rules.senders.contains(where: \.hasBacklog)
+        hasBacklog = isWritePathDown || hasBacklog && rules.senders.contains(where: \.hasBacklog)
         if hasBacklog { history.note(.ingesters) }
         for sender in rules.senders {
             if sender.isAway { lagging.insert(sender.tenant) }
             // Rules do not wait long for a sender that is away, so they also miss its backlog from before.
-            let since = sender.isAway && !areIngestersDown ? sender.oldestUnsent : nil
+            let since = sender.isAway && !isWritePathDown ? sender.oldestUnsent : nil
             if lagging.contains(sender.tenant) {
                 history.note(.sender(sender.tenant), since: since)
             }
@@ -84,6 +84,7 @@ final class RuleFaultDirector: CustomStringConvertible, @unchecked Sendable {
             case .crashes, .pauses, .cuts: disturbQuerier(kind)
             case .outages: stopDatabase()
             case .ingesters: stopIngesters()
+            case .restarts: restartWritePath()
             case .senders: stopSender()
             case .receivers: disturbReceiver()
             case .edits: edit()
@@ -131,12 +132,31 @@ final class RuleFaultDirector: CustomStringConvertible, @unchecked Sendable {
     }
 
     private func stopIngesters() {
-        guard cluster.database.endpoint.process != nil, !areIngestersDown else { return }
-        (areIngestersDown, hasBacklog) = (true, true)
+        guard cluster.database.endpoint.process != nil, !isWritePathDown else { return }
+        (isWritePathDown, hasBacklog) = (true, true)
         for machine in cluster.machines { machine.crash() }
         base.later(simulator.chance.seconds(30...300)) { [self] in
             for machine in cluster.machines { machine.start() }
-            areIngestersDown = false
+            isWritePathDown = false
+        }
+    }
+
+    /// Restarts all distributors, or two of every three ingesters, often between two evaluations.
+    private func restartWritePath() {
+        guard cluster.database.endpoint.process != nil, !hasBacklog else { return }
+        (isWritePathDown, hasBacklog) = (true, true)
+        let areDistributors = simulator.chance.happens(500)
+        let distributors = areDistributors ? cluster.distributors : []
+        let machines =
+            areDistributors
+            ? [] : cluster.machines.enumerated().filter { $0.offset % 3 > 0 }.map(\.element)
+        note(areDistributors ? "all distributors restart" : "most ingesters restart")
+        for endpoint in distributors { endpoint.process?.kill() }
+        for machine in machines { machine.crash() }
+        base.later(simulator.chance.seconds(1...15)) { [self] in
+            for endpoint in distributors { cluster.start(endpoint.name) }
+            for machine in machines { machine.start() }
+            isWritePathDown = false
         }
     }
 

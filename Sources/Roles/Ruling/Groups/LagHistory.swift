@@ -1,0 +1,35 @@
+/// Learns how old the newest sample of a tenant gets before the next one comes, and tells when it is older than that.
+///
+/// A ruler does not see most of what delays samples, such as a restart of a distributor, a load balancer or the sender.
+/// It sees only that they are late.
+///
+/// Times are milliseconds since the Unix epoch, and lags are milliseconds.
+struct LagHistory: Sendable {
+    /// How many gaps between samples are remembered.
+    private static let length = 8
+    /// The usual lag is the one that so many of them have reached, so two outages do not change it.
+    private static let repetitions = 3
+
+    /// The largest lag of each gap that has ended, the oldest first.
+    private var peaks: [Int64] = []
+    private var current: (newest: Int64, peak: Int64, isLate: Bool)?
+
+    /// Takes the newest sample at a time when the group is due, and updates its usual lag.
+    ///
+    /// - Parameter isWaiting: Whether the group waits for a backlog, all parts of which count as one gap.
+    /// - Returns: Whether the next sample is late, and has not been reported as late before.
+    mutating func note(_ arrival: inout SampleArrival, isWaiting: Bool, at now: Int64) -> Bool {
+        let (newest, lag) = (arrival.newest, now - arrival.newest)
+        if let ended = current, ended.newest != newest, !isWaiting {
+            peaks = peaks.suffix(Self.length - 1) + [ended.peak]
+            current = nil
+        }
+        if let usual = peaks.sorted(by: >).dropFirst(Self.repetitions - 1).first {
+            arrival.usualLag = usual
+        }
+        let isLate = arrival.usualLag.map { lag > $0 + BacklogWait.slack } ?? false
+        let wasLate = current?.newest == newest && current?.isLate == true
+        current = (newest, max(lag, current?.peak ?? lag), isLate)
+        return isLate && !wasLate
+    }
+}
