@@ -62,8 +62,7 @@ public struct SimulationSettings: Sendable {
         // There are few tokens, because each process lays out the ring after every change.
         roles.ingester.tokenCount = 16
         roles.ingester.keeping.duration = Self.keptSeconds * 1000
-        // The querier measures these two in real time, so they must never be reached.
-        roles.querying.timeout = 3_600_000
+        // The querier measures the duration of a query in real time, so no query may count as slow.
         roles.querier.slowQuery = .zero
         if hasRules {
             roles.querying.lookbackDelta = RuleWorkload.lookback
@@ -73,7 +72,8 @@ public struct SimulationSettings: Sendable {
             roles.querying.largeQuerySize = 250
         }
         roles.compactor.interval = .seconds(hasBucket ? 25 : 45)
-        roles.compactor.delay = 60_000
+        // As with the defaults, this is longer than all replicas need to flush a window.
+        roles.compactor.delay = 100_000
         roles.compactor.lateTime = 450_000
         roles.compactor.grace = .seconds(75)
         roles.compactor.holder = name

@@ -7,6 +7,7 @@ package enum Check: String, Sendable, CaseIterable {
     case resultsCache = "cached result against a computed one"
     case recovery = "all servers work after the faults"
     case storedCopies = "copies that ingesters stored"
+    case storedOnce = "ingesters stored one copy without faults"
     case mergedDay = "merged day has each sample once"
     case rollout = "step of a rollout fails no request"
     case haSamples = "samples of an HA pair"

@@ -100,10 +100,17 @@ extension SimulatedCluster {
         // Ingesters do not look for their samples in moved blocks. One that stops stores a part of a window, which is not
         // equal to the series of the other replicas.
         let isUndisturbed =
-            faults.isEmpty && figures.deletions == 0 && bucket == nil && !settings.hasRollouts
-        let limit = client.model.count * (isUndisturbed ? 1 : settings.replicationFactor + 2)
+            faults.isEmpty && !client.deletes && bucket == nil && !settings.hasRollouts
+        // A late sample may reach one replica before its cut and another one after it, and its block may be merged
+        // before the other replicas look for it.
+        let lateCopies =
+            client.model.series[Client.lateSeries].count * (settings.replicationFactor - 1)
+        let limit =
+            isUndisturbed
+            ? client.model.count + lateCopies
+            : client.model.count * (settings.replicationFactor + 2)
         let published = database.publishedSamples[client.tenant, default: 0]
-        figures[.storedCopies] += 1
+        figures[isUndisturbed ? .storedOnce : .storedCopies] += 1
         guard published > limit else { return }
         fail(
             "ingesters stored \(published) samples of \(client.tenant), expected at most \(limit)"

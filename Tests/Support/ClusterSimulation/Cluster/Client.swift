@@ -19,13 +19,15 @@ final class Client: @unchecked Sendable {
     let process: SimulatedProcess
     let cluster: SimulatedCluster
     var simulator: Simulator { cluster.simulator }
+    /// Whether it deletes series, for which all replicas store their samples at once.
+    let deletes: Bool
     private var nextValue: Double
     /// When the database last went back.
     private var doubtedAt = Int64.min
 
     static let seriesCount = 4
     /// The series that gets old samples.
-    private static let lateSeries = 3
+    static let lateSeries = 3
     /// Milliseconds.
     private static let longestLateness: Int64 = 400_000
 
@@ -40,6 +42,7 @@ final class Client: @unchecked Sendable {
         self.cluster = cluster
         process = SimulatedProcess("client-\(tenant)", clockError: 0, in: cluster.simulator)
         model = SampleModel(seriesCount: Self.seriesCount)
+        deletes = number == 1 || !cluster.faults.isEmpty
         nextValue = Double(number) * 1_000_000
     }
 
@@ -47,7 +50,7 @@ final class Client: @unchecked Sendable {
         process.spawn { [self] in
             while (try? await process.sleep(simulator.chance.milliseconds(5000...9000))) != nil {
                 guard cluster.isStorm else { continue }
-                if simulator.chance.happens(25) {
+                if deletes, simulator.chance.happens(25) {
                     await delete()
                 } else {
                     _ = await write(tries: 4)
