@@ -101,8 +101,11 @@ import Testing
             }
             try scenario.wait(atMost: 400) { lags().count >= 5 }
 
-            scenario.wait(35)
-            // The sender tries again only after the next evaluation is due.
+            // The restart begins 25 s before an evaluation, and the sender tries again only after that.
+            let last = try #require(
+                cluster.series("lag[1h]", of: scenario.client)?.first?.timestamps.last
+            )
+            try scenario.wait { (cluster.simulator.wallClock - last) / 1000 % 60 == 35 }
             sender.isAway = true
             switch restart {
             case .distributors:
