@@ -144,6 +144,28 @@ final class RestoredDatabaseTests {
         await store.close()
     }
 
+    @Test func `a process that has not looked at a new term does not use its catalog`() async throws
+    {
+        let (follower, guarded) = follower()
+        try backUp()
+        _ = try await store.publish(Self.block(1))
+        _ = try await follower.look()
+        try restore()
+        let error = await #expect(throws: StoreError.self) { try await self.numbers(in: guarded) }
+        #expect(error.map { "\($0)" }?.hasSuffix("whether commits were lost") == true)
+        await store.close()
+    }
+
+    @Test func `queries go on if the database refuses to tell its history`() async throws {
+        let (follower, guarded) = follower()
+        _ = try await store.publish(Self.block(1))
+        _ = try postgres.query("revoke select on unchecked_ingesters from engram", url: url)
+        let error = await #expect(throws: (any Error).self) { try await follower.look() }
+        #expect(error.map { "\($0)" }?.contains("unchecked_ingesters") == true)
+        #expect(try await numbers(in: guarded) == [1])
+        await store.close()
+    }
+
     @Test func `a restart of the database is no loss, even if an ingester is away`() async throws {
         let keeper = try keeper()
         let (follower, guarded) = follower(timeout: 0)

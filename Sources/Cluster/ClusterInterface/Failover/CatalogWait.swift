@@ -7,6 +7,8 @@ struct CatalogWait {
         case usable
         /// Ask again soon.
         case checking
+        /// This process has not found out yet whether commits were lost.
+        case unknown
         /// Blocks may be missing until these ingesters have stored them again.
         case incomplete(waitingFor: [String])
     }
@@ -19,6 +21,8 @@ struct CatalogWait {
     /// The term of the last status.
     private var checkedTerm: String?
     private var waiting: [StoreStatus.Unchecked] = []
+    /// A term in which the database refuses to tell its status, as it does if a grant is missing.
+    private var refusedTerm: String?
 
     /// - Parameter unchecked: The ingesters that have neither checked the catalog nor were given up.
     mutating func note(_ status: StoreStatus, waitingFor unchecked: [StoreStatus.Unchecked]) {
@@ -28,11 +32,15 @@ struct CatalogWait {
         }
     }
 
+    /// Lets queries go on without a status, because none will come.
+    mutating func noteRefusal(in term: String?) { refusedTerm = term }
+
     /// - Parameter uptime: Milliseconds of a clock that does not go back.
     mutating func verdict(in term: String, at uptime: Int64) -> Verdict {
         if seen?.term != term { seen = (term, uptime) }
         if isSettled(in: term) { return .usable }
         if let seen, uptime - seen.at < Self.patience { return .checking }
+        guard checkedTerm == term || refusedTerm == term else { return .unknown }
         let needed = waiting.filter(\.wentBack).map(\.instance)
         return needed.isEmpty ? .usable : .incomplete(waitingFor: needed)
     }

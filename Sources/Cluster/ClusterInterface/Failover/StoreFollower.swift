@@ -61,7 +61,7 @@ public final class StoreFollower: Sendable {
     /// Whether queries wait for the next look.
     public var isAwaited: Bool {
         guard let term = history.currentTerm else { return false }
-        return verdict(in: term) == .checking
+        return [.checking, .unknown].contains(verdict(in: term))
     }
 
     /// Changes before queries use a catalog again whose losses may just have been recorded.
@@ -73,6 +73,19 @@ public final class StoreFollower: Sendable {
     public func look(
         isCheckedLocally: (_ term: String) -> Bool = { _ in true }
     ) async throws -> Report {
+        do {
+            return try await readStatus(isCheckedLocally: isCheckedLocally)
+        } catch StoreError.unavailable(let cause) where StoreError.unavailable(cause).refusal == nil
+        {
+            throw StoreError.unavailable(cause)
+        } catch {
+            // The database answers, so the next look will fail in the same way.
+            state.withLock { $0.wait.noteRefusal(in: history.currentTerm) }
+            throw error
+        }
+    }
+
+    private func readStatus(isCheckedLocally: (_ term: String) -> Bool) async throws -> Report {
         var report = Report(status: try await history.status(advancing: .never))
         if let known = state.withLock({ $0.known }), known.term != report.status.mark.term {
             report.isNewTerm = true
@@ -180,6 +193,10 @@ private struct GuardedBlocks: BlockStore {
             switch follower.verdict(in: term) {
             case .usable: return term
             case .checking: try await sleep(Self.pause)
+            case .unknown:
+                throw StoreError.unavailable(
+                    "its server has changed, and it is not known yet whether commits were lost"
+                )
             case .incomplete(let instances):
                 throw StoreError.refused(
                     "the database went back to an earlier state, and these ingesters have not stored "
