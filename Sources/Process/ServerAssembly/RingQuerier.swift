@@ -63,7 +63,11 @@ package struct RingQuerier: Sendable {
                 store: builder.store,
                 clock: { builder.clock.uptime }
             )
-            let own = rules.ruler(in: server, querier: querier, writer: writer, leases: leases)
+            let own = rules.ruler(in: server, querier: querier, writer: writer, leases: leases) {
+                try await builder.store
+                    .knownProcesses(heartbeatTimeout: builder.settings.membership.heartbeatTimeout)
+                    .contains { $0.role == .distributor }
+            }
             (ruler, ruleServices) = (own.ruler, [drain] + own.services)
         }
         let compacts = roles.contains(QuerierSettings.compactRole)

@@ -29,12 +29,15 @@ package struct RuleSetup: Sendable {
 
     /// The ruler of a process, and the services that drive it and send its alerts.
     ///
-    /// - Parameter leases: nil if this process evaluates all groups.
+    /// - Parameters:
+    ///   - leases: nil if this process evaluates all groups.
+    ///   - hasDistributor: Whether any distributor runs; nil if this process takes the writes itself.
     package func ruler(
         in server: ServerBuilder,
         querier: Querier,
         writer: any SampleWriter,
-        leases: WorkerLeases? = nil
+        leases: WorkerLeases? = nil,
+        hasDistributor: (@Sendable () async throws -> Bool)? = nil
     ) -> (ruler: Ruler, services: [any Service]) {
         let (builder, clock) = (server.roles, server.roles.clock)
         let evaluator = GroupEvaluator(
@@ -49,6 +52,7 @@ package struct RuleSetup: Sendable {
             store: builder.store,
             deletions: builder.store,
             leases: leases,
+            hasDistributor: hasDistributor,
             sink: sink,
             clock: clock,
             logger: builder.logger

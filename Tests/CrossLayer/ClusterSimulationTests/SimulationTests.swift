@@ -6,7 +6,7 @@ import Testing
     /// A few, since each takes seconds in a debug build; `make simulate` runs many.
     static let seeds: [UInt64] = Effort.quick([1], thorough: Array(1...12))
     /// Few, as each takes seconds.
-    static let ruleSeeds: [UInt64] = Effort.quick([2], thorough: [1, 2, 26])
+    static let ruleSeeds: [UInt64] = Effort.quick([3], thorough: [1, 3, 26])
 
     @Test(arguments: seeds)
     func `all checks hold`(seed: UInt64) {

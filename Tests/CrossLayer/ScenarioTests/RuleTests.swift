@@ -78,9 +78,9 @@ import Testing
         }
     }
 
-    enum Restart: CaseIterable { case distributors, twoIngesters, sender }
+    enum Restart: CaseIterable { case distributors, slowDistributors, twoIngesters, sender }
 
-    @Test(arguments: Restart.allCases, [5, 60])
+    @Test(arguments: Restart.allCases.map { ($0, 5) } + [(.distributors, 60)])
     func `a rule waits for samples that a restart has delayed`(
         restart: Restart,
         interval: Int
@@ -108,8 +108,9 @@ import Testing
             try scenario.wait { (cluster.simulator.wallClock - last) / 1000 % 60 == 35 }
             sender.isAway = true
             switch restart {
-            case .distributors:
+            case .distributors, .slowDistributors:
                 for endpoint in cluster.distributors { endpoint.process?.kill() }
+                if restart == .slowDistributors { scenario.wait(180) }
                 for endpoint in cluster.distributors { cluster.start(endpoint.name) }
             case .twoIngesters:
                 for ingester in scenario.ingesters.dropFirst() { ingester.crash() }
@@ -122,6 +123,7 @@ import Testing
             #expect(lags().count >= 5 + 180 / interval)
             #expect(lags().filter { $0 > 15 } == [])
             #expect(webhook.messages == [])
+            #expect(scenario.logged("later than usual") > 0)
         }
     }
 

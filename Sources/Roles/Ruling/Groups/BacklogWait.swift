@@ -9,6 +9,8 @@ struct BacklogWait: Sendable {
     private struct Source {
         private var last: (position: Int64, time: Int64)?
 
+        mutating func renewPatience(at now: Int64) { last = (last?.position ?? .min, now) }
+
         /// - Parameter patience: The longest wait while it does not move.
         /// - Returns: Its position; nil if it is not waited for any longer.
         mutating func limit(
@@ -38,6 +40,12 @@ struct BacklogWait: Sendable {
     private var recordings = Source()
 
     init(start: Int64? = nil) { self.start = start }
+
+    /// Notes that the cluster takes no writes now, so that this time does not count as silence of the senders.
+    mutating func noteWritesFail(at now: Int64) {
+        senders.renewPatience(at: now)
+        recordings.renewPatience(at: now)
+    }
 
     /// Takes how far the sources have come.
     ///

@@ -15,25 +15,27 @@ extension GroupQueue {
     /// That is so if their samples are later than usual, or if the ingesters have restarted and no sample has come since.
     ///
     /// - Parameter newestSent: The newest sample that the ingesters have taken since they started.
-    /// - Returns: Whether the group may have to wait.
+    /// - Returns: Whether the group may have to wait, and whether its tenant's samples have just become late.
     mutating func note(
         newestSent: Int64?,
         in state: inout GroupState,
         of key: RuleGroupKey,
         at now: Int64
-    ) -> Bool {
+    ) -> (mayWait: Bool, hasBecomeLate: Bool) {
         state.note(newestSent: newestSent)
+        var hasBecomeLate = false
         if var arrival = state.arrival {
             let isWaiting = entries[key]?.backlog != nil
             let isLate = entries[key]?.lags.note(&arrival, isWaiting: isWaiting, at: now)
-            if isLate == true, !isWaiting { beginWait(of: key.tenant) }
+            hasBecomeLate = isLate == true && !isWaiting
+            if hasBecomeLate { beginWait(of: key.tenant) }
             state.arrival = arrival
         }
         if newestSent == nil, entries[key]?.hadSentSamples == true, entries[key]?.backlog == nil {
             entries[key]?.backlog = BacklogWait(start: now)
         }
         entries[key]?.hadSentSamples = newestSent != nil
-        return entries[key]?.backlog != nil
+        return (entries[key]?.backlog != nil, hasBecomeLate)
     }
 
     /// Lets all groups of a tenant wait: one that is due only when the samples are there may still lack recordings.

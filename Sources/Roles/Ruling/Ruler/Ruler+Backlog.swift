@@ -1,4 +1,5 @@
 internal import ClusterInterface
+internal import Logging
 internal import MetricsModel
 internal import Synchronization
 
@@ -20,8 +21,39 @@ extension Ruler {
         return times.compactMap(\.self).min()
     }
 
+    /// The evaluation times of a group that need not wait for samples or recordings.
+    func admittedTimes(
+        of due: DueGroup,
+        _ state: inout GroupState,
+        newestSent: Int64?,
+        at now: Int64
+    ) async -> [Int64] {
+        let (mayWait, hasBecomeLate) = queue.withLock {
+            $0.note(newestSent: newestSent, in: &state, of: due.key, at: now)
+        }
+        if hasBecomeLate {
+            logger.info(
+                "the samples of a tenant are later than usual, and its rules wait for them",
+                metadata: ["tenant": "\(due.key.tenant)"]
+            )
+        }
+        if mayWait, await lacksDistributor(at: now) {
+            queue.withLock { $0.entries[due.key]?.backlog?.noteWritesFail(at: now) }
+        }
+        let recorded = mayWait ? await recordedUntil(for: due, at: now) : nil
+        return queue.withLock { $0.admit(due, state.arrival, recordedUntil: recorded, at: now) }
+    }
+
+    /// Whether the store says that no distributor runs.
+    private func lacksDistributor(at now: Int64) async -> Bool {
+        guard let hasDistributor, !isStoreAway else { return false }
+        // The answer is the same for all tenants.
+        return (try? await distributorAnswers.answer(for: .anonymous, at: now, hasDistributor))
+            == false
+    }
+
     /// The earliest next evaluation time of the groups whose recordings a group reads; nil if there are none.
-    func recordedUntil(for due: DueGroup, at now: Int64) async -> Int64? {
+    private func recordedUntil(for due: DueGroup, at now: Int64) async -> Int64? {
         let metrics = Set(due.group.rules.flatMap(\.selectors).compactMap(\.metric))
         let (groups, areOwn) = queue.withLock { queue in
             let groups = queue.recorders(of: metrics, readBy: due.key)

@@ -33,11 +33,7 @@ extension Ruler {
         } catch {
             return await postpone(due, from: state, error, hasIngesters: false, at: now)
         }
-        let mayWait = queue.withLock { $0.note(newestSent: sent, in: &state, of: due.key, at: now) }
-        let recorded = mayWait ? await recordedUntil(for: due, at: now) : nil
-        let times = queue.withLock {
-            $0.admit(due, state.arrival, recordedUntil: recorded, at: now)
-        }
+        let times = await admittedTimes(of: due, &state, newestSent: sent, at: now)
         for slot in times {
             guard !Task.isShuttingDownGracefully else { return await leave(due, state) }
             if await isDeleted(due.key.tenant, since: state) {

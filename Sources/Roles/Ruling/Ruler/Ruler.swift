@@ -31,6 +31,8 @@ package final class Ruler: Sendable {
     let clock: any ProcessClock
     /// nil if this process evaluates all groups.
     private let leases: WorkerLeases?
+    /// Asks the store whether any distributor runs; nil if this process takes the writes itself.
+    let hasDistributor: (@Sendable () async throws -> Bool)?
     let sink: any AlertSink
     let metrics = RulerMetrics()
     let logger: Logger
@@ -39,12 +41,14 @@ package final class Ruler: Sendable {
     /// How far the samples of each tenant have come, and its groups that other processes evaluate.
     let newestSent = TenantAnswers<Int64?>()
     let storedSlots = TenantAnswers<[RuleGroupKey: Int64]>()
+    let distributorAnswers = TenantAnswers<Bool>()
 
     package init(
         evaluator: GroupEvaluator,
         store: any RuleStore,
         deletions: (any DeletionStore)? = nil,
         leases: WorkerLeases? = nil,
+        hasDistributor: (@Sendable () async throws -> Bool)? = nil,
         sink: any AlertSink,
         clock: any ProcessClock = SystemClock(),
         logger: Logger
@@ -53,6 +57,7 @@ package final class Ruler: Sendable {
         self.store = store
         self.deletions = deletions
         self.leases = leases
+        self.hasDistributor = hasDistributor
         self.sink = sink
         self.clock = clock
         process = String(clock.randomBits(), radix: 16)

@@ -153,7 +153,9 @@ final class RuleFaultDirector: CustomStringConvertible, @unchecked Sendable {
         note(areDistributors ? "all distributors restart" : "most ingesters restart")
         for endpoint in distributors { endpoint.process?.kill() }
         for machine in machines { machine.crash() }
-        base.later(simulator.chance.seconds(1...15)) { [self] in
+        // A querier without the database cannot tell a long outage of distributors from senders that have stopped.
+        let isLong = !kinds.contains(.cuts) && simulator.chance.happens(300)
+        base.later(simulator.chance.seconds(isLong ? 60...300 : 1...15)) { [self] in
             for endpoint in distributors { cluster.start(endpoint.name) }
             for machine in machines { machine.start() }
             isWritePathDown = false
