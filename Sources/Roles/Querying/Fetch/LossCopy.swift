@@ -14,7 +14,8 @@ public final class LossCopy: Sendable {
 
     private let store: any DataLossStore
     private let maximumAge: Int64
-    private let revision: @Sendable () -> Int
+    /// See `StoreFollower.revision`.
+    let revision: @Sendable () -> Int
     private let uptime: @Sendable () -> Int64
     private let state = Mutex(State())
 

@@ -20,6 +20,8 @@ struct ResultsCache: Sendable {
         let samples: TimeRange
         /// The version of these samples.
         let version: SampleVersion.Part
+        /// Changes when the database may have gone back, because an earlier version may then return with fewer samples.
+        var storeRevision = 0
         /// For each selector, the digest of the series that retention rules hide; empty if they hide none.
         var expired: [Int64] = []
         /// Whether the result may lack steps, because the query did.

@@ -92,6 +92,7 @@ extension Querier {
         let range = ranges.reduce(ranges[0]) { $0.union($1) }
         guard let version = await fetcher.version(of: tenant, range) else { return nil }
         let retention = retentionView(of: query)
+        let storeRevision = settings.losses?.revision() ?? 0
         let keys = zip(pieces, ranges).map { piece, range -> ResultsCache.Key? in
             guard let expired = retention.expired(in: range), let part = version.part(range) else {
                 return nil
@@ -105,6 +106,7 @@ extension Querier {
                 step: request.step,
                 samples: range,
                 version: part,
+                storeRevision: storeRevision,
                 expired: expired
             )
         }

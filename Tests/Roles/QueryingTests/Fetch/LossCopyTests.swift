@@ -41,6 +41,27 @@ import Testing
         await copy.warnings(for: [tenant], in: [TimeRange(start: start, end: 5000)])
     }
 
+    @Test func `cached results are not used after the database may have gone back`() async throws {
+        let series = MemoryIngester.Series(
+            labels: ["__name__": "m"],
+            samples: (0..<120).map { (Int64($0) * 60_000, 1) }
+        )
+        let ingester = MemoryIngester(
+            data: [.anonymous: [series]],
+            changes: [SampleChange(range: .all, number: 1)]
+        )
+        let areRead = Mutex<[Bool]>([])
+        let querier = Querier(FixedDirectory(ingesters: [ingester])) { settings in
+            settings.losses = copy
+            settings.onFinished = { query in areRead.withLock { $0.append(query.samples > 0) } }
+        }
+        for revision in [0, 0, 1, 1] {
+            store.revision.store(revision, ordering: .relaxed)
+            _ = try await querier.query(QueryRequest("m", at: 0, to: 119 * 60_000, step: 60_000))
+        }
+        #expect(areRead.withLock { $0 } == [true, false, true, false])
+    }
+
     @Test func `a store that refuses to tell its losses is a warning`() async {
         store.failure.withLock { $0 = .refused("permission denied") }
         #expect(await warnings() == ["cannot read whether samples are lost: permission denied"])
