@@ -28,6 +28,12 @@ final class TenantHead: Sendable {
         /// Cuts whose share of this ingester is stored, each with the time when this happened, in milliseconds since
         /// the Unix epoch.
         var sharedCuts: [UInt64: Int64] = [:]
+        /// Blocks of the pending cuts that the store may have committed without an answer.
+        ///
+        /// Nobody keeps these for a failover, so their series do not count as stored.
+        var unconfirmedBlocks: Set<BlockID> = []
+        /// Pending cuts of an earlier run, whose unconfirmed blocks are not known.
+        var replayedCuts: Set<UInt64> = []
         /// Whether the head was removed from the table and accepts nothing any more.
         var isForgotten = false
         /// Whether series are being removed in slices, each of which would interrupt a checkpoint.

@@ -195,7 +195,8 @@ extension Ingester {
         isUrgent: Bool,
         report: inout FlushReport
     ) async throws {
-        guard let share = flushShare() else {
+        let isReplayed = tenant.state.withLock { $0.replayedCuts.contains(cut) }
+        guard !isReplayed, let share = flushShare() else {
             try await publish(cut, of: tenant, .all, report: &report)
             return await finish(cut, of: tenant)
         }
@@ -306,7 +307,9 @@ extension Ingester {
             try await traced("store block") { span in
                 span?.set("engram.block", "\(block.record.id)")
                 span?.set("engram.bytes", block.record.size)
+                tenant.state.withLock { _ = $0.unconfirmedBlocks.insert(block.record.id) }
                 try await publish(block)
+                tenant.state.withLock { _ = $0.unconfirmedBlocks.remove(block.record.id) }
             }
             metrics.blocksFlushed.increment()
             report.blocks += 1
@@ -339,6 +342,8 @@ extension Ingester {
             state.flushedAt = settings.uptime()
             state.pendingCuts.removeAll { $0 == cut }
             state.sharedCuts[cut] = nil
+            state.replayedCuts.remove(cut)
+            if state.pendingCuts.isEmpty { state.unconfirmedBlocks = [] }
             _ = note(LogRecordEncoder.cutFinished(tenant: tenant.tenant, id: cut))
         }
         await inSlices {

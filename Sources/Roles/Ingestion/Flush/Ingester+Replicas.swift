@@ -17,9 +17,11 @@ extension Ingester {
     ) async throws -> Set<Fingerprint> {
         let (end, isBeyond) = window.addingReportingOverflow(settings.blockDuration)
         let range = TimeRange(start: window, end: isBeyond ? .max : end)
+        let unconfirmed = tenant.state.withLock { $0.unconfirmedBlocks }
         // A flush must not wait for the bucket; at worst it stores a copy.
         let blocks = try await store.blocks(of: tenant.tenant, overlapping: range).filter {
             range.start <= $0.range.start && $0.range.end <= range.end && $0.objectKey == nil
+                && !unconfirmed.contains($0.id)
         }
         guard !blocks.isEmpty else { return [] }
         let own = try await digests(cut, window: window, before: range.end, of: tenant)

@@ -40,8 +40,9 @@ extension TenantHead {
 }
 
 extension TenantHead.State {
-    /// Frees what only a replay needs.
+    /// Frees what only a replay needs, and notes which cuts it has left.
     mutating func forgetReplay() {
+        replayedCuts = Set(pendingCuts)
         replayed.forget()
         restored = RestoredSeries()
     }

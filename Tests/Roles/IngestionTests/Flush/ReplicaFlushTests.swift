@@ -78,6 +78,20 @@ import WriteAheadLog
         #expect(await cluster.members[2].ingester.flushAll() == FlushReport())
     }
 
+    /// Only a block whose publishing has succeeded is kept for a failover.
+    @Test(arguments: [false, true])
+    func `a block whose commit got no answer is published again`(restarts: Bool) async throws {
+        let cluster = Cluster(memberCount: 3)
+        try await cluster.write(1, [Self.start], to: [0, 1, 2])
+        cluster.store.observe(before: {}, after: { throw StoreError.unavailable("no answer") })
+        #expect(await cluster.members[0].ingester.flushAll().failures.count == 1)
+        cluster.store.observe(before: {}, after: {})
+        #expect(await cluster.members[1].ingester.flushAll() == FlushReport())
+        if restarts { try await cluster.restart(0) }
+        #expect(await cluster.members[0].ingester.flushAll().samples == 1)
+        #expect(cluster.store.calls.count == 2 && cluster.storedSampleCount == 1)
+    }
+
     @Test func `a block whose digests cannot be read is ignored`() async throws {
         let cluster = Cluster(memberCount: 3)
         try await cluster.write(1, [Self.start], to: [0, 1, 2])
