@@ -6,7 +6,7 @@ public struct TenantTrim: Sendable, Equatable {
     /// All samples in earlier segments are in blocks.
     public var samples: UInt64
     /// This segment or a later one repeats the exemplars and metadata that are still needed, and checkpoints of earlier
-    /// positions are out of date. It is not less than ``samples``.
+    /// positions are out of date; it is not less than ``samples``.
     public var rest: UInt64
 
     public init(samples: UInt64, rest: UInt64) {

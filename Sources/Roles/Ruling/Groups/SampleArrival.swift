@@ -4,7 +4,7 @@ struct SampleArrival: Sendable, Equatable, Codable {
     var newest: Int64
     /// How much older than the evaluation time that sample was at the last evaluation, in milliseconds.
     var lag = Int64.max
-    /// The lag that the senders often reach, in milliseconds; nil until it is known. See ``LagHistory``.
+    /// The lag that the senders often reach, in milliseconds; nil until ``LagHistory`` has learned it.
     var usualLag: Int64?
     /// The last evaluation time at which the senders were away.
     var silentAt: Int64?
