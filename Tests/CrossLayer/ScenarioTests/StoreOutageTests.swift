@@ -152,8 +152,10 @@ import Testing
             try scenario.waitUntilReady()
             scenario.cluster.mayRecordLoss = true
             #expect(scenario.ring.count == 3)
+            // The tenant goes on writing while the query runs.
+            let acknowledged = scenario.client.model.acknowledgedCount
             let found = scenario.cluster.series("simulated[10h]", of: scenario.client)
-            #expect(found?.flatMap(\.timestamps).count == scenario.client.model.acknowledgedCount)
+            #expect(found?.flatMap(\.timestamps).count == acknowledged)
         }
     }
 
