@@ -127,6 +127,22 @@ import Testing
         }
     }
 
+    @Test func `rules go on after ten minutes without a distributor`() throws {
+        try Scenario.play(webhook: webhook) { scenario in
+            scenario.setGroup(
+                "g",
+                every: 5,
+                "{alert: Gone, expr: 'absent_over_time(simulated[20s])'}"
+            )
+            scenario.wait(60)
+            for endpoint in scenario.cluster.distributors { endpoint.process?.kill() }
+            scenario.wait(580)
+            #expect(webhook.messages == [])
+            scenario.wait(100)
+            #expect(webhook.messages == ["Gone fires"])
+        }
+    }
+
     @Test func `rules go on a minute after their sender has stopped, and are then on time`() throws
     {
         try Scenario.play(webhook: webhook) { scenario in

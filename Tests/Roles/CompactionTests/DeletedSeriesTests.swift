@@ -213,6 +213,38 @@ import Testing
         }
     }
 
+    @Test func `a trim keeps the exemplars that are in no block yet`() async throws {
+        try await withNode { node in
+            let before = try await node.traces()
+            try await node.ingester.trimLog(of: .anonymous)
+            try await node.group.restart(0)
+            #expect(node.ingester.trims[.anonymous] != nil && before.exemplars.count == 4)
+            #expect(try await node.traces() == before)
+        }
+    }
+
+    @Test func `an ingester that was away trims the log of a tenant whose head is gone`()
+        async throws
+    {
+        try await withNode { node in
+            let (ingester, other) = (node.ingester, try TenantID("other"))
+            let head = try #require(ingester.heads.existing(other))
+            // The first flush stores the sample, and the second one removes the idle series.
+            for _ in 0..<2 {
+                node.group.advance(by: 86_400_000)
+                #expect(
+                    await ingester.flush([head], isUrgent: true) { _, _ in .max }.failures.isEmpty
+                )
+            }
+            try #require(ingester.heads.existing(other) == nil)
+            let deletion = try await node.place.store.order(["up"], of: other, in: Self.untilNow)
+            ingester.setDeletionsSeen(deletion.number - 1)
+            try await ingester.removeMissedDeletions()
+            try await node.group.restart(0)
+            #expect(Array(node.ingester.trims.keys) == [other])
+        }
+    }
+
     @Test func `an ingester that was away removes what was deleted meanwhile`() async throws {
         try await withNode { node in
             let deletion = try await node.place.store.order(
