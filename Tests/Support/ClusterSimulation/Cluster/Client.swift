@@ -284,17 +284,18 @@ final class Client: @unchecked Sendable {
         let pause = SimulatedNetwork.longestDelay * 3
         guard (try? await process.sleep(pause)) != nil else { return }
         let store = DatabaseClient(process: process, cluster: cluster)
-        model.noteDeletion(number, start..<end, askedAt: simulator.now)
+        let askedAt = simulator.now
+        model.noteDeletion(number, start..<end, askedAt: askedAt)
         do {
             _ = try await store.order(
                 ["{__name__=\"simulated\",series=\"\(number)\"}"],
                 of: tenant,
                 in: TimeRange(start: start, end: end)
             )
-            let committedAt = simulator.now
             // As the API does before it answers.
             try await process.sleep(SimulationSettings.catalogCacheTime)
-            if doubtedAt < committedAt { model.noteDeleted(number, start..<end, at: simulator.now) }
+            // The answer may be a late one of a server whose last commits are lost.
+            if doubtedAt < askedAt { model.noteDeleted(number, start..<end, at: simulator.now) }
             cluster.figures.deletions += 1
             process.note("deleted series \(number) from \(start) to \(end)")
         } catch {
