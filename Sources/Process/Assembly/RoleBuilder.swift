@@ -75,6 +75,7 @@ package struct RoleBuilder: Sendable {
             store: store,
             maximumAge: (interval * 1.5).milliseconds,
             revision: { [follower] in follower?.revision ?? 0 },
+            doubt: { [follower] in follower?.warning },
             uptime: { [clock] in clock.uptime }
         )
         return LossWatch(
@@ -89,9 +90,9 @@ package struct RoleBuilder: Sendable {
 
     /// The services that tell whether the store answers, and whether it has gone back in time.
     ///
-    /// - Parameter hasChecked: Whether an ingester of this process that is on no ring has checked a term.
+    /// - Parameter hasChecked: Whether the ingester of a single process has checked a term; nil in a cluster.
     package func storeWatches(
-        hasChecked: @escaping @Sendable (_ term: String) -> Bool
+        hasChecked: (@Sendable (_ term: String) -> Bool)?
     ) -> [any Service] {
         let interval = settings.membership.pollInterval
         let watch = StoreWatch(interval: interval, clock: clock, logger: logger) { [store] in

@@ -156,13 +156,21 @@ final class RestoredDatabaseTests {
         await store.close()
     }
 
-    @Test func `queries go on if the database refuses to tell its history`() async throws {
+    @Test func `queries go on with a warning if the database refuses to tell its history`()
+        async throws
+    {
         let (follower, guarded) = follower()
         _ = try await store.publish(Self.block(1))
         _ = try postgres.query("revoke select on unchecked_ingesters from engram", url: url)
         let error = await #expect(throws: (any Error).self) { try await follower.look() }
         #expect(error.map { "\($0)" }?.contains("unchecked_ingesters") == true)
         #expect(try await numbers(in: guarded) == [1])
+        #expect(follower.warning?.contains("lost commits: ") == true)
+
+        let revision = follower.revision
+        _ = try postgres.query("grant select on unchecked_ingesters to engram", url: url)
+        _ = try await follower.look()
+        #expect(follower.warning == nil && follower.revision != revision)
         await store.close()
     }
 

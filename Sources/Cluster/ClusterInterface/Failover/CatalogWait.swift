@@ -21,26 +21,29 @@ struct CatalogWait {
     /// The term of the last status.
     private var checkedTerm: String?
     private var waiting: [StoreStatus.Unchecked] = []
-    /// A term in which the database refuses to tell its status, as it does if a grant is missing.
-    private var refusedTerm: String?
+    /// The term in which the database has refused to tell its status, as it does if a grant is missing.
+    private(set) var refusal: (term: String?, cause: String)?
 
     /// - Parameter unchecked: The ingesters that have neither checked the catalog nor were given up.
     mutating func note(_ status: StoreStatus, waitingFor unchecked: [StoreStatus.Unchecked]) {
         checkedTerm = status.mark.term
+        refusal = nil
         waiting = unchecked.filter {
             $0.wentBack || !$0.cannotTell && status.now - $0.since < Self.patience
         }
     }
 
-    /// Lets queries go on without a status, because none will come.
-    mutating func noteRefusal(in term: String?) { refusedTerm = term }
+    /// Lets queries go on with a warning, unless the term has had a status.
+    mutating func noteRefusal(in term: String?, cause: String) {
+        if term != checkedTerm { refusal = (term, cause) }
+    }
 
     /// - Parameter uptime: Milliseconds of a clock that does not go back.
     mutating func verdict(in term: String, at uptime: Int64) -> Verdict {
         if seen?.term != term { seen = (term, uptime) }
         if isSettled(in: term) { return .usable }
         if let seen, uptime - seen.at < Self.patience { return .checking }
-        guard checkedTerm == term || refusedTerm == term else { return .unknown }
+        guard checkedTerm == term || refusal?.term == term else { return .unknown }
         let needed = waiting.filter(\.wentBack).map(\.instance)
         return needed.isEmpty ? .usable : .incomplete(waitingFor: needed)
     }

@@ -67,25 +67,29 @@ public final class StoreFollower: Sendable {
     /// Changes before queries use a catalog again whose losses may just have been recorded.
     public var revision: Int { state.withLock { $0.revision } }
 
+    /// The warning for answers that use a catalog which could not be checked; nil if it could.
+    package var warning: String? {
+        state.withLock { $0.wait.refusal }.map {
+            "cannot check whether the database has lost commits: \($0.cause)"
+        }
+    }
+
     /// Looks at the database; to be called about once a second, and not twice at the same time.
     ///
-    /// - Parameter isCheckedLocally: Whether an ingester of this process that is on no ring has checked a term.
-    public func look(
-        isCheckedLocally: (_ term: String) -> Bool = { _ in true }
-    ) async throws -> Report {
+    /// - Parameter isCheckedLocally: Whether the ingester of a single process has checked a term; nil in a cluster.
+    public func look(isCheckedLocally: ((_ term: String) -> Bool)? = nil) async throws -> Report {
         do {
             return try await readStatus(isCheckedLocally: isCheckedLocally)
-        } catch StoreError.unavailable(let cause) where StoreError.unavailable(cause).refusal == nil
-        {
-            throw StoreError.unavailable(cause)
-        } catch {
-            // The database answers, so the next look will fail in the same way.
-            state.withLock { $0.wait.noteRefusal(in: history.currentTerm) }
+        } catch let error as StoreError {
+            if case .unavailable = error, error.refusal == nil { throw error }
+            // The database answers, and may fail each look in the same way.
+            let cause = error.refusal ?? "\(error)"
+            state.withLock { $0.wait.noteRefusal(in: history.currentTerm, cause: cause) }
             throw error
         }
     }
 
-    private func readStatus(isCheckedLocally: (_ term: String) -> Bool) async throws -> Report {
+    private func readStatus(isCheckedLocally: ((_ term: String) -> Bool)?) async throws -> Report {
         var report = Report(status: try await history.status(advancing: .never))
         if let known = state.withLock({ $0.known }), known.term != report.status.mark.term {
             report.isNewTerm = true
@@ -105,9 +109,12 @@ public final class StoreFollower: Sendable {
             }
             try await giveUp(ingester, &report)
         }
-        if !isCheckedLocally(status.mark.term) { waiting.append(Self.ownIngester(in: status)) }
+        if isCheckedLocally?(status.mark.term) == false {
+            waiting.append(Self.ownIngester(in: status))
+        }
         state.withLock { state in
-            if report.isNewTerm || waiting.count != state.waitingCount { state.revision += 1 }
+            let isChanged = waiting.count != state.waitingCount || state.wait.refusal != nil
+            if report.isNewTerm || isChanged { state.revision += 1 }
             state.waitingCount = waiting.count
             state.known = status.mark
             state.wait.note(status, waitingFor: waiting)

@@ -16,6 +16,7 @@ public final class LossCopy: Sendable {
     private let maximumAge: Int64
     /// See `StoreFollower.revision`.
     let revision: @Sendable () -> Int
+    private let doubt: @Sendable () -> String?
     private let uptime: @Sendable () -> Int64
     private let state = Mutex(State())
 
@@ -25,16 +26,19 @@ public final class LossCopy: Sendable {
     /// - Parameters:
     ///   - maximumAge: A query reads the losses itself if the copy is older, in milliseconds.
     ///   - revision: A query also reads them if this has changed; see `StoreFollower.revision`.
+    ///   - doubt: The warning if losses may have gone unnoticed; see `StoreFollower.warning`.
     ///   - uptime: Milliseconds of a clock that does not go back.
     public init(
         store: any DataLossStore,
         maximumAge: Int64,
         revision: @escaping @Sendable () -> Int,
+        doubt: @escaping @Sendable () -> String? = { nil },
         uptime: @escaping @Sendable () -> Int64
     ) {
         self.store = store
         self.maximumAge = maximumAge
         self.revision = revision
+        self.doubt = doubt
         self.uptime = uptime
     }
 
@@ -72,6 +76,7 @@ public final class LossCopy: Sendable {
                 failure = cause.map { ["cannot read whether samples are lost: \($0)"] } ?? []
             }
         }
+        if let doubt = doubt() { failure.append(doubt) }
         let found = losses.filter { loss in
             tenants.contains { tenant in ranges.contains { loss.affects(tenant, in: $0) } }
         }

@@ -73,6 +73,17 @@ import Testing
         #expect(await warnings() == [])
     }
 
+    @Test func `a catalog that could not be checked is a warning`() async {
+        let copy = LossCopy(
+            store: store,
+            maximumAge: 100,
+            revision: { 0 },
+            doubt: { "cannot check" },
+            uptime: { 0 }
+        )
+        #expect(await copy.warnings(for: [.anonymous], in: [.all]) == ["cannot check"])
+    }
+
     @Test func `only queries of the tenant and the range are warned`() async throws {
         store.record(loss)
         #expect(
