@@ -174,6 +174,21 @@ final class RestoredDatabaseTests {
         await store.close()
     }
 
+    @Test func `a heartbeat stores the tokens again that the database has lost`() async throws {
+        var member = try await store.register(
+            RingMember(instance: "b", address: "b:1", zone: "", state: .pending, tokens: [])
+        )
+        try backUp()
+        (member.state, member.tokens) = (.active, [7, 8])
+        try await store.heartbeat(member)
+        try restore()
+        try await store.heartbeat(member)
+        let other = try PostgresStore(url: url, settings: PostgresSettings())
+        #expect(try await other.members().last?.tokens == [7, 8])
+        await other.close()
+        await store.close()
+    }
+
     @Test func `a restart of the database is no loss, even if an ingester is away`() async throws {
         let keeper = try keeper()
         let (follower, guarded) = follower(timeout: 0)

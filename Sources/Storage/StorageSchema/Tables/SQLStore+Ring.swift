@@ -49,25 +49,37 @@ extension SQLStore {
     /// PostgreSQL stores long values apart from their row, so the update is then small.
     public func heartbeat(_ member: RingMember) async throws {
         let areTokensStored = memory.knownTokens.withLock { $0.isStored(member) }
-        let tokens: SQLStatement = areTokensStored ? "" : "tokens = \(.tokens(member.tokens)),"
         try await write(.cluster) { connection in
-            let changed = try connection.execute(
-                """
-                update ring_members set state = \(member.state.rawValue), \(tokens)
-                    heartbeat_at = \(.now), deletions_seen = \(member.deletionsSeen),
-                    stored_through = \(.ago(milliseconds: member.unstoredAge)), log_stamp = \(member.logStamp),
-                    gap_start = \(.ago(milliseconds: member.gap?.startAge)),
-                    gap_end = \(.ago(milliseconds: member.gap?.endAge))
-                where instance = \(member.instance) and epoch = \(member.epoch)
-                """
-            )
-            guard changed == 0 else { return }
+            if areTokensStored, try Self.update(member, withTokens: false, connection) { return }
+            if try Self.update(member, withTokens: true, connection) { return }
             guard let epoch = try Self.epoch(of: member, connection) else {
                 throw StoreError.missing("ring member \"\(member.instance)\"")
             }
             throw StoreError.fenced(instance: member.instance, epoch: epoch)
         }
         memory.knownTokens.withLock { $0.note(member) }
+    }
+
+    /// - Returns: Whether the row was changed. Without tokens, a pending row is not: the database went back, and may
+    ///   have lost them.
+    private static func update(
+        _ member: RingMember,
+        withTokens: Bool,
+        _ connection: Connection
+    ) throws -> Bool {
+        let tokens: SQLStatement = withTokens ? "tokens = \(.tokens(member.tokens))," : ""
+        let condition: SQLStatement =
+            withTokens ? "" : "and state <> \(MemberState.pending.rawValue)"
+        return try connection.execute(
+            """
+            update ring_members set state = \(member.state.rawValue), \(tokens)
+                heartbeat_at = \(.now), deletions_seen = \(member.deletionsSeen),
+                stored_through = \(.ago(milliseconds: member.unstoredAge)), log_stamp = \(member.logStamp),
+                gap_start = \(.ago(milliseconds: member.gap?.startAge)),
+                gap_end = \(.ago(milliseconds: member.gap?.endAge))
+            where instance = \(member.instance) and epoch = \(member.epoch) \(condition)
+            """
+        ) > 0
     }
 
     /// Removes the row.
