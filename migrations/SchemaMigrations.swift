@@ -31,6 +31,7 @@ public enum SchemaMigrations {
         ("log_stamps", Files._015_log_stamps_postgres_sql, Files._015_log_stamps_sqlite_sql),
         ("objects", Files._016_objects_postgres_sql, Files._016_objects_sqlite_sql),
         ("retention", Files._017_retention_postgres_sql, Files._017_retention_sqlite_sql),
+        ("places", Files._018_places_postgres_sql, Files._018_places_sqlite_sql),
     ]
 
     public static let postgres = steps.enumerated().map { index, step in

@@ -1,13 +1,13 @@
 /// What a process that has read the ring before needs to know it again, in a size that does not grow with the ring.
 ///
 /// Heartbeats change every row all the time, so rows are told apart by what they say. A member is *steady* if it is
-/// active, has a recent heartbeat and no gap, has told what it has stored, and is not new. Only the others are read.
+/// active, has a recent heartbeat and no gap, has told what it has stored, and is neither new nor just back. Only the others are read.
 public struct RingChanges: Sendable, Equatable {
     /// Which members are read; times are milliseconds.
     public struct Request: Sendable, Equatable {
         /// A member whose heartbeat is older is not steady.
         public var heartbeatAge: Int64
-        /// A member whose row is younger is not steady; longer than the time since the last read.
+        /// A member whose row or place in shards is younger is not steady; longer than the time since the last read.
         public var registeredAge: Int64
         /// The members that were not steady at the last read; they are read in any case.
         public var instances: [String] = []
@@ -19,7 +19,8 @@ public struct RingChanges: Sendable, Equatable {
 
         public func isSteady(_ member: RingMember) -> Bool {
             member.state == .active && member.heartbeatAge <= heartbeatAge && member.gap == nil
-                && member.unstoredAge != nil && member.registeredAge ?? 0 >= registeredAge
+                && member.unstoredAge != nil
+                && member.placedAge ?? member.registeredAge ?? 0 >= registeredAge
         }
     }
 
@@ -80,6 +81,7 @@ public struct RingChanges: Sendable, Equatable {
                 min($0 + elapsed, rest.unstoredAge)
             }
             steady[index].registeredAge = steady[index].registeredAge.map { $0 + elapsed }
+            steady[index].placedAge = steady[index].placedAge.map { $0 + elapsed }
         }
         guard !members.isEmpty else { return steady }
         return (steady + members).sorted {

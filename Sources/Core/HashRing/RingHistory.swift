@@ -29,7 +29,10 @@ public struct RingHistory: Sendable {
         var seen: [String: Sighting] = [:]
         for member in members {
             var sighting = sightings[member.instance] ?? Sighting()
-            sighting.placedSince = member.holdsPlaceInShards ? sighting.placedSince ?? now : nil
+            // Other processes may have read the ring during a break that lay between two readings of this one.
+            let placedAt = member.placedAge.map { now - min(max(0, $0), Self.maximumAge) } ?? .min
+            sighting.placedSince =
+                member.holdsPlaceInShards ? max(sighting.placedSince ?? now, placedAt) : nil
             if let age = member.unstoredAge {
                 // Stored samples stay stored, even if a restarted member does not know yet what it has stored.
                 let time = now - min(max(0, age), Self.maximumAge)

@@ -58,6 +58,8 @@ public struct RingMember: Sendable, Equatable {
     public var gap: LogGap?
     /// Age of the row, in milliseconds; nil if it is not known.
     public var registeredAge: Int64?
+    /// How long the member has held its place in tenant shards without a break, in milliseconds; nil if it is not known.
+    package var placedAge: Int64?
 
     /// Whether the member may hold samples, so that a complete answer needs it.
     ///
@@ -97,6 +99,7 @@ public struct RingMember: Sendable, Equatable {
         other.gap = gap
         other.logStamp = logStamp
         other.registeredAge = registeredAge
+        other.placedAge = placedAge
         return self == other
     }
 }

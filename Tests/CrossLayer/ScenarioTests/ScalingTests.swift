@@ -46,6 +46,26 @@ import Testing
         }
     }
 
+    @Test func `queriers find the samples of a change of a shard that they did not see`() throws {
+        try Scenario.play(ingestersPerZone: 2) { scenario in
+            scenario.database.setShardSize(3, of: scenario.client.tenant)
+            scenario.wait(300)
+            #expect(scenario.flush())
+            scenario.wait(10)
+            let shard = scenario.writtenIngesters()
+            for querier in scenario.cluster.queriers {
+                scenario.cluster.network.cut(from: querier.name, to: "database", true)
+            }
+            for ingester in shard { ingester.setReadOnly(true) }
+            scenario.wait(10)
+            #expect(scenario.writtenIngesters().count == 3)
+            for ingester in shard { ingester.setReadOnly(false) }
+            scenario.wait(10)
+            scenario.cluster.network.mendAll()
+            scenario.wait(10)
+        }
+    }
+
     @Test func `a tenant does not notice the death of all ingesters outside its shard`() throws {
         try Scenario.play(ingestersPerZone: 2) { scenario in
             scenario.database.setShardSize(3, of: scenario.client.tenant)

@@ -23,6 +23,7 @@ import Testing
             member.heartbeatAge = 0
             member.unstoredAge = nil
             member.registeredAge = nil
+            member.placedAge = nil
             member.cluster = ""
             return member
         }
@@ -55,6 +56,26 @@ import Testing
                 )
                 #expect(all.members.count == 6 && all.rest == RingChanges.Rest())
             }
+        }
+    }
+
+    @Test(arguments: StoreKind.available, [MemberState.readOnly, .leaving, .active])
+    func `a place in shards is as old as the row, unless the member has given it up since`(
+        kind: StoreKind,
+        between: MemberState
+    ) async throws {
+        try await kind.withStore { store in
+            var current = try await store.register(member(tokens: [1]))
+            // The store's clock moves on.
+            while try await store.members().first?.registeredAge ?? .max < 20 {}
+            current.state = between
+            try await store.heartbeat(current)
+            let row = try await store.register(member(tokens: [1]))
+            // The place is read after the row's age, so it is not younger unless it was given up.
+            let (placed, registered) = (
+                try #require(row.placedAge), try #require(row.registeredAge)
+            )
+            #expect((placed < registered) == (between != .active))
         }
     }
 

@@ -31,13 +31,13 @@ extension SQLStore {
                     state = excluded.state, epoch = excluded.epoch,
                     heartbeat_at = excluded.heartbeat_at, stored_through = excluded.stored_through,
                     log_id = excluded.log_id, log_stamp = excluded.log_stamp,
-                    gap_start = excluded.gap_start, gap_end = excluded.gap_end
+                    gap_start = excluded.gap_start, gap_end = excluded.gap_end, \(Self.placing)
                 returning \(RingMember.columns), tokens, deletions_seen
                 """
             ) { row in
                 var member = try RingMember(row)
-                member.tokens = try row.tokens(14)
-                member.deletionsSeen = try row.optionalInteger(15)
+                member.tokens = try row.tokens(15)
+                member.deletionsSeen = try row.optionalInteger(16)
                 return member
             }
             return rows[0]
@@ -76,10 +76,19 @@ extension SQLStore {
                 heartbeat_at = \(.now), deletions_seen = \(member.deletionsSeen),
                 stored_through = \(.ago(milliseconds: member.unstoredAge)), log_stamp = \(member.logStamp),
                 gap_start = \(.ago(milliseconds: member.gap?.startAge)),
-                gap_end = \(.ago(milliseconds: member.gap?.endAge))
+                gap_end = \(.ago(milliseconds: member.gap?.endAge)), \(placing)
             where instance = \(member.instance) and epoch = \(member.epoch) \(condition)
             """
         ) > 0
+    }
+
+    /// The assignment that notes the time as long as the stored row holds no place in tenant shards.
+    private static var placing: SQLStatement {
+        """
+        placed_at = case when ring_members.state in ('LEAVING', 'READONLY')
+            or (ring_members.state = 'PENDING' and ring_members.tokens = \(.tokens([])))
+            then \(.now) else ring_members.placed_at end
+        """
     }
 
     /// Removes the row.
@@ -164,7 +173,7 @@ extension SQLStore {
                         \(.ago(milliseconds: request.registeredAge)) as registered
                 ), marked as materialized (
                     select ring_members.*, state = 'ACTIVE' and heartbeat_at >= beaten and gap_start is null
-                        and stored_through is not null and registered_at <= registered
+                        and stored_through is not null and coalesce(placed_at, registered_at) <= registered
                         and instance not in (\(named)) as is_steady
                     from ring_members, limits
                 ), rest as (
@@ -178,10 +187,10 @@ extension SQLStore {
                 """
             ) { row -> (member: RingMember?, rest: RingChanges.Rest) in
                 var rest = RingChanges.Rest()
-                rest.count = try row.count(14)
-                rest.epochSum = try row.integer(15)
-                rest.heartbeatAge = try row.age(16)
-                rest.unstoredAge = try row.age(17)
+                rest.count = try row.count(15)
+                rest.epochSum = try row.integer(16)
+                rest.heartbeatAge = try row.age(17)
+                rest.unstoredAge = try row.age(18)
                 return (try row.optionalInteger(5) == nil ? nil : try RingMember(row), rest)
             }
             var members = rows.compactMap(\.member)
@@ -266,7 +275,8 @@ extension RingMember {
     fileprivate static let columns: SQLStatement = """
         instance, address, http_address, zone, state, epoch, \(.age(of: "heartbeat_at")),
         \(.age(of: "stored_through")), (select id from cluster), coalesce(log_id, ''),
-        \(.age(of: "registered_at")), \(.age(of: "gap_start")), \(.age(of: "gap_end")), log_stamp
+        \(.age(of: "registered_at")), \(.age(of: "gap_start")), \(.age(of: "gap_end")), log_stamp,
+        \(.age(of: "coalesce(placed_at, registered_at)"))
         """
 
     fileprivate init(_ row: any SQLRow) throws {
@@ -290,6 +300,7 @@ extension RingMember {
         logID = try row.text(9)
         logStamp = try row.integer(13)
         registeredAge = try row.age(10)
+        placedAge = try row.age(14)
         if try row.optionalInteger(11) != nil {
             gap = LogGap(startAge: try row.age(11), endAge: try row.age(12))
         }

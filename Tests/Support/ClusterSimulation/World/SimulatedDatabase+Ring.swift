@@ -16,10 +16,12 @@ extension SimulatedDatabase {
         }
         departed[member.instance] = nil
         member.cluster = "simulated"
+        let placedAt = placedAt(member.instance)
         members[member.instance] = MemberRow(
             member: member,
             heartbeatAt: now,
-            registeredAt: members[member.instance]?.registeredAt ?? now
+            registeredAt: members[member.instance]?.registeredAt ?? now,
+            placedAt: placedAt
         )
         members[member.instance]?.storedThrough = member.unstoredAge.map { now - $0 }
         return member
@@ -30,6 +32,8 @@ extension SimulatedDatabase {
         guard members[member.instance] != nil else {
             throw StoreError.missing("ring member \"\(member.instance)\"")
         }
+        let placedAt = placedAt(member.instance)
+        members[member.instance]?.placedAt = placedAt
         members[member.instance]?.member.state = member.state
         members[member.instance]?.member.tokens = member.tokens
         members[member.instance]?.member.deletionsSeen = member.deletionsSeen
@@ -52,6 +56,14 @@ extension SimulatedDatabase {
         return ordered.map { $0 - 1 } ?? deletions.map(\.number).max() ?? 0
     }
 
+    /// The time stays as it is if the stored row holds its place in tenant shards.
+    private func placedAt(_ instance: String) -> Int64 {
+        guard let row = members[instance], !row.member.tokens.isEmpty,
+            ![.leaving, .readOnly].contains(row.member.state)
+        else { return now }
+        return row.placedAt
+    }
+
     private func requireEpoch(of member: RingMember) throws {
         guard let row = members[member.instance], row.member.epoch != member.epoch else { return }
         throw StoreError.fenced(instance: member.instance, epoch: row.member.epoch)
@@ -64,6 +76,7 @@ extension SimulatedDatabase {
             member.heartbeatAge = silence
             member.unstoredAge = row.storedThrough.map { max(0, now - $0) }
             member.registeredAge = max(0, now - row.registeredAt)
+            member.placedAge = max(0, now - row.placedAt)
             member.gap?.startAge += silence
             member.gap?.endAge += silence
             return member

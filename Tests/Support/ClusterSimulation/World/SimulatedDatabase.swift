@@ -37,6 +37,7 @@ final class SimulatedDatabase: @unchecked Sendable {
         var heartbeatAt: Int64
         var storedThrough: Int64?
         var registeredAt: Int64
+        var placedAt: Int64
     }
 
     let endpoint = Endpoint<SimulatedDatabase>("database")
