@@ -25,6 +25,9 @@ public final class MemberControl: Sendable {
 
     public var wantsStop: Bool { state.withLock { $0.wantsStop } }
 
+    /// Whether everything is stored and the ingester has left the ring.
+    package var hasLeft: Bool { state.withLock { $0.hasLeft == true } }
+
     /// - Throws: If the mode cannot be saved; it then does not change.
     public func setReadOnly(_ isReadOnly: Bool) throws {
         try save(isReadOnly)

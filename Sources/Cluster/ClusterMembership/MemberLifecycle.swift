@@ -40,6 +40,7 @@ public final class MemberLifecycle: Sendable {
     private let gaps: LogGapWatch
     private let gate: LeaveGate?
     private let propagationDelay: Duration
+    private let beforeRegistering: @Sendable () async throws -> Void
     private let store: any RingStore
     private let clock: any ProcessClock
     private let tick: Duration
@@ -54,6 +55,7 @@ public final class MemberLifecycle: Sendable {
     /// - Parameters:
     ///   - gate: nil if the ingester leaves at once.
     ///   - propagationDelay: See ``MembershipSettings/propagationDelay``.
+    ///   - beforeRegistering: If it throws, the registration is tried again later.
     ///   - tick: How often to check for requests of an operator and for a full disk.
     package init(
         _ membership: RingMembership,
@@ -62,6 +64,7 @@ public final class MemberLifecycle: Sendable {
         gaps: LogGapWatch,
         gate: LeaveGate? = nil,
         propagationDelay: Duration = .zero,
+        beforeRegistering: @escaping @Sendable () async throws -> Void = {},
         store: any RingStore,
         clock: any ProcessClock,
         tick: Duration = .milliseconds(250)
@@ -72,6 +75,7 @@ public final class MemberLifecycle: Sendable {
         self.gaps = gaps
         self.gate = gate
         self.propagationDelay = propagationDelay
+        self.beforeRegistering = beforeRegistering
         self.store = store
         self.clock = clock
         self.tick = tick
@@ -211,6 +215,7 @@ public final class MemberLifecycle: Sendable {
         switch call {
         case .register(let member):
             return await outcome(for: member) {
+                try await beforeRegistering()
                 let row = try await gaps.register(member, in: store)
                 return .registered(row, others: try await store.members())
             }

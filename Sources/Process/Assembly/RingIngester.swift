@@ -43,16 +43,18 @@ package struct RingIngester: Sendable {
             }
         }
         let gaps = Self.gapWatch(of: node, builder)
+        let marker = ReadOnlyMarker(disk: builder.environment.disk)
+        control = MemberControl(isReadOnly: marker.isSet) { try marker.set($0) }
+        let memory = RingMemory(builder, control: control)
         let report = RingReport(readiness: nil, logger: logger)
         watch.observe { event in
             report.note(event)
             guard case .read(let observed, _) = event else { return }
             node.ingester.setRingShare(observed.share)
             gaps.take(observed)
+            memory?.take(observed.members)
         }
         readiness.set(RingMemberService.condition, .notReady(reason: "reading the log"))
-        let marker = ReadOnlyMarker(disk: builder.environment.disk)
-        control = MemberControl(isReadOnly: marker.isSet) { try marker.set($0) }
         let lifecycle = MemberLifecycle(
             Self.membership(of: member, builder),
             of: IngesterMember(
@@ -66,12 +68,13 @@ package struct RingIngester: Sendable {
             gaps: gaps,
             gate: Self.gate(of: member, builder),
             propagationDelay: settings.membership.propagationDelay,
+            beforeRegistering: { try await memory?.compare() },
             store: builder.store,
             clock: builder.clock
         )
         (self.watch, self.node, self.gaps) = (watch, node, gaps)
         services =
-            node.keeping { gaps.knowsPredecessor }
+            node.keeping(on: memory) { gaps.knowsPredecessor }
             + [RingWatchService(watch: watch), builder.lossWatch(hasIngester: true)]
         life =
             builder.maintenance(of: node, readiness) + [

@@ -6,7 +6,7 @@ import StorageSchema
 extension PostgresStore: StoreHistory {
     /// The lock for changes of both tables, except for progress and finished checks.
     private static let historyLock = "store terms"
-    private static let now = SQLStatement.milliseconds(of: "clock_timestamp()")
+    static let now = SQLStatement.milliseconds(of: "clock_timestamp()")
 
     public var currentTerm: String? { database.currentTerm }
 
@@ -35,20 +35,20 @@ extension PostgresStore: StoreHistory {
     }
 
     public func noteWentBack() async throws {
-        try await write(.cluster) { connection in
-            try connection.lock(Self.historyLock)
-            try Self.recordTerm(connection)
-            let isFirst = try connection.execute(
-                """
-                update store_terms set went_back_at = \(Self.now)
-                where term = \(connection.term) and went_back_at is null
-                """
-            )
-            if isFirst == 1 { try connection.execute("select skip_known_numbers()") }
-            try connection.execute(
-                "update unchecked_ingesters set went_back = true, since = \(Self.now)"
-            )
-        }
+        try await write(.cluster) { try Self.noteWentBack($0) }
+    }
+
+    static func noteWentBack(_ connection: PostgresConnection) throws {
+        try connection.lock(historyLock)
+        try recordTerm(connection)
+        let isFirst = try connection.execute(
+            """
+            update store_terms set went_back_at = \(now)
+            where term = \(connection.term) and went_back_at is null
+            """
+        )
+        if isFirst == 1 { try connection.execute("select skip_known_numbers()") }
+        try connection.execute("update unchecked_ingesters set went_back = true, since = \(now)")
     }
 
     public func noteChecked(_ instance: String, in term: String, isComplete: Bool) async throws {

@@ -8,6 +8,7 @@ enum OwnNames {
         // Names and addresses of instances, zones and leases; names of tenants, which are ASCII.
         "ClusterInterface/Ingesters/IngesterDirectory.swift",
         "ClusterInterface/Stores/LeaseStore.swift",
+        "ClusterInterface/Failover/LostRegistration.swift",
         "ClusterMembership/", "ClusterTransport/", "HashRing/", "MetricsModel/TenantID.swift",
         "PrometheusAPI/Admin/RingAPI.swift", "Querying/Replicas/Fetcher+Asking.swift",
         "Querying/Replicas/SenderChoice.swift", "Querying/Sharing/QuerierPeers.swift",

@@ -174,6 +174,38 @@ final class RestoredDatabaseTests {
         await store.close()
     }
 
+    @Test(arguments: [false, true])
+    func
+        `an ingester whose registration is lost is awaited from the time of the backup or its joining`(
+            isJoiningKnown: Bool
+        ) async throws
+    {
+        let reached = try await store.status(advancing: .always).mark.progress
+        try backUp()
+        try restore()
+        let (joinedAt, margin) = (reached + 5000, LostRegistration.margin)
+        try await store.noteLost(
+            [("a", false), ("b", true)].map {
+                LostRegistration(
+                    instance: $0,
+                    epoch: 3,
+                    isAwaited: $1,
+                    joinedAt: isJoiningKnown ? joinedAt : 0,
+                    seenAt: joinedAt
+                )
+            }
+        )
+        let unchecked = try await store.status(advancing: .never).unchecked
+        #expect(unchecked.map(\.instance) == ["a", "b"] && unchecked.allSatisfy(\.wentBack))
+        #expect(
+            unchecked.map(\.reached) == [reached, isJoiningKnown ? joinedAt + margin : reached]
+        )
+        #expect(unchecked.last?.range.start == reached)
+        #expect(try await store.epochs(of: ["a", "b", "c"]) == ["a": 3, "b": 3])
+        #expect(try await store.departedMembers().map(\.instance) == ["b"])
+        await store.close()
+    }
+
     @Test func `a heartbeat stores the tokens again that the database has lost`() async throws {
         var member = try await store.register(
             RingMember(instance: "b", address: "b:1", zone: "", state: .pending, tokens: [])

@@ -109,8 +109,10 @@ public final class StoreFollower: Sendable {
             }
             try await giveUp(ingester, &report)
         }
-        if isCheckedLocally?(status.mark.term) == false {
-            waiting.append(Self.ownIngester(in: status))
+        if let isCheckedLocally {
+            if !isCheckedLocally(status.mark.term) { waiting.append(Self.ownIngester(in: status)) }
+        } else if waiting.isEmpty {
+            waiting = try await unlistedIngesters(in: status)
         }
         state.withLock { state in
             let isChanged = waiting.count != state.waitingCount || state.wait.refusal != nil
@@ -161,6 +163,14 @@ public final class StoreFollower: Sendable {
         }
         try await history.noteChecked(ingester.instance, in: status.mark.term, isComplete: true)
         report.givenUp.append(ingester)
+    }
+
+    /// A short wait if the database went back to an empty ring, so that the ingesters can list each other.
+    private func unlistedIngesters(in status: StoreStatus) async throws -> [StoreStatus.Unchecked] {
+        guard let since = status.wentBackAt, status.now - since < CatalogWait.patience,
+            try await ring?.members().isEmpty == true
+        else { return [] }
+        return [StoreStatus.Unchecked(instance: "any", range: .all, reached: 0, since: since)]
     }
 
     private static func ownIngester(in status: StoreStatus) -> StoreStatus.Unchecked {

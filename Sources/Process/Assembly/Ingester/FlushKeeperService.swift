@@ -9,6 +9,8 @@ internal import Telemetry
 /// Lets an ingester check every second that the database still has what it has flushed, and logs what it finds.
 struct FlushKeeperService: Service {
     let keeper: FlushKeeper
+    /// nil if the ingester is on no ring.
+    let ring: (any RingRecovery)?
     let mayCheck: @Sendable () -> Bool
     let clock: any ProcessClock
     let logger: Logger
@@ -30,7 +32,7 @@ struct FlushKeeperService: Service {
         guard mayCheck() else { return }
         var failure: String?
         do {
-            let report = try await keeper.check()
+            let report = try await keeper.check(on: ring)
             tell(report)
             failure = report.archiveFailure
         } catch {

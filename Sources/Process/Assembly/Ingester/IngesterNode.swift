@@ -180,10 +180,23 @@ struct IngesterNode: Sendable {
 
     /// The service of ``keeper``, if there is one; it has to stop after the last flush.
     ///
-    /// - Parameter mayCheck: Whether it is known if the disk is an older copy.
-    func keeping(mayCheck: @escaping @Sendable () -> Bool) -> [any Service] {
+    /// - Parameters:
+    ///   - ring: nil if the ingester is on no ring.
+    ///   - mayCheck: Whether it is known if the disk is an older copy.
+    func keeping(
+        on ring: (any RingRecovery)? = nil,
+        mayCheck: @escaping @Sendable () -> Bool
+    ) -> [any Service] {
         keeper.map {
-            [FlushKeeperService(keeper: $0, mayCheck: mayCheck, clock: clock, logger: logger)]
+            [
+                FlushKeeperService(
+                    keeper: $0,
+                    ring: ring,
+                    mayCheck: mayCheck,
+                    clock: clock,
+                    logger: logger
+                )
+            ]
         } ?? []
     }
 

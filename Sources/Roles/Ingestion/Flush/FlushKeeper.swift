@@ -164,14 +164,16 @@ public final class FlushKeeper: BlockStore {
     ///
     /// Call it about once a second and before the process ends, but not twice at the same time.
     ///
+    /// - Parameter ring: nil if the ingester is on no ring.
     /// - Throws: ``StoreError``; the next call continues.
-    public func check() async throws -> Report {
+    package func check(on ring: (any RingRecovery)? = nil) async throws -> Report {
         let (through, needsMark, known) = state.withLock {
             ($0.journal.newestNumber, $0.journal.needsMark, $0.journal.notes.known)
         }
         let status = try await history.status(advancing: needsMark ? .always : .ifOld)
         let term = status.mark.term
         state.withLock { $0.deletionsSeen = status.deletionsSeen }
+        try await ring?.listForgottenIngesters(in: term)
         if let known, known.term != term { try await review(since: known) }
         let doubtful = state.withLock { $0.journal.doubtful(in: term) }
         if !doubtful.isEmpty { try await storeAgain(doubtful, in: term) }
@@ -195,17 +197,25 @@ public final class FlushKeeper: BlockStore {
         }
         await changingNotes.exclusively { await save(removing: expired) }
         if let own = status.unchecked.first(where: { $0.instance == instance }), !own.cannotTell {
-            try await history.noteChecked(
-                instance,
-                in: term,
-                isComplete: completeSince <= own.reached
-            )
+            try await endWait(in: term, isComplete: completeSince <= own.reached, own, ring)
         }
         return state.withLock { state in
             state.checkedTerm = term
             defer { state.report = Report() }
             return state.report
         }
+    }
+
+    /// Ends the wait of queries for this ingester, unless the ring that they use may still lack it.
+    private func endWait(
+        in term: String,
+        isComplete: Bool,
+        _ own: StoreStatus.Unchecked,
+        _ ring: (any RingRecovery)?
+    ) async throws {
+        let wentBack = own.wentBack || state.withLock { $0.report.wentBack }
+        if isComplete, wentBack, try await ring?.isKnownToQueriers() == false { return }
+        try await history.noteChecked(instance, in: term, isComplete: isComplete)
     }
 
     /// Compares the marks of earlier terms with the database, and repeats lost deletions.

@@ -42,6 +42,34 @@ extension SimulatedDatabase {
         }
     }
 
+    func noteLost(_ registrations: [LostRegistration]) {
+        noteWentBack()
+        let margin = LostRegistration.margin
+        for lost in registrations {
+            ringEpochs[lost.instance] = max(ringEpochs[lost.instance] ?? 0, lost.epoch)
+            if members[lost.instance] == nil {
+                departed[lost.instance] = (departed[lost.instance]?.zone ?? "", now)
+            }
+            guard lost.isAwaited, !unchecked.contains(where: { $0.instance == lost.instance })
+            else { continue }
+            let earlier = terms.filter { $0.key != term }.map(\.value.progress)
+            let reached = earlier.filter { $0 <= lost.seenAt + margin }.max() ?? .min
+            unchecked.append(
+                StoreStatus.Unchecked(
+                    instance: lost.instance,
+                    range: TimeRange(
+                        start: min(max(reached, lost.joinedAt - margin), now),
+                        end: now + margin
+                    ),
+                    reached: max(reached, lost.joinedAt + margin),
+                    since: now,
+                    wentBack: true
+                )
+            )
+        }
+        unchecked.sort { $0.instance < $1.instance }
+    }
+
     func noteChecked(_ instance: String, in term: String, isComplete: Bool) {
         guard term == self.term,
             let index = unchecked.firstIndex(where: { $0.instance == instance })
@@ -109,6 +137,16 @@ extension SimulatedDatabase {
             (self.leases, self.leaseEpoch) = (leases, leaseEpoch)
             (self.losses, self.terms, self.unchecked) = (losses, terms, unchecked)
         }
+    }
+}
+
+extension DatabaseClient: RegistrationHistory {
+    func epochs(of instances: [String]) async throws -> [String: Int64] {
+        try await perform { $0.ringEpochs.filter { instances.contains($0.key) } }
+    }
+
+    func noteLost(_ registrations: [LostRegistration]) async throws {
+        try await perform { $0.noteLost(registrations) }
     }
 }
 

@@ -1,0 +1,36 @@
+/// A registration of an ingester that the database has lost, because it went back.
+package struct LostRegistration: Sendable, Equatable {
+    package var instance: String
+    /// The last epoch that the instance is known to have had.
+    package var epoch: Int64
+    /// Whether queries have to wait for it; false if the ring has its log already.
+    package var isAwaited: Bool
+    /// A time before all its lost registrations, in milliseconds since the Unix epoch; 0 if none is known.
+    package var joinedAt: Int64
+    /// When the last one was first seen; a term that got further than that began after the loss.
+    package var seenAt: Int64
+
+    /// How much these times may differ from those of the database, in milliseconds.
+    ///
+    /// It includes the second after which a new ingester begins to note its flushes.
+    package static let margin: Int64 = 10_000
+
+    package init(instance: String, epoch: Int64, isAwaited: Bool, joinedAt: Int64, seenAt: Int64) {
+        self.instance = instance
+        self.epoch = epoch
+        self.isAwaited = isAwaited
+        self.joinedAt = joinedAt
+        self.seenAt = seenAt
+    }
+}
+
+/// The record of registrations in a database that may go back.
+///
+/// Every call throws ``StoreError``.
+package protocol RegistrationHistory: Sendable {
+    /// The last epoch of each of the instances; one that has never registered is left out.
+    func epochs(of instances: [String]) async throws -> [String: Int64]
+
+    /// Raises the epochs, lists the awaited ingesters as unchecked, and notes that commits were lost.
+    func noteLost(_ registrations: [LostRegistration]) async throws
+}

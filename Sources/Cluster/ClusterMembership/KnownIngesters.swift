@@ -1,0 +1,107 @@
+package import ClusterInterface
+package import HashRing
+
+/// The ingesters that were seen on the ring, also those that have left.
+///
+/// An instance gets a higher epoch with each registration. So a database with a lower epoch than the one that was seen
+/// has gone back, and may lack blocks of an ingester that its ring does not have.
+package struct KnownIngesters: Sendable, Equatable {
+    /// The registrations of an instance with its latest log.
+    private struct Entry: Sendable, Equatable {
+        var logID: String
+        var firstEpoch: Int64
+        var lastEpoch: Int64
+        /// When the first of them was made or earlier, in milliseconds since the Unix epoch.
+        var joinedAt: Int64
+        /// When the last of them was first seen.
+        var seenAt: Int64
+
+        /// Whether the last epoch was given out again, to a process with another disk.
+        func isReused(by row: RingMember) -> Bool { row.epoch == lastEpoch && row.logID != logID }
+    }
+
+    private var entries: [String: Entry] = [:]
+
+    /// The number of remembered instances that are not on the ring; those that joined first are dropped.
+    static let maximumDeparted = 1024
+    /// The numbers that are read from a text; sums of them cannot overflow.
+    private static let numbers: Range<Int64> = 0..<1 << 53
+
+    /// Reads ``text``; damaged lines are left out.
+    package init(text: String) {
+        for line in text.split(separator: "\n") {
+            let words = line.split(separator: " ", maxSplits: 5, omittingEmptySubsequences: false)
+            let numbers = words.prefix(4).compactMap { Int64($0) }.filter(Self.numbers.contains)
+            guard words.count == 6, numbers.count == 4, numbers[1] > 0 else { continue }
+            entries[String(words[5])] = Entry(
+                logID: String(words[4]),
+                firstEpoch: numbers[0],
+                lastEpoch: numbers[1],
+                joinedAt: numbers[2],
+                seenAt: numbers[3]
+            )
+        }
+    }
+
+    /// One line for each instance: first epoch, last epoch, both times, log and name.
+    package var text: String {
+        entries.sorted { $0.key < $1.key }.map { instance, entry in
+            "\(entry.firstEpoch) \(entry.lastEpoch) \(entry.joinedAt) \(entry.seenAt) "
+                + "\(entry.logID) \(instance)\n"
+        }.joined()
+    }
+
+    package var instances: [String] { entries.keys.sorted() }
+
+    /// Takes a reading of the ring, at a time in milliseconds since the Unix epoch.
+    package mutating func take(_ members: [RingMember], at wallClock: Int64) {
+        for member in members
+        where member.mayHoldSamples && member.epoch > entries[member.instance]?.lastEpoch ?? 0 {
+            if entries[member.instance]?.logID == member.logID {
+                entries[member.instance]?.lastEpoch = member.epoch
+                entries[member.instance]?.seenAt = wallClock
+                continue
+            }
+            entries[member.instance] = Entry(
+                logID: member.logID,
+                firstEpoch: member.epoch,
+                lastEpoch: member.epoch,
+                joinedAt: max(0, wallClock - (member.registeredAge ?? wallClock)),
+                seenAt: wallClock
+            )
+        }
+        guard entries.count > members.count + Self.maximumDeparted else { return }
+        let present = Set(members.map(\.instance))
+        let departed = entries.filter { !present.contains($0.key) }
+            .sorted { ($0.value.joinedAt, $0.key) < ($1.value.joinedAt, $1.key) }
+        for (instance, _) in departed.dropLast(Self.maximumDeparted) { entries[instance] = nil }
+    }
+
+    /// The registrations that a database lacks, by instance.
+    ///
+    /// - Parameters:
+    ///   - epochs: What the database has for ``instances``.
+    ///   - members: Its ring.
+    package func lost(epochs: [String: Int64], members: [RingMember]) -> [LostRegistration] {
+        let rows = Dictionary(members.map { ($0.instance, $0) }) { first, _ in first }
+        return entries.sorted { $0.key < $1.key }.compactMap { instance, entry in
+            let (row, epoch) = (rows[instance], epochs[instance] ?? 0)
+            guard epoch < entry.lastEpoch || row.map(entry.isReused) == true else { return nil }
+            return LostRegistration(
+                instance: instance,
+                epoch: entry.lastEpoch,
+                isAwaited: row?.logID != entry.logID,
+                joinedAt: row == nil && entry.firstEpoch - 1 <= epoch ? entry.joinedAt : 0,
+                seenAt: entry.seenAt
+            )
+        }
+    }
+
+    /// Notes that the database has taken the result of ``lost(epochs:members:)`` for these members.
+    package mutating func noteListed(_ members: [RingMember]) {
+        for row in members where entries[row.instance]?.isReused(by: row) == true {
+            entries[row.instance]?.logID = row.logID
+            entries[row.instance]?.joinedAt = 0
+        }
+    }
+}
