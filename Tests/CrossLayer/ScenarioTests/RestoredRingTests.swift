@@ -12,8 +12,14 @@ import Testing
             let newcomers = try scenario.scaleUp()
             #expect(scenario.flush())
             scenario.wait(10)
+            // The queriers read the earlier ring before the newcomers register again.
+            for newcomer in newcomers {
+                scenario.cluster.network.cut(from: newcomer.name, to: "database", true)
+            }
             standby()
             scenario.database.startServer(clockError: 0)
+            scenario.wait(10)
+            scenario.cluster.network.mendAll()
             scenario.queryOften(for: 30)
             #expect(newcomers.allSatisfy { $0.isServing })
             try scenario.withoutFailures { scenario.wait(10) }
