@@ -76,6 +76,7 @@ public final class Querier: Sendable {
             retentionStore: settings.retentionStore,
             clock: clock,
             now: { deletionCopy?.clock.wallClock ?? settings.now() },
+            storeRevision: { settings.losses?.revision() ?? 0 },
             onGivenUp: { [metrics] in metrics.count(ingestersGivenUp: $0.count) },
             onFetchedAgain: { [metrics] in metrics.count(seriesFetchedAgain: $0) },
             onWithoutStore: { [metrics] in metrics.countAnswerWithoutStore() }

@@ -43,6 +43,8 @@ struct Fetcher: Sendable {
     var clock: any Clock<Duration> = ContinuousClock()
     /// Milliseconds since the Unix epoch; for error messages.
     var now: @Sendable () -> Int64 = SystemClock.now
+    /// See `StoreFollower.revision`.
+    var storeRevision: @Sendable () -> Int = { 0 }
     /// Called with the ingesters that were not waited for any longer.
     var onGivenUp: @Sendable ([String]) -> Void = { _ in }
     /// Called with a number of series that are fetched after digests were compared.
@@ -125,9 +127,13 @@ struct Fetcher: Sendable {
 
     /// The blocks for a query that has asked the ingesters.
     func blocks<Answer>(after asked: Asked<Answer>) -> BlockReader {
-        guard let catalogCache, let ingesters = asked.unflushed else { return blocks }
         var blocks = blocks
-        blocks.store = catalogCache.catalog(of: blocks.store, after: ingesters)
+        if let catalogCache, let ingesters = asked.unflushed {
+            blocks.store = catalogCache.catalog(of: blocks.store, after: ingesters)
+        }
+        if let confirm = asked.confirmRing {
+            blocks.store = ConfirmedCatalog(store: blocks.store, confirm: confirm)
+        }
         return blocks
     }
 

@@ -29,9 +29,16 @@ extension Fetcher {
         var isWhole: Bool
         /// The names of the ingesters, if all have answered and none has flushed lately; see ``CatalogCache``.
         var unflushed: [String]?
+        /// Throws if the ring that was asked had gone back with the database, and lacked ingesters.
+        var confirmRing: (@Sendable () throws -> Void)?
 
         func map<Other>(_ change: (Answer) throws -> Other) rethrows -> Asked<Other> {
-            Asked<Other>(answer: try change(answer), isWhole: isWhole, unflushed: unflushed)
+            Asked<Other>(
+                answer: try change(answer),
+                isWhole: isWhole,
+                unflushed: unflushed,
+                confirmRing: confirmRing
+            )
         }
     }
 
@@ -47,8 +54,16 @@ extension Fetcher {
         _ ask: (ReadSet) async throws -> Asked<Answer>
     ) async throws -> Asked<Answer> {
         for _ in 0..<Self.maximumRounds {
+            let revision = storeRevision()
             let readers = directory.readers(of: tenant)
-            let asked = try await ask(readers)
+            var asked = try await ask(readers)
+            asked.confirmRing = { [storeRevision, directory] in
+                // At other times, ingesters that have joined since have no samples from before the query.
+                guard storeRevision() != revision,
+                    !directory.readers(of: tenant).instances.isSubset(of: readers.instances)
+                else { return }
+                throw StoreError.refused("ingesters have returned to its ring during the query")
+            }
             if asked.isWhole { return asked }
             try await QueryError.translating { try await directory.refreshNow() }
             let isKnown = directory.readers(of: tenant).instances.isSubset(of: readers.instances)
