@@ -11,6 +11,14 @@ extension PostgresStore: RegistrationHistory {
         }
     }
 
+    package func awaitedIngesters() async throws -> [String] {
+        try await read(.cluster) { connection in
+            try connection.query(
+                "select instance from unchecked_ingesters where went_back order by instance"
+            ) { try $0.text(0) }
+        }
+    }
+
     package func noteLost(_ registrations: [LostRegistration]) async throws {
         let margin = LostRegistration.margin
         try await write(.cluster) { connection in
@@ -28,7 +36,7 @@ extension PostgresStore: RegistrationHistory {
                 try connection.execute(
                     """
                     insert into unchecked_ingesters (instance, start_time, end_time, reached, since, went_back)
-                    select \(lost.instance), least(greatest(max(progress), \(lost.joinedAt - margin)), \(Self.now)),
+                    select \(lost.instance), least(greatest(max(progress), \(max(0, lost.joinedAt - margin))), \(Self.now)),
                         \(Self.now) + \(margin), greatest(max(progress), \(lost.joinedAt + margin)), \(Self.now), true
                     from store_terms where term <> \(connection.term) and progress <= \(lost.seenAt + margin)
                     on conflict (instance) do nothing

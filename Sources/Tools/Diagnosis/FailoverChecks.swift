@@ -1,3 +1,4 @@
+internal import ClusterInterface
 internal import StorageSchema
 
 /// What a crash or a failover of the database would cost.
@@ -6,10 +7,25 @@ enum FailoverChecks {
 
     /// Asks the servers of a store; an SQLite file has no such problems.
     static func problems(of store: any SQLStore) async throws -> [Problem] {
-        guard let store = store as? any ReplicatedStore else { return [] }
+        guard let store = store as? any ReplicatedStore & RegistrationHistory else { return [] }
         let servers = await store.survey()
         return problems(writable: servers.writable) + problems(silent: servers.silent)
             + problems(try await store.durability())
+            + problems(awaited: try await store.awaitedIngesters())
+    }
+
+    static func problems(awaited instances: [String]) -> [Problem] {
+        guard !instances.isEmpty else { return [] }
+        return [
+            Problem(
+                .critical,
+                "The database went back to an earlier state, and queries of stored blocks fail until these ingesters "
+                    + "have stored theirs again: \(Words.list(instances)).",
+                remedy:
+                    "Start them with their disks. After ring.heartbeatTimeout, queries go on and a loss is recorded.",
+                page: page
+            )
+        ]
     }
 
     static func problems(silent servers: [String]) -> [Problem] {

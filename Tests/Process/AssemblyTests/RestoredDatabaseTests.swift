@@ -201,6 +201,7 @@ final class RestoredDatabaseTests {
             unchecked.map(\.reached) == [reached, isJoiningKnown ? joinedAt + margin : reached]
         )
         #expect(unchecked.last?.range.start == reached)
+        #expect(try await store.awaitedIngesters() == ["a", "b"])
         #expect(try await store.epochs(of: ["a", "b", "c"]) == ["a": 3, "b": 3])
         #expect(try await store.departedMembers().map(\.instance) == ["b"])
         await store.close()

@@ -31,6 +31,9 @@ package protocol RegistrationHistory: Sendable {
     /// The last epoch of each of the instances; one that has never registered is left out.
     func epochs(of instances: [String]) async throws -> [String: Int64]
 
+    /// The ingesters that queries wait for because commits were lost, sorted; the call changes nothing.
+    func awaitedIngesters() async throws -> [String]
+
     /// Raises the epochs, lists the awaited ingesters as unchecked, and notes that commits were lost.
     func noteLost(_ registrations: [LostRegistration]) async throws
 }

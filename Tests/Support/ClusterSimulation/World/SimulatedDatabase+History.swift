@@ -58,7 +58,7 @@ extension SimulatedDatabase {
                 StoreStatus.Unchecked(
                     instance: lost.instance,
                     range: TimeRange(
-                        start: min(max(reached, lost.joinedAt - margin), now),
+                        start: min(max(reached, lost.joinedAt - margin, 0), now),
                         end: now + margin
                     ),
                     reached: max(reached, lost.joinedAt + margin),
@@ -143,6 +143,10 @@ extension SimulatedDatabase {
 extension DatabaseClient: RegistrationHistory {
     func epochs(of instances: [String]) async throws -> [String: Int64] {
         try await perform { $0.ringEpochs.filter { instances.contains($0.key) } }
+    }
+
+    func awaitedIngesters() async throws -> [String] {
+        try await perform { $0.unchecked.filter(\.wentBack).map(\.instance) }
     }
 
     func noteLost(_ registrations: [LostRegistration]) async throws {
