@@ -45,7 +45,9 @@ package struct RingIngester: Sendable {
         let gaps = Self.gapWatch(of: node, builder)
         let marker = ReadOnlyMarker(disk: builder.environment.disk)
         control = MemberControl(isReadOnly: marker.isSet) { try marker.set($0) }
-        let memory = RingMemory(builder, control: control)
+        let (memory, recovery) = (
+            builder.ringMemory, IngesterRingRecovery(builder, control: control)
+        )
         let report = RingReport(readiness: nil, logger: logger)
         watch.observe { event in
             report.note(event)
@@ -74,7 +76,7 @@ package struct RingIngester: Sendable {
         )
         (self.watch, self.node, self.gaps) = (watch, node, gaps)
         services =
-            node.keeping(on: memory) { gaps.knowsPredecessor }
+            node.keeping(on: recovery) { gaps.knowsPredecessor }
             + [RingWatchService(watch: watch), builder.lossWatch(hasIngester: true)]
         life =
             builder.maintenance(of: node, readiness) + [

@@ -1,6 +1,7 @@
 package import ClusterInterface
 internal import ClusterMembership
 internal import Compaction
+internal import HashRing
 package import Logging
 package import Machine
 package import MetricsModel
@@ -28,6 +29,8 @@ package struct RoleBuilder: Sendable {
     package var areLimitsRead: @Sendable () -> Bool = { true }
     /// nil for a store that cannot go back while the process runs.
     let follower: StoreFollower?
+    /// nil for such a store, too.
+    let ringMemory: RingMemory?
     package let logger: Logger
     let use: TenantUse
 
@@ -43,11 +46,16 @@ package struct RoleBuilder: Sendable {
         self.settings = settings
         self.store = store
         self.environment = environment
+        let ringMemory = (store as? any RingStore & RegistrationHistory).map {
+            RingMemory(store: $0, clock: environment.clock, logger: logger)
+        }
+        self.ringMemory = ringMemory
         follower = (store as? any StoreHistory).map {
             StoreFollower(
                 history: $0,
                 losses: store,
                 ring: store,
+                listForgotten: { try await ringMemory?.compare(in: $0) },
                 timeout: settings.membership.heartbeatTimeout.milliseconds,
                 uptime: { environment.clock.uptime }
             )

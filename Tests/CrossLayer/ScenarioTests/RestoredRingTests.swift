@@ -1,5 +1,6 @@
 import Assembly
 import ClusterInterface
+import ClusterMembership
 import Testing
 
 @testable import ClusterSimulation
@@ -72,23 +73,59 @@ import Testing
 
     @Test func `a backup of the stopped cluster is restored while it runs`() throws {
         try Scenario.play { scenario in
-            for ingester in scenario.ingesters { ingester.terminate() }
-            try scenario.wait(atMost: 400) { !scenario.ingesters.contains { $0.isRunning } }
-            #expect(scenario.ring.isEmpty)
-            let backup = scenario.database.copy()
-            for ingester in scenario.ingesters { ingester.start() }
-            try scenario.waitUntilReady()
-            scenario.wait(15)
-            #expect(scenario.flush())
-            scenario.wait(5)
-            backup()
-            scenario.database.startServer(clockError: 0)
+            try scenario.restoreEmptyRing()
             scenario.queryOften(for: 30)
+        }
+    }
+
+    @Test func `queriers miss the ingesters of an empty ring by themselves`() throws {
+        try Scenario.play { scenario in
+            try scenario.restoreEmptyRing()
+            for ingester in scenario.ingesters { ingester.crash() }
+            scenario.wait(15)
+            #expect(scenario.query() == [false, false])
+            for ingester in scenario.ingesters { ingester.start() }
+            scenario.queryOften(for: 30)
+        }
+    }
+
+    @Test func `a query that waits until the ring is whole again does not answer by the empty one`()
+        throws
+    {
+        // The ring recovers sooner than a query stops waiting.
+        let settings: @Sendable (inout RoleSettings) -> Void = {
+            $0.membership.pollInterval = .milliseconds(500)
+            $0.membership.heartbeatInterval = .seconds(2)
+        }
+        try Scenario.play(settings: settings) { scenario in
+            try scenario.restoreEmptyRing()
+            let client = scenario.client
+            for number in 0..<20 {
+                scenario.cluster.simulator.after(.milliseconds(200 * number)) {
+                    client.process.spawn { _ = await client.query() }
+                }
+            }
+            scenario.wait(15)
         }
     }
 }
 
 extension Scenario {
+    /// Makes a backup of the stopped cluster, lets the cluster write and flush, and restores the backup.
+    fileprivate func restoreEmptyRing() throws {
+        for ingester in ingesters { ingester.terminate() }
+        try wait(atMost: 400) { !ingesters.contains { $0.isRunning } }
+        #expect(ring.isEmpty)
+        let backup = database.copy()
+        for ingester in ingesters { ingester.start() }
+        try waitUntilReady()
+        wait(15)
+        #expect(flush())
+        wait(5)
+        backup()
+        database.startServer(clockError: 0)
+    }
+
     /// Adds an ingester to each zone, and lets only these take samples for a while.
     fileprivate func scaleUp() throws -> [IngesterMachine] {
         let (first, newcomers) = (ingesters, (0..<3).map { _ in cluster.addMachine() })

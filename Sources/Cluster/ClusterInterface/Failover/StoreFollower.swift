@@ -27,6 +27,7 @@ public final class StoreFollower: Sendable {
     private let history: any StoreHistory
     private let losses: any DataLossStore
     private let ring: (any RingStore)?
+    private let listForgotten: (@Sendable (_ term: String) async throws -> Void)?
     private let timeout: Int64
     private let uptime: @Sendable () -> Int64
     private let state = Mutex(State())
@@ -43,15 +44,19 @@ public final class StoreFollower: Sendable {
         self.init(history: history, losses: losses, ring: nil, timeout: timeout, uptime: uptime)
     }
 
-    /// - Parameter ring: The ring from which dead ingesters are removed when they are given up.
+    /// - Parameters:
+    ///   - ring: The ring from which dead ingesters are removed when they are given up.
+    ///   - listForgotten: See ``RingRecovery/listForgottenIngesters(in:)``.
     package init(
         history: any StoreHistory,
         losses: any DataLossStore,
         ring: (any RingStore)?,
+        listForgotten: (@Sendable (_ term: String) async throws -> Void)? = nil,
         timeout: Int64,
         uptime: @escaping @Sendable () -> Int64
     ) {
         self.ring = ring
+        self.listForgotten = listForgotten
         self.history = history
         self.losses = losses
         self.timeout = timeout
@@ -91,12 +96,18 @@ public final class StoreFollower: Sendable {
 
     private func readStatus(isCheckedLocally: ((_ term: String) -> Bool)?) async throws -> Report {
         var report = Report(status: try await history.status(advancing: .never))
-        if let known = state.withLock({ $0.known }), known.term != report.status.mark.term {
-            report.isNewTerm = true
-            if !known.isReached(by: try await history.progress(ofTerms: [known.term])) {
+        let (known, term) = (state.withLock { $0.known }, report.status.mark.term)
+        if known?.term != term {
+            try await listForgotten?(term)
+            report.isNewTerm = known != nil
+            if let known, !known.isReached(by: try await history.progress(ofTerms: [known.term])) {
                 report.lostMark = known
                 try await history.noteWentBack()
-                report.status = try await history.status(advancing: .never)
+            }
+            // This process or another one may have added to the list meanwhile.
+            report.status = try await history.status(advancing: .never)
+            guard report.status.mark.term == term else {
+                throw StoreError.unavailable("its server has changed")
             }
         }
         let status = report.status
@@ -109,10 +120,8 @@ public final class StoreFollower: Sendable {
             }
             try await giveUp(ingester, &report)
         }
-        if let isCheckedLocally {
-            if !isCheckedLocally(status.mark.term) { waiting.append(Self.ownIngester(in: status)) }
-        } else if waiting.isEmpty {
-            waiting = try await unlistedIngesters(in: status)
+        if isCheckedLocally?(status.mark.term) == false {
+            waiting.append(Self.ownIngester(in: status))
         }
         state.withLock { state in
             let isChanged = waiting.count != state.waitingCount || state.wait.refusal != nil
@@ -163,14 +172,6 @@ public final class StoreFollower: Sendable {
         }
         try await history.noteChecked(ingester.instance, in: status.mark.term, isComplete: true)
         report.givenUp.append(ingester)
-    }
-
-    /// A short wait if the database went back to an empty ring, so that the ingesters can list each other.
-    private func unlistedIngesters(in status: StoreStatus) async throws -> [StoreStatus.Unchecked] {
-        guard let since = status.wentBackAt, status.now - since < CatalogWait.patience,
-            try await ring?.members().isEmpty == true
-        else { return [] }
-        return [StoreStatus.Unchecked(instance: "any", range: .all, reached: 0, since: since)]
     }
 
     private static func ownIngester(in status: StoreStatus) -> StoreStatus.Unchecked {

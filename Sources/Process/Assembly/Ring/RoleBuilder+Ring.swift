@@ -29,9 +29,10 @@ extension RoleBuilder {
             departed: { [store] in try await store.departedMembers() },
             client: client
         )
-        watch.observe { event in
+        watch.observe { [ringMemory] event in
             report.note(event)
             guard case .read(let observed, let movesSeries) = event else { return }
+            ringMemory?.take(observed.members)
             transport.retain(only: observed.members)
             if movesSeries { targets.replace(WriteTargets(ring: observed.ring, client: client)) }
             states.record(observed.shownMembers)

@@ -1,0 +1,82 @@
+internal import BackgroundWork
+internal import ClusterInterface
+internal import ClusterMembership
+internal import HashRing
+internal import Logging
+internal import StorageSchema
+internal import Synchronization
+
+/// An ingester's part in the recovery of a ring that went back; its disk keeps the ``RingMemory`` of the process.
+final class IngesterRingRecovery: RingRecovery {
+    private struct State {
+        /// What the disk has.
+        var saved: KnownIngesters
+        var reminder: Reminder
+        /// The uptime at which the ring was last found without this ingester.
+        var absentAt: Int64?
+    }
+
+    private let builder: RoleBuilder
+    private let memory: RingMemory
+    private let control: MemberControl
+    private let state: Mutex<State>
+
+    private static let fileName = "known-ingesters"
+    private static let reminderInterval = Duration.seconds(600)
+
+    /// - Returns: nil if the store cannot go back while the process runs.
+    init?(_ builder: RoleBuilder, control: MemberControl) {
+        guard let memory = builder.ringMemory else { return nil }
+        self.builder = builder
+        self.memory = memory
+        self.control = control
+        let text = builder.environment.disk.text(of: Self.fileName)
+        let known = KnownIngesters(text: text ?? "")
+        if let text, text.isEmpty || text != known.text {
+            builder.logger.warning(
+                "the list of ingesters is damaged; the ingesters on the ring are noted again",
+                metadata: ["file": "\(Self.fileName)"]
+            )
+        }
+        memory.restore(known)
+        let reminder = Reminder(every: Self.reminderInterval, on: builder.clock)
+        state = Mutex(State(saved: known, reminder: reminder))
+    }
+
+    /// Also saves what has changed.
+    func listForgottenIngesters(in term: String) async throws {
+        save()
+        try await memory.compare(in: term)
+    }
+
+    func isKnownToQueriers() async throws -> Bool {
+        guard !control.hasLeft else { return true }
+        let members = try await builder.store.members()
+        let (settings, now) = (builder.settings, builder.clock.uptime)
+        return state.withLock { state in
+            guard let row = members.first(where: { $0.instance == settings.instanceID }),
+                row.mayHoldSamples
+            else {
+                state.absentAt = now
+                return false
+            }
+            let presence = min(row.registeredAge ?? .max, state.absentAt.map { now - $0 } ?? .max)
+            return presence >= settings.membership.propagationDelay.milliseconds
+        }
+    }
+
+    private func save() {
+        let known = memory.known
+        guard known != state.withLock({ $0.saved }) else { return }
+        do {
+            try builder.environment.disk.setText(known.text, of: Self.fileName)
+            state.withLock { $0.saved = known }
+        } catch {
+            guard state.withLock({ $0.reminder.isDue(while: true) }) else { return }
+            builder.logger.warning(
+                "cannot save the list of ingesters",
+                metadata: ["error": "\(error)"]
+            )
+        }
+    }
+}
