@@ -98,9 +98,9 @@ package struct RoleBuilder: Sendable {
 
     /// The services that tell whether the store answers, and whether it has gone back in time.
     ///
-    /// - Parameter hasChecked: Whether the ingester of a single process has checked a term; nil in a cluster.
+    /// - Parameter hasChecked: Whether an ingester of this process that is on no ring has checked a term.
     package func storeWatches(
-        hasChecked: (@Sendable (_ term: String) -> Bool)?
+        hasChecked: @escaping @Sendable (_ term: String) -> Bool
     ) -> [any Service] {
         let interval = settings.membership.pollInterval
         let watch = StoreWatch(interval: interval, clock: clock, logger: logger) { [store] in

@@ -57,9 +57,9 @@ package struct ServerBuilder: Sendable {
 
     /// The services that keep the limits and the view of the store up to date; they have to stop after the roles.
     ///
-    /// - Parameter hasChecked: Whether the ingester of a single process has checked a term; nil in a cluster.
+    /// - Parameter hasChecked: Whether an ingester of this process that is on no ring has checked a term.
     package func storeServices(
-        hasChecked: (@Sendable (_ term: String) -> Bool)? = nil
+        hasChecked: @escaping @Sendable (_ term: String) -> Bool = { _ in true }
     ) -> [any Service] {
         [storedOverrides] + roles.storeWatches(hasChecked: hasChecked)
     }

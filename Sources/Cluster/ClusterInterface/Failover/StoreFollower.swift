@@ -81,8 +81,10 @@ public final class StoreFollower: Sendable {
 
     /// Looks at the database; to be called about once a second, and not twice at the same time.
     ///
-    /// - Parameter isCheckedLocally: Whether the ingester of a single process has checked a term; nil in a cluster.
-    public func look(isCheckedLocally: ((_ term: String) -> Bool)? = nil) async throws -> Report {
+    /// - Parameter isCheckedLocally: Whether an ingester of this process that is on no ring has checked a term.
+    public func look(
+        isCheckedLocally: (_ term: String) -> Bool = { _ in true }
+    ) async throws -> Report {
         do {
             return try await readStatus(isCheckedLocally: isCheckedLocally)
         } catch let error as StoreError {
@@ -94,7 +96,7 @@ public final class StoreFollower: Sendable {
         }
     }
 
-    private func readStatus(isCheckedLocally: ((_ term: String) -> Bool)?) async throws -> Report {
+    private func readStatus(isCheckedLocally: (_ term: String) -> Bool) async throws -> Report {
         var report = Report(status: try await history.status(advancing: .never))
         let (known, term) = (state.withLock { $0.known }, report.status.mark.term)
         if known?.term != term {
@@ -120,9 +122,7 @@ public final class StoreFollower: Sendable {
             }
             try await giveUp(ingester, &report)
         }
-        if isCheckedLocally?(status.mark.term) == false {
-            waiting.append(Self.ownIngester(in: status))
-        }
+        if !isCheckedLocally(status.mark.term) { waiting.append(Self.ownIngester(in: status)) }
         state.withLock { state in
             let isChanged = waiting.count != state.waitingCount || state.wait.refusal != nil
             if report.isNewTerm || isChanged { state.revision += 1 }

@@ -9,8 +9,8 @@ internal import Telemetry
 /// Follows the terms of the database, and tells when it has gone back in time.
 struct TermWatch: Service {
     let follower: StoreFollower
-    /// Whether the ingester of a single process has checked a term; nil in a cluster.
-    let hasChecked: (@Sendable (_ term: String) -> Bool)?
+    /// Whether the ingester of this process has checked a term.
+    let hasChecked: @Sendable (_ term: String) -> Bool
     let clock: any ProcessClock
     let logger: Logger
 

@@ -164,9 +164,11 @@ public final class FlushKeeper: BlockStore {
     ///
     /// Call it about once a second and before the process ends, but not twice at the same time.
     ///
-    /// - Parameter ring: nil if the ingester is on no ring.
     /// - Throws: ``StoreError``; the next call continues.
-    package func check(on ring: (any RingRecovery)? = nil) async throws -> Report {
+    public func check() async throws -> Report { try await check(on: nil) }
+
+    /// Checks as ``check()`` does, and also recovers the ring if the ingester is on one.
+    package func check(on ring: (any RingRecovery)?) async throws -> Report {
         let (through, needsMark, known) = state.withLock {
             ($0.journal.newestNumber, $0.journal.needsMark, $0.journal.notes.known)
         }

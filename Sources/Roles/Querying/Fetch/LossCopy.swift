@@ -26,13 +26,28 @@ public final class LossCopy: Sendable {
     /// - Parameters:
     ///   - maximumAge: A query reads the losses itself if the copy is older, in milliseconds.
     ///   - revision: A query also reads them if this has changed; see `StoreFollower.revision`.
-    ///   - doubt: The warning if losses may have gone unnoticed; see `StoreFollower.warning`.
     ///   - uptime: Milliseconds of a clock that does not go back.
-    public init(
+    public convenience init(
         store: any DataLossStore,
         maximumAge: Int64,
         revision: @escaping @Sendable () -> Int,
-        doubt: @escaping @Sendable () -> String? = { nil },
+        uptime: @escaping @Sendable () -> Int64
+    ) {
+        self.init(
+            store: store,
+            maximumAge: maximumAge,
+            revision: revision,
+            doubt: { nil },
+            uptime: uptime
+        )
+    }
+
+    /// - Parameter doubt: The warning if losses may have gone unnoticed; see `StoreFollower.warning`.
+    package init(
+        store: any DataLossStore,
+        maximumAge: Int64,
+        revision: @escaping @Sendable () -> Int,
+        doubt: @escaping @Sendable () -> String?,
         uptime: @escaping @Sendable () -> Int64
     ) {
         self.store = store
