@@ -25,7 +25,10 @@ extension HashRing {
         let domains = members.indices.map {
             failureDomain(of: $0, replicationFactor: quorum.replicationFactor)
         }
-        let probeCount: UInt64 = 1 << 10
+        // All series have replicas in the same number of failure domains. So one stands for all if every replica can
+        // be reached, as at nearly every check of readiness.
+        let isEachReached = members.indices.allSatisfy { isReachable[$0] || !isHealthy[$0] }
+        let probeCount: UInt64 = isEachReached ? 1 : 1 << 10
         let writable = Self.probes(probeCount).count { token in
             let replicas = replicas(for: token, replicationFactor: quorum.replicationFactor)
             return Set(replicas.filter { isReachable[$0] }.map { domains[$0] }).count

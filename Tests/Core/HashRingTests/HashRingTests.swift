@@ -43,6 +43,25 @@ import Testing
         #expect(share(Self.ring([]), []) == 0)
     }
 
+    @Test func `if all healthy members are reached, every series is as writable as the share says`()
+    {
+        var generator = SeededGenerator(seed: 11)
+        var shares: Set<Double> = []
+        for _ in 0..<100 {
+            let ring = Self.randomRing(using: &generator)
+            let copies = Int.random(in: 1...5, using: &generator)
+            let quorum = Quorum(replicationFactor: copies)
+            let share = ring.writableShare(quorum, isReachable: ring.isHealthy)
+            shares.insert(share)
+            for token in ring.members.flatMap(\.tokens) {
+                let domains = ring.replicas(for: token, replicationFactor: copies)
+                    .map { ring.failureDomain(of: $0, replicationFactor: copies) }
+                #expect(share == (Set(domains).count >= quorum.write ? 1 : 0))
+            }
+        }
+        #expect(shares == [0, 1])
+    }
+
     @Test func `an empty ring has no replicas`() {
         let ring = Self.ring([])
         #expect(ring.replicas(for: 5, replicationFactor: 3).isEmpty)
