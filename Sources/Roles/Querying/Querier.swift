@@ -77,6 +77,7 @@ public final class Querier: Sendable {
             clock: clock,
             now: { deletionCopy?.clock.wallClock ?? settings.now() },
             storeRevision: { settings.losses?.revision() ?? 0 },
+            awaitStoreCheck: settings.awaitStoreCheck,
             onGivenUp: { [metrics] in metrics.count(ingestersGivenUp: $0.count) },
             onFetchedAgain: { [metrics] in metrics.count(seriesFetchedAgain: $0) },
             onWithoutStore: { [metrics] in metrics.countAnswerWithoutStore() }

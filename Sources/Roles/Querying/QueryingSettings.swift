@@ -50,6 +50,8 @@ public struct QueryingSettings: Sendable {
     package var retentionStore: (any RetentionStore)?
     /// The losses of samples that answers warn of; nil if none are recorded.
     public var losses: LossCopy?
+    /// Returns when the ring may be used after a failover; see `StoreFollower.awaitCheck(sleep:)`.
+    package var awaitStoreCheck: @Sendable () async throws -> Void = {}
 
     /// The zone whose ingesters are asked to send samples; empty for any.
     package var zone = ""

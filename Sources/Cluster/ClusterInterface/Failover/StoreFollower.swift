@@ -32,6 +32,9 @@ public final class StoreFollower: Sendable {
     private let uptime: @Sendable () -> Int64
     private let state = Mutex(State())
 
+    /// How long a query waits before it asks again whether the check is done.
+    private static let pause = Duration.milliseconds(50)
+
     /// - Parameters:
     ///   - timeout: How long after a loss of commits an ingester is given up, in milliseconds.
     ///   - uptime: Milliseconds of a clock that does not go back.
@@ -143,6 +146,31 @@ public final class StoreFollower: Sendable {
         GuardedBlocks(store: store, history: history, follower: self, sleep: sleep)
     }
 
+    /// Waits until the catalog and the ring of the current term may be used.
+    ///
+    /// - Parameter sleep: Waits for a time, or throws if the task is cancelled.
+    /// - Returns: The term; nil if the database has never answered.
+    /// - Throws: ``StoreError`` if they may still be incomplete after some seconds.
+    @discardableResult
+    package func awaitCheck(sleep: (Duration) async throws -> Void) async throws -> String? {
+        while let term = history.currentTerm {
+            switch verdict(in: term) {
+            case .usable: return term
+            case .checking: try await sleep(Self.pause)
+            case .unknown:
+                throw StoreError.unavailable(
+                    "its server has changed, and it is not known yet whether commits were lost"
+                )
+            case .incomplete(let instances):
+                throw StoreError.refused(
+                    "the database went back to an earlier state, and these ingesters have not stored "
+                        + "their blocks again yet: \(instances.prefix(10).joined(separator: ", "))"
+                )
+            }
+        }
+        return nil
+    }
+
     func verdict(in term: String) -> CatalogWait.Verdict {
         let uptime = uptime()
         return state.withLock { $0.wait.verdict(in: term, at: uptime) }
@@ -192,37 +220,16 @@ private struct GuardedBlocks: BlockStore {
     let follower: StoreFollower
     let sleep: @Sendable (Duration) async throws -> Void
 
-    private static let pause = Duration.milliseconds(50)
     /// How often the catalog is read for one answer while the term keeps changing.
     private static let maximumReads = 4
 
     func blocks(of tenant: TenantID, overlapping range: TimeRange) async throws -> [BlockRecord] {
         for _ in 0..<Self.maximumReads {
-            let term = try await usableTerm()
+            let term = try await follower.awaitCheck(sleep: sleep)
             let blocks = try await store.blocks(of: tenant, overlapping: range)
             if history.currentTerm == term { return blocks }
         }
         throw StoreError.unavailable("its server has changed \(Self.maximumReads) times in a row")
-    }
-
-    /// Waits until the catalog of the current term may be used.
-    private func usableTerm() async throws -> String? {
-        while let term = history.currentTerm {
-            switch follower.verdict(in: term) {
-            case .usable: return term
-            case .checking: try await sleep(Self.pause)
-            case .unknown:
-                throw StoreError.unavailable(
-                    "its server has changed, and it is not known yet whether commits were lost"
-                )
-            case .incomplete(let instances):
-                throw StoreError.refused(
-                    "the database went back to an earlier state, and these ingesters have not stored "
-                        + "their blocks again yet: \(instances.prefix(10).joined(separator: ", "))"
-                )
-            }
-        }
-        return nil
     }
 
     func publish(_ block: NewBlock) async throws -> Bool { try await store.publish(block) }

@@ -21,6 +21,11 @@ extension RoleBuilder {
         var querying = settings.querying
         querying.limits = limits
         querying.losses = losses.copy
+        // After a failover, queries wait for ingesters.
+        let sleep: @Sendable (Duration) async throws -> Void = { [clock] in
+            try await clock.sleep($0)
+        }
+        querying.awaitStoreCheck = { [follower] in try await follower?.awaitCheck(sleep: sleep) }
         querying.use = use
         querying.executors = executors
         querying.now = now
@@ -43,8 +48,7 @@ extension RoleBuilder {
         let querier = Querier(
             settings: querying,
             directory: directory,
-            // After a failover, queries wait for ingesters.
-            store: follower?.guarding(store) { [clock] in try await clock.sleep($0) } ?? store,
+            store: follower?.guarding(store, sleep: sleep) ?? store,
             nearby: try diskCache(),
             deletions: store,
             deletionCopy: deletionCopy,

@@ -33,7 +33,6 @@ extension Fetcher {
         _ ask: (Fetcher) async throws -> Answer
     ) async throws -> Answer {
         do {
-            try await refresh()
             return try await ask(self)
         } catch QueryError.storeAway(let cause) {
             guard let deletionCopy else { throw QueryError.storeAway(cause) }
@@ -62,14 +61,6 @@ extension Fetcher {
                 let time = await ingesters.answerableSince()
                 throw QueryError.unavailable(refusal(cause, request, time, text))
             }
-        }
-    }
-
-    func refresh() async throws {
-        do {
-            try await directory.refresh()
-        } catch let error as StoreError {
-            throw QueryError(error)
         }
     }
 

@@ -45,6 +45,8 @@ struct Fetcher: Sendable {
     var now: @Sendable () -> Int64 = SystemClock.now
     /// See `StoreFollower.revision`.
     var storeRevision: @Sendable () -> Int = { 0 }
+    /// See `StoreFollower.awaitCheck(sleep:)`.
+    var awaitStoreCheck: @Sendable () async throws -> Void = {}
     /// Called with the ingesters that were not waited for any longer.
     var onGivenUp: @Sendable ([String]) -> Void = { _ in }
     /// Called with a number of series that are fetched after digests were compared.
@@ -130,9 +132,6 @@ struct Fetcher: Sendable {
         var blocks = blocks
         if let catalogCache, let ingesters = asked.unflushed {
             blocks.store = catalogCache.catalog(of: blocks.store, after: ingesters)
-        }
-        if let confirm = asked.confirmRing {
-            blocks.store = ConfirmedCatalog(store: blocks.store, confirm: confirm)
         }
         return blocks
     }

@@ -29,16 +29,9 @@ extension Fetcher {
         var isWhole: Bool
         /// The names of the ingesters, if all have answered and none has flushed lately; see ``CatalogCache``.
         var unflushed: [String]?
-        /// Throws if the ring that was asked had gone back with the database, and lacked ingesters.
-        var confirmRing: (@Sendable () throws -> Void)?
 
         func map<Other>(_ change: (Answer) throws -> Other) rethrows -> Asked<Other> {
-            Asked<Other>(
-                answer: try change(answer),
-                isWhole: isWhole,
-                unflushed: unflushed,
-                confirmRing: confirmRing
-            )
+            Asked<Other>(answer: try change(answer), isWhole: isWhole, unflushed: unflushed)
         }
     }
 
@@ -48,22 +41,13 @@ extension Fetcher {
     /// Asks the ingesters of a tenant, and asks again if some did not answer and others have joined.
     ///
     /// A missing ingester is tolerated because others have its samples, so all of these others have to be known.
-    /// While the store does not answer, no ingester can join.
     func withReaders<Answer>(
         of tenant: TenantID,
         _ ask: (ReadSet) async throws -> Asked<Answer>
     ) async throws -> Asked<Answer> {
         for _ in 0..<Self.maximumRounds {
-            let revision = storeRevision()
-            let readers = directory.readers(of: tenant)
-            var asked = try await ask(readers)
-            asked.confirmRing = { [storeRevision, directory] in
-                // At other times, ingesters that have joined since have no samples from before the query.
-                guard storeRevision() != revision,
-                    !directory.readers(of: tenant).instances.isSubset(of: readers.instances)
-                else { return }
-                throw StoreError.refused("ingesters have returned to its ring during the query")
-            }
+            let readers = try await currentReaders(of: tenant)
+            let asked = try await ask(readers)
             if asked.isWhole { return asked }
             try await QueryError.translating { try await directory.refreshNow() }
             let isKnown = directory.readers(of: tenant).instances.isSubset(of: readers.instances)
@@ -75,6 +59,22 @@ extension Fetcher {
         throw QueryError.unavailable(
             "an ingester did not answer, and others joined each of \(Self.maximumRounds) times that they were asked"
         )
+    }
+
+    /// The ingesters of a tenant, by a copy of the ring that is not outdated and has not gone back with the database.
+    ///
+    /// - Throws: ``QueryError`` if there is no such copy.
+    func currentReaders(of tenant: TenantID) async throws -> ReadSet {
+        try await QueryError.translating {
+            while true {
+                try await directory.refresh()
+                let revision = storeRevision()
+                let readers = directory.readers(of: tenant)
+                try await awaitStoreCheck()
+                // The revision changes at most once in each look at the database, so this loop ends.
+                if storeRevision() == revision { return readers }
+            }
+        }
     }
 
     func ask<Answer: Sendable>(

@@ -16,7 +16,6 @@ extension Fetcher {
         guard !request.range.isEmpty, cutoffs(request) == nil else { return nil }
         let groups: [GroupCount]
         do {
-            try await refresh()
             let known = try await deletions(request)
             guard known.allSatisfy({ $0.phase == .done }) else { return nil }
             let asked = try await withReaders(of: request.tenant) {

@@ -47,8 +47,7 @@ extension Fetcher {
     /// wrong.
     func version(of tenant: TenantID, _ range: TimeRange) async -> SampleVersion? {
         do {
-            try await refresh()
-            let readers = directory.readers(of: tenant)
+            let readers = try await currentReaders(of: tenant)
             // Ingesters before blocks, so that a sample that is flushed meanwhile is found at least once.
             let changes = try await ask(readers, within: nil) {
                 try await $1.changes(of: tenant, in: range)

@@ -5,7 +5,7 @@ import Synchronization
 import Testing
 
 @Suite struct LossCopyTests {
-    private final class Store: DataLossStore {
+    final class Store: DataLossStore {
         let losses = Mutex<[DataLoss]>([])
         let now = Atomic<Int64>(0)
         let revision = Atomic(0)
