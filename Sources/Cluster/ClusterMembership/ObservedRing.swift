@@ -111,6 +111,9 @@ public struct ObservedRing: Sendable {
         )
     }
 
+    /// The members that may have samples of any tenant.
+    package var allReaders: ReadSet { readers?.all ?? .unread }
+
     /// Whether copies in one zone count as one.
     var countsByZone: Bool { zones.countsByZone }
 

@@ -124,9 +124,12 @@ extension IngesterService {
         case .storeSamples: try await ingester.storeSamples(of: request.tenant)
         case .countedSeries: try await send(try await ingester.countedSeries(request), call)
         case .wholeSince:
-            let departure = request.range.start
-            let time = try await ingester.wholeSince(request.tenant, departure: departure)
-            try await send([String(time)], call)
+            let time = try await ingester.wholeSince(
+                request.tenant,
+                departure: request.range.start,
+                among: request.matchers.map(\.value)
+            )
+            try await send(time.map { [String($0)] } ?? [], call)
         case .newestSent:
             let time = try await ingester.newestSent(by: request.tenant)
             try await send(time.map { [String($0)] } ?? [], call)

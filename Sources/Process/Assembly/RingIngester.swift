@@ -34,8 +34,10 @@ package struct RingIngester: Sendable {
             store: builder.store,
             settings: settings.membership,
             shards: shards,
-            clock: builder.clock
-        ) { _ in UnreachableIngester(reason: "ingesters do not call each other") }
+            clock: builder.clock,
+            departed: { [store = builder.store] in try await store.departedMembers() },
+            client: { _ in UnreachableIngester(reason: "ingesters do not call each other") }
+        )
         let node = try builder.ingesterNode {
             guard settings.membership.replicationFactor > 1 else { return nil }
             return FlushShare(ring: watch.ring, instance: member.instance) {
@@ -53,6 +55,11 @@ package struct RingIngester: Sendable {
             report.note(event)
             guard case .read(let observed, _) = event else { return }
             node.ingester.setRingShare(observed.share)
+            let readers = observed.allReaders
+            node.ingester.setSeenRing(
+                instances: Array(readers.instances),
+                departure: readers.knownSince
+            )
             gaps.take(observed)
             memory?.take(observed.members)
         }

@@ -26,6 +26,8 @@ public final class Ingester: IngesterClient {
     let replayGate = ReplayGate()
     private let lifecycle = Mutex(MemberLife())
     let ringShare = Mutex(RingShare())
+    /// See ``setSeenRing(instances:departure:)``.
+    let seenRing = Mutex((instances: Set<ByteString>(), departure: Int64.min))
     let deletionsSeen = Mutex<Int64?>(nil)
     let newestCut = Mutex<UInt64>(0)
     let checkpoints = Mutex(CheckpointSchedule())
@@ -96,6 +98,15 @@ public final class Ingester: IngesterClient {
 
     /// Sets this ingester's share of all series, for limits on the whole cluster.
     public func setRingShare(_ share: RingShare) { ringShare.withLock { $0 = share } }
+
+    /// Sets what this ingester knows of the ring, for queriers that cannot read it.
+    ///
+    /// - Parameters:
+    ///   - instances: The ingesters that may hold samples.
+    ///   - departure: See `ReadSet.knownSince`.
+    package func setSeenRing(instances: [String], departure: Int64) {
+        seenRing.withLock { $0 = (Set(instances.map { ByteString($0) }), departure) }
+    }
 
     public func write(_ batch: WriteBatch) async throws -> WriteAnswer {
         let life = life

@@ -126,18 +126,6 @@ extension Scenario {
         database.startServer(clockError: 0)
     }
 
-    /// Adds an ingester to each zone, and lets only these take samples for a while.
-    fileprivate func scaleUp() throws -> [IngesterMachine] {
-        let (first, newcomers) = (ingesters, (0..<3).map { _ in cluster.addMachine() })
-        for newcomer in newcomers { newcomer.start() }
-        try waitUntilReady()
-        for ingester in first { ingester.setReadOnly(true) }
-        wait(20)
-        for ingester in first { ingester.setReadOnly(false) }
-        wait(10)
-        return newcomers
-    }
-
     /// Queries every second; a query may fail, but not lack samples without a warning.
     fileprivate func queryOften(for seconds: Int64) {
         let end = cluster.simulator.wallClock + seconds * 1000

@@ -101,6 +101,18 @@ struct Scenario {
         try wait(at: place) { ingester.isReady }
     }
 
+    /// Adds an ingester to each zone, and lets only these take samples for a while.
+    func scaleUp() throws -> [IngesterMachine] {
+        let (first, newcomers) = (ingesters, (0..<3).map { _ in cluster.addMachine() })
+        for newcomer in newcomers { newcomer.start() }
+        try waitUntilReady()
+        for ingester in first { ingester.setReadOnly(true) }
+        wait(20)
+        for ingester in first { ingester.setReadOnly(false) }
+        wait(10)
+        return newcomers
+    }
+
     private func succeeds(_ action: @escaping @Sendable () async -> Bool) -> Bool {
         cluster.perform(withinSeconds: 90, action) == true
     }

@@ -36,6 +36,36 @@ import Testing
         }
     }
 
+    /// In the last case, only one ingester is left that can tell the querier of the newcomers.
+    @Test(arguments: [(false, 0), (true, 0), (false, 2)])
+    func `a querier that is cut off does not answer without ingesters that joined meanwhile`(
+        haveLeft: Bool,
+        ingestersCutOff: Int
+    ) throws {
+        try Scenario.play(webhook: Webhook()) { scenario in
+            let cluster = scenario.cluster
+            scenario.wait(30)
+            for name in [cluster.queriers[0].name]
+                + scenario.ingesters.prefix(ingestersCutOff).map(\.name)
+            {
+                cluster.network.cut(from: name, to: "database", true)
+            }
+            scenario.wait(20)
+            #expect(scenario.query(last: 20) == [true, true])
+
+            let start = cluster.simulator.wallClock
+            for newcomer in try scenario.scaleUp() where haveLeft {
+                newcomer.leave()
+                try scenario.wait { !newcomer.isRunning }
+            }
+            scenario.wait(10)
+            let seconds = (cluster.simulator.wallClock - start) / 1000
+            #expect(scenario.query(last: seconds) == [false, true])
+            cluster.network.mendAll()
+            scenario.wait(15)
+        }
+    }
+
     @Test func `ingesters store again what a promoted standby lacks`() throws {
         try Scenario.play { scenario in
             let standby = scenario.database.copy()

@@ -66,6 +66,8 @@ import Testing
                     client.wholeSince(.anonymous, departure: departure) == expected
                 )
             }
+            #expect(try await client.wholeSince(.anonymous, departure: 0, among: ["a", "b"]) == 1)
+            #expect(try await client.wholeSince(.anonymous, departure: 0, among: ["a"]) == nil)
             await #expect(throws: IngesterError.notAcceptingReads(state: "JOINING")) {
                 try await client.wholeSince(other, departure: 0)
             }

@@ -84,6 +84,21 @@ import Testing
         #expect(try await fixture.ingester.wholeSince(tenant, departure: .max) == .max)
     }
 
+    @Test func `a querier learns of the changes of the ring that only the ingester has seen`()
+        async throws
+    {
+        let (ingester, left) = (Fixture().ingester, start + 5 * window)
+        ingester.setSeenRing(instances: ["a", "b"], departure: left)
+        // A querier of an earlier version names no ingesters.
+        for known in [["a", "b"], ["a", "b", "c"], []] {
+            #expect(
+                try await ingester.wholeSince(tenant, departure: .min, among: known) == left + ahead
+                    + 1
+            )
+        }
+        #expect(try await ingester.wholeSince(tenant, departure: .min, among: ["a", "c"]) == nil)
+    }
+
     @Test func `the tenant's limit says how far in the future samples may be`() async throws {
         var limits = TenantLimits()
         limits.creationGracePeriodMilliseconds = 1000

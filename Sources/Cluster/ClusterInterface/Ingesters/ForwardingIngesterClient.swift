@@ -87,6 +87,16 @@ extension ForwardingIngesterClient {
         try await forward(.other) { try await $0.wholeSince(tenant, departure: departure) }
     }
 
+    public func wholeSince(
+        _ tenant: TenantID,
+        departure: Int64,
+        among known: [String]
+    ) async throws -> Int64? {
+        try await forward(.other) {
+            try await $0.wholeSince(tenant, departure: departure, among: known)
+        }
+    }
+
     public func newestSent(by tenant: TenantID) async throws -> Int64? {
         try await forward(.other) { try await $0.newestSent(by: tenant) }
     }

@@ -75,6 +75,18 @@ public protocol IngesterClient: Sendable {
     ///   the ring and flushed everything. The result is after all timestamps that such samples can have.
     func wholeSince(_ tenant: TenantID, departure: Int64) async throws -> Int64
 
+    /// The same for a querier that cannot read the ring, while this ingester may still be able to.
+    ///
+    /// Departures that this ingester has seen count too.
+    ///
+    /// - Parameter known: The ingesters on the querier's copy of the ring; empty if it does not name them.
+    /// - Returns: nil if this ingester knows another one that may hold samples.
+    func wholeSince(
+        _ tenant: TenantID,
+        departure: Int64,
+        among known: [String]
+    ) async throws -> Int64?
+
     /// The timestamp of the newest sample that a client has sent for a tenant, but not later than its arrival.
     ///
     /// - Returns: Milliseconds since the Unix epoch; nil if none has come since the ingester started.
@@ -164,6 +176,15 @@ extension IngesterClient {
 
     /// Never, for clients that do not know which samples they had before.
     public func wholeSince(_ tenant: TenantID, departure: Int64) async throws -> Int64 { .max }
+
+    /// By default an ingester knows nothing of the ring.
+    public func wholeSince(
+        _ tenant: TenantID,
+        departure: Int64,
+        among known: [String]
+    ) async throws -> Int64? {
+        try await wholeSince(tenant, departure: departure)
+    }
 
     public func countedSeries(_ request: SelectRequest) async throws -> [CountedSeries] {
         try await countedByLabelSets(request)

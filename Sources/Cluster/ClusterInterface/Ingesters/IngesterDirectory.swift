@@ -10,8 +10,7 @@ public protocol IngesterDirectory: Sendable {
 
     /// Reads the ring again if it was last read so long ago that other ingesters may have joined.
     ///
-    /// Call it before asking ingesters and store. While the store does not answer, no ingester can join, so the last
-    /// known ring stays valid. After that, an answer would lack samples of ingesters that joined.
+    /// Call it before asking ingesters and store, or an answer may lack samples of ingesters that have joined.
     ///
     /// - Throws: ``StoreError``.
     func refresh() async throws

@@ -66,9 +66,22 @@ extension RemoteIngesterClient {
     }
 
     public func wholeSince(_ tenant: TenantID, departure: Int64) async throws -> Int64 {
+        try await wholeSince(tenant, departure: departure, among: []) ?? .max
+    }
+
+    public func wholeSince(
+        _ tenant: TenantID,
+        departure: Int64,
+        among known: [String]
+    ) async throws -> Int64? {
         let range = TimeRange(start: departure, end: .max)
-        let request = SelectRequest(tenant: tenant, matchers: [], range: range)
+        // The names travel as matchers, which ingesters of earlier versions ignore.
+        let names = try known.map {
+            try LabelMatcher(name: "instance", operation: .equal, value: $0)
+        }
+        let request = SelectRequest(tenant: tenant, matchers: names, range: range)
         let answer: [String] = try await read(.wholeSince, SelectMessage(request))
+        if answer.isEmpty { return nil }
         guard answer.count == 1, let time = Int64(answer[0]) else {
             throw TransportError.invalidAnswer(peer: address, cause: "\(answer) is not one time")
         }

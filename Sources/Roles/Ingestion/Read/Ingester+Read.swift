@@ -102,6 +102,18 @@ extension Ingester {
         return newest < .max ? newest + 1 : .max
     }
 
+    public func wholeSince(
+        _ tenant: TenantID,
+        departure: Int64,
+        among known: [String]
+    ) async throws -> Int64? {
+        let ring = seenRing.withLock { $0 }
+        guard known.isEmpty || ring.instances.isSubset(of: known.map { ByteString($0) }) else {
+            return nil
+        }
+        return try await wholeSince(tenant, departure: max(departure, ring.departure))
+    }
+
     public func newestSent(by tenant: TenantID) async throws -> Int64? {
         try readable(tenant)?.state.withReadLock { $0.recent.newestSent }
     }

@@ -1,5 +1,6 @@
 internal import ClusterInterface
 internal import MetricsModel
+internal import Synchronization
 
 /// Ingesters whose answers have to be complete without blocks.
 ///
@@ -7,20 +8,35 @@ internal import MetricsModel
 ///
 /// An acknowledged sample is in as many failure domains as a write needs. As long as fewer domains than that are
 /// missing, one of the others has the sample in memory; see `docs/decisions/catalog.md`.
-struct CompleteIngesters: IngesterDirectory {
-    let base: any IngesterDirectory
-    let request: SelectRequest
-    let clock: any Clock<Duration>
+final class CompleteIngesters: IngesterDirectory {
+    private let base: any IngesterDirectory
+    private let request: SelectRequest
+    private let clock: any Clock<Duration>
+    private let hasHeardOfNewcomer = Atomic(false)
+
+    init(base: any IngesterDirectory, request: SelectRequest, clock: any Clock<Duration>) {
+        self.base = base
+        self.request = request
+        self.clock = clock
+    }
+
+    /// Whether an ingester knows of another one that this querier has not seen on the ring.
+    ///
+    /// The database may be away for this querier alone. No answer is complete then.
+    var isRingOutdated: Bool { hasHeardOfNewcomer.load(ordering: .relaxed) }
 
     func readers() -> ReadSet {
         var set = readersWithOneRequired()
+        let (departure, known) = (set.knownSince, set.instances.sorted())
         for index in set.members.indices {
             let member = set.members[index]
-            set.members[index].client = CompleteIngester(client: member.client) { [set, request] in
+            set.members[index].client = CompleteIngester(client: member.client) { [self] in
                 let since = try await member.client.wholeSince(
                     request.tenant,
-                    departure: set.knownSince
+                    departure: departure,
+                    among: known
                 )
+                guard let since else { return hasHeardOfNewcomer.store(true, ordering: .relaxed) }
                 guard since <= request.range.start else { throw IncompleteAnswer(since: since) }
             }
         }
@@ -59,18 +75,20 @@ struct CompleteIngesters: IngesterDirectory {
     /// Members that do not answer soon are left out.
     private func times(_ set: ReadSet) async -> [Int: Int64] {
         guard !set.members.isEmpty else { return [:] }
+        let known = set.instances.sorted()
         return await withTaskGroup(of: (Int, Int64)?.self) { group in
             for (index, member) in set.members.enumerated() {
                 group.addTask {
                     let since = try? await member.client.wholeSince(
-                        request.tenant,
-                        departure: set.knownSince
+                        self.request.tenant,
+                        departure: set.knownSince,
+                        among: known
                     )
                     return (index, since ?? .max)
                 }
             }
             group.addTask {
-                try? await clock.sleep(for: Self.patience)
+                try? await self.clock.sleep(for: Self.patience)
                 return nil
             }
             var times: [Int: Int64] = [:]

@@ -54,13 +54,21 @@ extension Fetcher {
             )
             do {
                 let answer = try await ask(fetcher)
-                onWithoutStore()
-                notes?.add(Self.note(cause, age: known.age), about: "store")
-                return answer
+                if !ingesters.isRingOutdated {
+                    onWithoutStore()
+                    notes?.add(Self.note(cause, age: known.age), about: "store")
+                    return answer
+                }
             } catch QueryError.unavailable(let text) {
-                let time = await ingesters.answerableSince()
-                throw QueryError.unavailable(refusal(cause, request, time, text))
+                if !ingesters.isRingOutdated {
+                    let time = await ingesters.answerableSince()
+                    throw QueryError.unavailable(refusal(cause, request, time, text))
+                }
             }
+            throw QueryError.unavailable(
+                "\(cause); without it no samples can be answered, "
+                    + "because ingesters have seen a change of the ring that this querier has missed"
+            )
         }
     }
 

@@ -51,6 +51,16 @@ final class FakeIngester: IngesterClient {
         return departure < .max ? departure + 1 : .max
     }
 
+    /// Knows the ingesters "a" and "b" on the ring.
+    func wholeSince(
+        _ tenant: TenantID,
+        departure: Int64,
+        among known: [String]
+    ) async throws -> Int64? {
+        guard known.isEmpty || known == ["a", "b"] else { return nil }
+        return try await wholeSince(tenant, departure: departure)
+    }
+
     func newestSent(by tenant: TenantID) async throws -> Int64? { tenant == .anonymous ? -7 : nil }
 
     /// One that shows what it was asked.

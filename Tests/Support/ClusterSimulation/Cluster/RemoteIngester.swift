@@ -132,8 +132,14 @@ struct RemoteIngester: ForwardingIngesterClient {
         return end
     }
 
-    func wholeSince(_ tenant: TenantID, departure: Int64) async throws -> Int64 {
-        let since = try await call { try await $0.wholeSince(tenant, departure: departure) }
+    func wholeSince(
+        _ tenant: TenantID,
+        departure: Int64,
+        among known: [String]
+    ) async throws -> Int64? {
+        let since = try await call {
+            try await $0.wholeSince(tenant, departure: departure, among: known)
+        }
         return plantedBug == .flushedSamplesForgotten ? .min : since
     }
 
