@@ -1,17 +1,24 @@
 extension Histogram.Buckets {
     /// Runs of neighbouring buckets, as Prometheus writes them.
     ///
-    /// The offset of the first one is its index; the others have the number of buckets since the one before.
+    /// The offset of the first one is its index; the others have the number of buckets since the one before. An empty
+    /// span bridges a gap that is too wide for one offset.
     package var spans: [(offset: Int32, length: UInt32)] {
         var spans: [(offset: Int32, length: UInt32)] = []
-        var next: Int32?
+        var next: Int64 = 0
         for index in indexes {
-            if let next, index == next {
+            var gap = Int64(index) - next
+            next = Int64(index) + 1
+            if gap == 0, !spans.isEmpty {
                 spans[spans.count - 1].length += 1
-            } else {
-                spans.append((index - (next ?? 0), 1))
+                continue
             }
-            next = index + 1
+            if gap > Int32.max {
+                spans.append((.max, 0))
+                gap -= Int64(Int32.max)
+            }
+            // Two indexes have at most 2 × `Int32.max` buckets between them.
+            spans.append((Int32(gap), 1))
         }
         return spans
     }
