@@ -1,3 +1,4 @@
+internal import AccessControl
 internal import Hummingbird
 internal import MetricsModel
 internal import Querying
@@ -73,13 +74,19 @@ extension QueryAPI {
             try await answer($0, $1) { _, context, parameters in
                 let tenants = try context.tenants
                 let request = try SearchRequest(parameters)
+                let wantsMetadata =
+                    try name == "metric_names" && parameters.flag("include_metadata")
+                // Metadata has no labels, so it may be that of hidden series.
+                guard !wantsMetadata || tenants.visible.isEmpty else {
+                    throw AccessRefusal.partialView
+                }
                 let texts = try await find(request, tenants, parameters)
                 let found = try await querier.compute(for: tenants.tenants[0]) {
                     try request.results(in: texts, check: $0)
                 }
                 let shown = found.prefix(request.limit)
                 var metadata: [ByteString: MetricMetadata] = [:]
-                if name == "metric_names", try parameters.flag("include_metadata"), !shown.isEmpty {
+                if wantsMetadata, !shown.isEmpty {
                     metadata = try await self.metadata(of: tenants, in: request.range)
                 }
                 return SearchJSON.write(

@@ -165,6 +165,7 @@ import Testing
             for uri in [
                 "metadata", "cardinality/days", "cardinality/bytes", "retention",
                 "retention/dry_run", "discarded", "user_limits",
+                "search/metric_names?include_metadata=true",
             ] {
                 let answer = try await Self.get(client, "/api/v1/\(uri)", "Bearer part")
                 #expect(answer.status == 403, "\(uri): \(answer.body)")
