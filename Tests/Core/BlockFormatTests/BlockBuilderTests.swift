@@ -39,6 +39,31 @@ import Testing
         }
     }
 
+    @Test func `the cost of labels with ids in their names grows with their number`() throws {
+        func size(seriesCount: Int) throws -> Int {
+            let series = (0..<seriesCount).map { number in
+                let pairs = [("__name__", "m")] + (0..<10).map { ("l\(number)_\($0)", "x") }
+                return BlockFixture.Series(
+                    labels: Labels(pairs),
+                    timestamps: [BlockFixture.range.start],
+                    values: [Double(number)]
+                )
+            }
+            let fixture = BlockFixture(series: series)
+            let block = try fixture.build()
+            for matchers in [[], [LabelMatcher(name: "l77_3", equals: "x")]] {
+                expectSame(
+                    try block.run(matchers).series.sorted { $0.labels < $1.labels },
+                    fixture.select(matchers)
+                )
+            }
+            return try #require(
+                block.openDirectory().sectionSizes.first { $0.section == .labels }?.size
+            )
+        }
+        #expect(try size(seriesCount: 1024) < 9 * size(seriesCount: 128))
+    }
+
     @Test func `the order of adding does not change a byte`() throws {
         var fixture = BlockFixture.random(
             seed: 12,

@@ -14,6 +14,28 @@ enum LabelTableWriter {
         let histogramChunkCount: Int
     }
 
+    /// Whether the table of these rows would be large and nearly empty.
+    ///
+    /// A table has a cell for each row and each label name. If ids have got into the names, these are far more than the
+    /// labels that exist.
+    static func isSparse(_ rows: ArraySlice<Row>) -> Bool {
+        let labelCount = rows.reduce(0) { $0 + $1.labels.count }
+        let maximumCells = max(smallTableCells, labelCount * cellsPerLabel)
+        var names: Set<Int> = []
+        var previous: [LabelSymbols.Label] = []
+        for row in rows where !row.labels.elementsEqual(previous, by: { $0.name == $1.name }) {
+            for label in row.labels { names.insert(label.name) }
+            if names.count * rows.count > maximumCells { return true }
+            previous = row.labels
+        }
+        return false
+    }
+
+    /// A table with no more cells than this is never sparse.
+    private static let smallTableCells = 1 << 14
+    /// A larger table is sparse if it has more cells than this for each label.
+    private static let cellsPerLabel = 32
+
     /// Encodes the table: metric, number of rows, size of the rest, sample counts, timestamp columns, since
     /// version 2 what rows have besides plain floats, and label columns.
     static func encode(
@@ -109,24 +131,25 @@ struct LabelPageWriter {
 
     /// Appends a table.
     ///
-    /// It is divided if it does not fit into one page.
+    /// It is divided if it is sparse, or does not fit into one page.
     mutating func append(
         _ rows: ArraySlice<LabelTableWriter.Row>,
         metric: Int,
         symbols: LabelSymbols,
         with compressor: borrowing PageCompressor
     ) throws(BlockBuildError) {
-        let table = LabelTableWriter.encode(
-            rows,
-            metric: metric,
-            symbols: symbols,
-            version: version
-        )
+        let table =
+            LabelTableWriter.isSparse(rows)
+            ? nil
+            : LabelTableWriter.encode(
+                rows,
+                metric: metric,
+                symbols: symbols,
+                version: version
+            )
         let limit = BlockLayout.pageMaximumSize - BlockLayout.pageTargetSize - 64
-        guard table.count <= limit else {
-            guard rows.count > 1 else {
-                throw .labelsTooLarge(size: table.count, limit: limit)
-            }
+        guard let table, table.count <= limit else {
+            if let table, rows.count == 1 { throw .labelsTooLarge(size: table.count, limit: limit) }
             let middle = rows.startIndex + rows.count / 2
             try append(rows[..<middle], metric: metric, symbols: symbols, with: compressor)
             try append(rows[middle...], metric: metric, symbols: symbols, with: compressor)
