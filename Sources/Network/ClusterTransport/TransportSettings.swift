@@ -32,6 +32,8 @@ public struct TransportSettings: Sendable, Equatable {
     public var maximumConcurrentWrites = 64
     /// Maximum number of calls of one connection at the same time.
     public var maximumConcurrentCalls = 256
+    /// Maximum number of connections that a server has open; further clients wait.
+    package var maximumConnections = Int.max
     /// Maximum duration of an attempt to connect to one address, and then of the wait for its first answer.
     var connectTimeout: Duration = .seconds(10)
     /// The wait before the first attempt to replace a broken connection; it doubles up to the longest one.

@@ -102,6 +102,8 @@ extension ServiceProcess {
         let listen = settings.http.listen
         let (log, isInPod) = (logger, settings.isInPod)
         let scheme = settings.http.scheme
+        var parts = parts
+        parts.connectionLimit = connectionLimit
         let server = HTTPServer(
             parts: parts,
             authentication: authentication,
@@ -124,6 +126,18 @@ extension ServiceProcess {
             }
         )
         return [server, StopAnnouncement(readiness: readiness, delay: settings.http.drainDelay)]
+    }
+
+    private var connectionLimit: ConnectionLimit {
+        let configured = settings.http.maximumConnections
+        let wanted = configured > 0 ? configured : settings.roles.resources.memory / (128 << 10)
+        return wanted <= fileLimit.httpConnections
+            ? ConnectionLimit(wanted, name: "http.maxConnections", logger: logger)
+            : ConnectionLimit(
+                fileLimit.httpConnections,
+                name: "half of the limit of open files",
+                logger: logger
+            )
     }
 
     private var authentication: Authentication {

@@ -4,6 +4,7 @@ internal import ClusterTransport
 internal import ConfigurationText
 internal import Credentials
 internal import HashRing
+internal import Machine
 internal import Querying
 internal import Settings
 internal import Telemetry
@@ -19,6 +20,7 @@ extension ServiceProcess {
             result.maximumPendingBytes = settings.roles.writeQueueSize
         }
         result.maximumListSize = settings.roles.querying.maximumQueryMemory / 2
+        result.maximumConnections = fileLimit.rpcConnections
         result.security = security.transport
         result.writesForClients = configuration.executable != .querier
         return result

@@ -35,6 +35,7 @@ struct ServiceProcess {
     let ignoredTenants: IgnoredTenants
     /// What writes samples in place of clients; only `engram` has one.
     var feed: (any SampleFeed)?
+    let fileLimit = FileLimit.raise()
     private let reloadSignal = ReloadSignal()
 
     var settings: ServiceSettings { configuration.settings }
@@ -60,6 +61,7 @@ struct ServiceProcess {
                 "version": "\(BuildInformation.version)", "commit": "\(BuildInformation.commit)",
                 "cores": "\(settings.roles.resources.cores)",
                 "memory": "\(settings.roles.resources.memory >> 20) MiB",
+                "open_files": "\(fileLimit.count)",
             ]
         )
         for warning in configuration.warnings {

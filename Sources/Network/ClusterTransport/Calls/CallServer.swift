@@ -1,7 +1,9 @@
+internal import Logging
 internal import NIOCore
 internal import NIOHTTP2
 internal import NIOPosix
 internal import Synchronization
+internal import Telemetry
 
 /// Accepts connections, and passes the calls on them to tasks.
 final class CallServer: Sendable {
@@ -32,8 +34,18 @@ final class CallServer: Sendable {
     ///
     /// - Returns: The address, with the port that was chosen if it was 0.
     func listen(on address: SocketAddress) async throws -> SocketAddress? {
+        let limit = ConnectionLimit(
+            settings.maximumConnections,
+            name: "a quarter of the limit of open files",
+            logger: Logger(label: "rpc")
+        )
         let listener = try await ServerBootstrap(group: .singletonMultiThreadedEventLoopGroup)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
+            .serverChannelInitializer { channel in
+                channel.eventLoop.makeCompletedFuture {
+                    try channel.pipeline.syncOperations.addHandler(AcceptPause(limit))
+                }
+            }
             .childChannelOption(.recvAllocator, value: TransportSettings.receiving)
             .childChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture { try self.configure(channel) }

@@ -30,6 +30,8 @@ public final class HTTPServer: Service {
         public var web: WebAPI?
         /// Samples the requests of tenants; nil if tracing is off.
         package var tracer: ProcessTracer?
+        /// Further clients wait until a connection closes; nil for no limit.
+        package var connectionLimit: ConnectionLimit?
 
         public init(operations: OperationsAPI) { self.operations = operations }
     }
@@ -129,7 +131,8 @@ public final class HTTPServer: Service {
             server: .negotiating(protect: protect, http1: Self.connections, isStopping: isStopping),
             configuration: ApplicationConfiguration(
                 address: .hostname(host, port: port),
-                serverName: "engram"
+                serverName: "engram",
+                availableConnectionsDelegate: parts.connectionLimit.map(AvailableConnections.init)
             ),
             onServerRunning: { channel in onListening(channel.localAddress?.port ?? 0) },
             logger: quiet
@@ -143,6 +146,15 @@ public final class HTTPServer: Service {
         logger.logLevel = max(logger.logLevel, .warning)
         return logger
     }
+}
+
+/// Tells the framework whether it may accept a connection.
+private struct AvailableConnections: AvailableConnectionsDelegate {
+    var limit: ConnectionLimit
+
+    mutating func connectionOpened() { limit.noteOpened() }
+    mutating func connectionClosed() { limit.noteClosed() }
+    func isAcceptingNewConnections() -> Bool { limit.hasRoom }
 }
 
 /// The server cannot listen on its address.

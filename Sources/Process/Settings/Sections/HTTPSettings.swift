@@ -12,6 +12,8 @@ package struct HTTPSettings: Sendable, Equatable {
     ///
     /// `engram` is usually alone, so its clients have no other server to go to.
     package var drainDelay = Duration.zero
+    /// 0 if the memory of the process decides.
+    package var maximumConnections = 0
     /// This and the next one are set together, or not at all.
     package var tlsCertificateFile = ""
     package var tlsKeyFile = ""
@@ -49,6 +51,15 @@ package struct HTTPSettings: Sendable, Equatable {
             """
             Origins whose web pages may read responses in a browser (CORS); `*` is every page. Pages of other \
             sites can never change anything.
+            """
+        ),
+        ConfigurationKey(
+            "http.maxConnections",
+            \.http.maximumConnections,
+            .integer(0...1_000_000),
+            """
+            Connections that the HTTP server has open at the same time; further clients wait. 0 allows one for each \
+            128 KiB of `process.memory`. The server never uses more than half of the limit of open files.
             """
         ),
         ConfigurationKey(

@@ -1,0 +1,23 @@
+internal import Glibc
+
+/// The number of files that a process may have open, and the parts of it that clients may take.
+///
+/// The rest is for the log, the store, calls to other servers and the runtime, which ends the process if it cannot open
+/// a file.
+package struct FileLimit: Sendable {
+    package let count: Int
+
+    package var httpConnections: Int { count / 2 }
+    package var rpcConnections: Int { count / 4 }
+
+    /// Raises the soft limit of this process to the hard one, as far as the system allows.
+    package static func raise() -> FileLimit {
+        let resource = __rlimit_resource_t(RLIMIT_NOFILE.rawValue)
+        var limit = rlimit(rlim_cur: 1024, rlim_max: 1024)
+        if getrlimit(resource, &limit) == 0 {
+            var raised = rlimit(rlim_cur: limit.rlim_max, rlim_max: limit.rlim_max)
+            if setrlimit(resource, &raised) == 0 { limit = raised }
+        }
+        return FileLimit(count: Int(clamping: limit.rlim_cur))
+    }
+}

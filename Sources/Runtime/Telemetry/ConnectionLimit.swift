@@ -1,0 +1,35 @@
+package import Logging
+
+/// Counts the connections of one server, and warns when further clients have to wait.
+package struct ConnectionLimit: Sendable {
+    private let maximum: Int
+    private let name: String
+    private let logger: Logger
+    private var count = 0
+    private var hasWarned = false
+
+    /// - Parameter name: Tells an operator what to raise.
+    package init(_ maximum: Int, name: String, logger: Logger) {
+        self.maximum = maximum
+        self.name = name
+        self.logger = logger
+    }
+
+    package var hasRoom: Bool { count < maximum }
+
+    package mutating func noteOpened() {
+        count += 1
+        guard !hasRoom, !hasWarned else { return }
+        hasWarned = true
+        logger.warning(
+            "too many connections; further clients wait",
+            metadata: ["connections": "\(maximum)", "limit": "\(name)"]
+        )
+    }
+
+    package mutating func noteClosed() {
+        count -= 1
+        // A server that stays near its limit warns only once.
+        if count <= maximum / 2 { hasWarned = false }
+    }
+}
