@@ -26,8 +26,8 @@ struct HistogramLayout {
             else { return false }
             let start = (next ?? 0) + offset
             let end = start + Int64(length)
-            guard end <= Int32.max else { return false }
-            indexes.append(contentsOf: Int32(start)..<Int32(end))
+            guard end - 1 <= Int32.max else { return false }
+            indexes.append(contentsOf: (start..<end).lazy.map { Int32($0) })
             next = end
             return true
         }

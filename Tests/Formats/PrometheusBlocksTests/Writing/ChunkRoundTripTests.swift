@@ -16,6 +16,7 @@ import Testing
             [15_000], [15_000, 15_000, 10_904, 19_096, 539_288, 1, 1 << 40],
         ])
         let (changes, kinds) = (pick([0, 1, 30]), pick([[0], [1], [0, 0, 0, 1]]))
+        let indexes: [Int32] = pick([[0, 3], [0, 3], [.min, .max], [.max - 1, .max]])
         for number in 0..<pick([1, 2, 3, 250]) {
             if Int.random(in: 0..<30, using: &random) < changes {
                 start = pick([0, time, time - 7])
@@ -29,7 +30,7 @@ import Testing
                 samples.append(timestamp: time, value: value, start: start)
             } else {
                 let buckets = Histogram.Buckets(
-                    indexes: [0, 3],
+                    indexes: indexes,
                     counts: [1, Double(number % 130)]
                 )
                 var value = Histogram(count: Double(number % 130 + 1), positive: buckets)
