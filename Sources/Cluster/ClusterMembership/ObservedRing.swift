@@ -34,7 +34,7 @@ public struct ObservedRing: Sendable {
     private var history: RingHistory
     private var zones = ZoneHistory()
 
-    /// The number of members that are remembered by name if they left before the first read.
+    /// The number of members that are remembered by name if no read has shown them.
     private static let departuresRemembered = 200
 
     /// - Parameter lag: How much later than another process one may learn of a change of ring or limits, in
@@ -47,20 +47,20 @@ public struct ObservedRing: Sendable {
         history = RingHistory(lag: lag)
     }
 
-    /// Takes the members that left before the first read of the ring; later calls do nothing.
+    /// Takes the members that left while this process did not watch the ring.
     ///
     /// - Parameters:
-    ///   - departed: Their ages tell when they left.
+    ///   - departed: Their ages tell when they left; nil if any number of members may have left just now.
     ///   - wallClock: Milliseconds since the Unix epoch.
-    mutating func take(departed: [RingMember], wallClock: Int64) {
-        guard readers == nil else { return }
+    mutating func take(departed: [RingMember]?, wallClock: Int64) {
+        guard let departed else { return departures.add([], others: wallClock, at: wallClock) }
         let oldestFirst = departed.sorted { $0.heartbeatAge > $1.heartbeatAge }
-        var present = oldestFirst.suffix(Self.departuresRemembered)
         let forgotten = oldestFirst.dropLast(Self.departuresRemembered).last
-        departures.update(Array(present), at: forgotten.map { wallClock - $0.heartbeatAge } ?? .min)
-        while let next = present.popFirst() {
-            departures.update(Array(present), at: wallClock - next.heartbeatAge)
-        }
+        departures.add(
+            oldestFirst.suffix(Self.departuresRemembered),
+            others: forgotten.map { wallClock - $0.heartbeatAge } ?? .min,
+            at: wallClock
+        )
     }
 
     /// Takes the members that were read from the store.

@@ -55,7 +55,7 @@ public final class RingWatch: IngesterDirectory {
 
     /// - Parameters:
     ///   - departed: Returns the members that have left and are not back; their ages tell when they left. Without it,
-    ///     any number of members may have left just before the first read.
+    ///     any number of members may have left just before the first read, or during a pause between two reads.
     ///   - client: Returns the client of a member.
     public init(
         store: any RingStore,
@@ -144,23 +144,29 @@ public final class RingWatch: IngesterDirectory {
     private func read(isWhole: Bool = false) async throws -> [RingMember] {
         let (number, copy) = work.withLock { work in
             work.begunReadings += 1
-            return (work.begunReadings, work.begunAt.map { (work.observed.members, $0) })
+            return (
+                work.begunReadings,
+                work.begunAt.map { (members: work.observed.members, begunAt: $0) }
+            )
         }
         let begunAt = clock.uptime
         // Read before and after the members, because some may leave or come back in between.
-        let departedBefore = await departedMembers()
+        // Later reads leave out the first call, which would double the wait during an outage.
+        let departedBefore = copy == nil ? await departedMembers() : []
         let members = try await members(since: isWhole ? nil : copy)
-        let departedAfter = await departedMembers()
+        // A newcomer takes writes after this delay, so it can have come and gone only in a longer time.
+        let mayHaveMissed =
+            copy.map { clock.uptime - $0.begunAt > settings.propagationDelay.milliseconds } ?? true
+        let departedAfter = mayHaveMissed ? await departedMembers() : []
         return work.withLock { work in
             // If a later read has finished before this one, its result is newer.
             guard number > work.takenReading else { return [] }
             work.takenReading = number
             work.begunAt = begunAt
-            if let departedBefore, let departedAfter {
-                work.observed.take(
-                    departed: departedBefore + departedAfter,
-                    wallClock: clock.wallClock
-                )
+            if mayHaveMissed {
+                let departed = departedBefore.flatMap { before in departedAfter.map { before + $0 }
+                }
+                work.observed.take(departed: departed, wallClock: clock.wallClock)
             }
             return take(members, by: &work.observed)
         }
@@ -185,11 +191,8 @@ public final class RingWatch: IngesterDirectory {
         return try await store.members()
     }
 
-    /// The members that left before the first read; nil if they are not known, and after that read.
-    private func departedMembers() async -> [RingMember]? {
-        guard let departed, known.withLock({ $0.readAt }) == nil else { return nil }
-        return try? await departed()
-    }
+    /// The members that have left and are not back; nil if they are not known.
+    private func departedMembers() async -> [RingMember]? { try? await departed?() }
 
     private func take(_ members: [RingMember], by observed: inout ObservedRing) -> [RingMember] {
         let uptime = clock.uptime

@@ -44,6 +44,20 @@ public struct RingDepartures: Sendable {
         }
     }
 
+    /// Takes departures that no reading may have shown; the next ``update(_:at:)`` has the members that are present.
+    ///
+    /// - Parameters:
+    ///   - members: Their ages tell when they left.
+    ///   - others: The time of the latest departure that is not among them.
+    package mutating func add(_ members: some Sequence<RingMember>, others: Int64, at now: Int64) {
+        unnamed = isFirst ? others : max(unnamed, others)
+        isFirst = false
+        for member in members {
+            let name = Name(instance: member.instance, zone: member.zone)
+            departed[name] = max(departed[name] ?? .min, now - member.heartbeatAge)
+        }
+    }
+
     /// The time of the last departure of a member that is not on the ring now, in milliseconds.
     public var knownSince: Int64 { max(unnamed, departed.values.max() ?? .min) }
 }

@@ -127,7 +127,8 @@ extension IngesterService {
             let time = try await ingester.wholeSince(
                 request.tenant,
                 departure: request.range.start,
-                among: request.matchers.map(\.value)
+                among: request.matchers.map(\.value),
+                forQueryFrom: request.range.end
             )
             try await send(time.map { [String($0)] } ?? [], call)
         case .newestSent:

@@ -36,8 +36,8 @@ import Testing
         }
     }
 
-    /// In the last case, only one ingester is left that can tell the querier of the newcomers.
-    @Test(arguments: [(false, 0), (true, 0), (false, 2)])
+    /// If two ingesters are cut off too, only one is left that can tell the querier of the newcomers.
+    @Test(arguments: [false, true], [0, 2])
     func `a querier that is cut off does not answer without ingesters that joined meanwhile`(
         haveLeft: Bool,
         ingestersCutOff: Int
@@ -63,6 +63,34 @@ import Testing
             #expect(scenario.query(last: seconds) == [false, true])
             cluster.network.mendAll()
             scenario.wait(15)
+        }
+    }
+
+    @Test(arguments: [false, true])
+    func `processes learn of ingesters that came and left while they were cut off`(
+        isQuerierBack: Bool
+    ) throws {
+        try Scenario.play(webhook: Webhook()) { scenario in
+            let cluster = scenario.cluster
+            let (querier, first) = (cluster.queriers[0].name, scenario.ingesters.map(\.name))
+            func cut(_ names: [String], _ isCut: Bool) {
+                for name in names { cluster.network.cut(from: name, to: "database", isCut) }
+            }
+            scenario.wait(30)
+            cut([querier] + first, true)
+            let start = cluster.simulator.wallClock
+            for newcomer in try scenario.scaleUp() {
+                newcomer.leave()
+                try scenario.wait { !newcomer.isRunning }
+            }
+            cut(isQuerierBack ? [querier] : first, false)
+            scenario.wait(20)
+            cut([querier], true)
+            scenario.wait(10)
+            let seconds = (cluster.simulator.wallClock - start) / 1000
+            #expect(scenario.query(last: seconds).first == false)
+            cluster.network.mendAll()
+            scenario.wait(30)
         }
     }
 

@@ -66,8 +66,15 @@ import Testing
                     client.wholeSince(.anonymous, departure: departure) == expected
                 )
             }
-            #expect(try await client.wholeSince(.anonymous, departure: 0, among: ["a", "b"]) == 1)
-            #expect(try await client.wholeSince(.anonymous, departure: 0, among: ["a"]) == nil)
+            for (known, expected) in [(["a", "b"], 1), (["a"], nil)] as [([String], Int64?)] {
+                let since = try await client.wholeSince(
+                    .anonymous,
+                    departure: 0,
+                    among: known,
+                    forQueryFrom: -5
+                )
+                #expect(since == expected)
+            }
             await #expect(throws: IngesterError.notAcceptingReads(state: "JOINING")) {
                 try await client.wholeSince(other, departure: 0)
             }

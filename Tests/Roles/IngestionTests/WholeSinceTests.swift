@@ -89,14 +89,25 @@ import Testing
     {
         let (ingester, left) = (Fixture().ingester, start + 5 * window)
         ingester.setSeenRing(instances: ["a", "b"], departure: left)
-        // A querier of an earlier version names no ingesters.
-        for known in [["a", "b"], ["a", "b", "c"], []] {
-            #expect(
-                try await ingester.wholeSince(tenant, departure: .min, among: known) == left + ahead
-                    + 1
+        let whole = left + ahead + 1
+        func since(
+            _ known: [String],
+            from start: Int64,
+            departure: Int64 = .min
+        ) async throws -> Int64? {
+            try await ingester.wholeSince(
+                tenant,
+                departure: departure,
+                among: known,
+                forQueryFrom: start
             )
         }
-        #expect(try await ingester.wholeSince(tenant, departure: .min, among: ["a", "c"]) == nil)
+        #expect(try await since(["a", "b", "c"], from: whole) == whole)
+        #expect(try await since(["a", "c"], from: whole) == nil)
+        #expect(try await since(["a", "b"], from: whole - 1) == nil)
+        #expect(try await since(["a", "b"], from: whole - 1, departure: left) == whole)
+        // A querier of an earlier version names no ingesters, and expects a time.
+        #expect(try await since([], from: .max) == whole)
     }
 
     @Test func `the tenant's limit says how far in the future samples may be`() async throws {

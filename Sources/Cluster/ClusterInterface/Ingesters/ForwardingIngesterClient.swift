@@ -90,10 +90,11 @@ extension ForwardingIngesterClient {
     public func wholeSince(
         _ tenant: TenantID,
         departure: Int64,
-        among known: [String]
+        among known: [String],
+        forQueryFrom start: Int64
     ) async throws -> Int64? {
         try await forward(.other) {
-            try await $0.wholeSince(tenant, departure: departure, among: known)
+            try await $0.wholeSince(tenant, departure: departure, among: known, forQueryFrom: start)
         }
     }
 

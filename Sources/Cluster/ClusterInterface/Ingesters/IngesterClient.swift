@@ -79,12 +79,16 @@ public protocol IngesterClient: Sendable {
     ///
     /// Departures that this ingester has seen count too.
     ///
-    /// - Parameter known: The ingesters on the querier's copy of the ring; empty if it does not name them.
-    /// - Returns: nil if this ingester knows another one that may hold samples.
+    /// - Parameters:
+    ///   - known: The ingesters on the querier's copy of the ring; empty if it does not name them.
+    ///   - start: The earliest timestamp that the query needs.
+    /// - Returns: nil if this ingester has seen another one join or leave that may have samples for the query, and the
+    ///   querier has not.
     func wholeSince(
         _ tenant: TenantID,
         departure: Int64,
-        among known: [String]
+        among known: [String],
+        forQueryFrom start: Int64
     ) async throws -> Int64?
 
     /// The timestamp of the newest sample that a client has sent for a tenant, but not later than its arrival.
@@ -181,7 +185,8 @@ extension IngesterClient {
     public func wholeSince(
         _ tenant: TenantID,
         departure: Int64,
-        among known: [String]
+        among known: [String],
+        forQueryFrom start: Int64
     ) async throws -> Int64? {
         try await wholeSince(tenant, departure: departure)
     }

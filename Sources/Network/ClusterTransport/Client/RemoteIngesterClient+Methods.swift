@@ -66,15 +66,16 @@ extension RemoteIngesterClient {
     }
 
     public func wholeSince(_ tenant: TenantID, departure: Int64) async throws -> Int64 {
-        try await wholeSince(tenant, departure: departure, among: []) ?? .max
+        try await wholeSince(tenant, departure: departure, among: [], forQueryFrom: .max) ?? .max
     }
 
     public func wholeSince(
         _ tenant: TenantID,
         departure: Int64,
-        among known: [String]
+        among known: [String],
+        forQueryFrom start: Int64
     ) async throws -> Int64? {
-        let range = TimeRange(start: departure, end: .max)
+        let range = TimeRange(start: departure, end: start)
         // The names travel as matchers, which ingesters of earlier versions ignore.
         let names = try known.map {
             try LabelMatcher(name: "instance", operation: .equal, value: $0)

@@ -91,11 +91,8 @@ extension Ingester {
     public func wholeSince(_ tenant: TenantID, departure: Int64) async throws -> Int64 {
         let life = life
         guard life.takesReads else { throw IngesterError.notAcceptingReads(state: life.name) }
-        // No sample was further in the future than the tenant's limit allows.
-        let ahead = limits.limits(for: tenant).creationGracePeriodMilliseconds
-        let newestUnknown = max(past.unknownBefore, departure).addingReportingOverflow(ahead)
         let newest = max(
-            newestUnknown.overflow ? .max : newestUnknown.partialValue,
+            newestTimestamp(of: tenant, receivedBy: max(past.unknownBefore, departure)),
             past.newest,
             heads.newestDropped(of: tenant)
         )
@@ -105,13 +102,23 @@ extension Ingester {
     public func wholeSince(
         _ tenant: TenantID,
         departure: Int64,
-        among known: [String]
+        among known: [String],
+        forQueryFrom start: Int64
     ) async throws -> Int64? {
         let ring = seenRing.withLock { $0 }
-        guard known.isEmpty || ring.instances.isSubset(of: known.map { ByteString($0) }) else {
-            return nil
-        }
+        let hasMissedJoin = !ring.instances.isSubset(of: known.map { ByteString($0) })
+        let hasMissedDeparture =
+            newestTimestamp(of: tenant, receivedBy: departure) < start
+            && newestTimestamp(of: tenant, receivedBy: ring.departure) >= start
+        if !known.isEmpty, hasMissedJoin || hasMissedDeparture { return nil }
         return try await wholeSince(tenant, departure: max(departure, ring.departure))
+    }
+
+    /// No sample was further in the future than the tenant's limit allows.
+    private func newestTimestamp(of tenant: TenantID, receivedBy time: Int64) -> Int64 {
+        let ahead = limits.limits(for: tenant).creationGracePeriodMilliseconds
+        let (newest, overflows) = time.addingReportingOverflow(ahead)
+        return overflows ? .max : newest
     }
 
     public func newestSent(by tenant: TenantID) async throws -> Int64? {

@@ -12,7 +12,7 @@ final class CompleteIngesters: IngesterDirectory {
     private let base: any IngesterDirectory
     private let request: SelectRequest
     private let clock: any Clock<Duration>
-    private let hasHeardOfNewcomer = Atomic(false)
+    private let hasMissedChange = Atomic(false)
 
     init(base: any IngesterDirectory, request: SelectRequest, clock: any Clock<Duration>) {
         self.base = base
@@ -20,10 +20,10 @@ final class CompleteIngesters: IngesterDirectory {
         self.clock = clock
     }
 
-    /// Whether an ingester knows of another one that this querier has not seen on the ring.
+    /// Whether an ingester has seen a change of the ring that this querier has missed.
     ///
     /// The database may be away for this querier alone. No answer is complete then.
-    var isRingOutdated: Bool { hasHeardOfNewcomer.load(ordering: .relaxed) }
+    var isRingOutdated: Bool { hasMissedChange.load(ordering: .relaxed) }
 
     func readers() -> ReadSet {
         var set = readersWithOneRequired()
@@ -34,9 +34,10 @@ final class CompleteIngesters: IngesterDirectory {
                 let since = try await member.client.wholeSince(
                     request.tenant,
                     departure: departure,
-                    among: known
+                    among: known,
+                    forQueryFrom: request.range.start
                 )
-                guard let since else { return hasHeardOfNewcomer.store(true, ordering: .relaxed) }
+                guard let since else { return hasMissedChange.store(true, ordering: .relaxed) }
                 guard since <= request.range.start else { throw IncompleteAnswer(since: since) }
             }
         }
@@ -82,7 +83,8 @@ final class CompleteIngesters: IngesterDirectory {
                     let since = try? await member.client.wholeSince(
                         self.request.tenant,
                         departure: set.knownSince,
-                        among: known
+                        among: known,
+                        forQueryFrom: .max
                     )
                     return (index, since ?? .max)
                 }

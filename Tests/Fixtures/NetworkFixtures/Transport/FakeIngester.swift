@@ -51,13 +51,14 @@ final class FakeIngester: IngesterClient {
         return departure < .max ? departure + 1 : .max
     }
 
-    /// Knows the ingesters "a" and "b" on the ring.
+    /// Answers if the querier names no ingesters, or "a" and "b" for a query from −5.
     func wholeSince(
         _ tenant: TenantID,
         departure: Int64,
-        among known: [String]
+        among known: [String],
+        forQueryFrom start: Int64
     ) async throws -> Int64? {
-        guard known.isEmpty || known == ["a", "b"] else { return nil }
+        guard known.isEmpty || known == ["a", "b"] && start == -5 else { return nil }
         return try await wholeSince(tenant, departure: departure)
     }
 

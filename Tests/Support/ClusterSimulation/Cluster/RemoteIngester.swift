@@ -135,10 +135,11 @@ struct RemoteIngester: ForwardingIngesterClient {
     func wholeSince(
         _ tenant: TenantID,
         departure: Int64,
-        among known: [String]
+        among known: [String],
+        forQueryFrom start: Int64
     ) async throws -> Int64? {
         let since = try await call {
-            try await $0.wholeSince(tenant, departure: departure, among: known)
+            try await $0.wholeSince(tenant, departure: departure, among: known, forQueryFrom: start)
         }
         return plantedBug == .flushedSamplesForgotten ? .min : since
     }
