@@ -6,9 +6,7 @@
 /// Times are milliseconds since the Unix epoch, and lags are milliseconds.
 struct LagHistory: Sendable {
     /// How many gaps between samples are remembered.
-    private static let length = 8
-    /// The usual lag is the one that so many of them have reached, so two outages do not change it.
-    private static let repetitions = 3
+    private static let length = 32
 
     /// The largest lag of each gap that has ended, the oldest first.
     private var peaks: [Int64] = []
@@ -24,7 +22,9 @@ struct LagHistory: Sendable {
             peaks = peaks.suffix(Self.length - 1) + [ended.peak]
             current = nil
         }
-        if let usual = peaks.sorted(by: >).dropFirst(Self.repetitions - 1).first {
+        // Three of eight gaps reach the usual lag, so a few outages in a row do not change it.
+        let repetitions = max(3, peaks.count * 3 / 8)
+        if let usual = peaks.sorted(by: >).dropFirst(repetitions - 1).first {
             arrival.usualLag = usual
         }
         let isLate = arrival.usualLag.map { lag > $0 + BacklogWait.slack } ?? false

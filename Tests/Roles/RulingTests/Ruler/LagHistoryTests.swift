@@ -27,8 +27,18 @@ import Testing
         #expect(lateTimes(every: interval) { $0 / pause * pause - 2 } == [])
     }
 
+    @Test func `outages in quick succession do not become usual`() {
+        let starts = Array(stride(from: 700 as Int64, to: 1100, by: 60))
+        let late = lateTimes(every: 20) { now in
+            (starts.first { ($0..<$0 + 40).contains(now) } ?? now) - 2
+        }
+        #expect(late == starts.map { $0 + 20 })
+    }
+
     @Test func `a lag that has grown for good becomes the usual one`() {
-        #expect(lateTimes(every: 60) { $0 - ($0 < 600 ? 2 : 30) } == [600, 660, 720])
+        // After ten gaps with the old lag, five with the new one are enough.
+        let late = lateTimes(every: 60) { $0 - ($0 < 600 ? 2 : 30) }
+        #expect(late == [600, 660, 720, 780, 840])
     }
 
     @Test func `a process that takes over a group knows its usual lag`() {
