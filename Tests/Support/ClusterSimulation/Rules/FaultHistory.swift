@@ -53,9 +53,12 @@ final class FaultHistory: @unchecked Sendable {
 
     /// Whether a process may not have stored what it did at a time.
     func mayHaveLost(_ process: SimulatedProcess, workOf time: Int64) -> Bool {
-        // It stores its states within some seconds, once the database answers.
+        // It stores its states within some seconds, once ingesters have taken the results of all rules of the group and
+        // the database answers.
         var end = time + 10_000
-        for outage in outages[.database] ?? [] where outage.overlaps(time - 10_000...end) {
+        let delays = outages[.database, default: []] + outages[.ingesters, default: []]
+        for outage in delays.sorted(by: { $0.lowerBound < $1.lowerBound })
+        where outage.overlaps(time - 10_000...end) {
             end = max(end, outage.upperBound + 15_000)
         }
         return wasDisturbed(process, in: time - 10_000...end)
