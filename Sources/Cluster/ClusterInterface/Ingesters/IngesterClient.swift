@@ -75,9 +75,9 @@ public protocol IngesterClient: Sendable {
     ///   the ring and flushed everything. The result is after all timestamps that such samples can have.
     func wholeSince(_ tenant: TenantID, departure: Int64) async throws -> Int64
 
-    /// The same for a querier that cannot read the ring, while this ingester may still be able to.
+    /// The time since which this ingester has every sample of a tenant, for a querier that cannot read the ring.
     ///
-    /// Departures that this ingester has seen count too.
+    /// This ingester may still be able to read the ring, so the departures that it has seen count too.
     ///
     /// - Parameters:
     ///   - known: The ingesters on the querier's copy of the ring; empty if it does not name them.
