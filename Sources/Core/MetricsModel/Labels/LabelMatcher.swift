@@ -15,6 +15,14 @@ public struct LabelMatcher: Sendable, Hashable {
     /// The text or regular expression to compare with.
     public let value: String
     private let expression: RegularExpression?
+    private var shortcut: Shortcut?
+
+    /// Spares a matcher that ``isCostly`` from running its expression.
+    private indirect enum Shortcut {
+        /// The hashes of the values that pass.
+        case known(Set<Fingerprint>)
+        case interruption(@Sendable () -> Bool)
+    }
 
     /// - Throws: The error of the regular expression, if `operation` needs one and `value` is invalid.
     public init(
@@ -46,8 +54,7 @@ public struct LabelMatcher: Sendable, Hashable {
         switch operation {
         case .equal: Self.equal(text, value)
         case .notEqual: !Self.equal(text, value)
-        case .matches: expression?.matches(text) ?? false
-        case .notMatches: !(expression?.matches(text) ?? true)
+        case .matches, .notMatches: passesExpression(text)
         }
     }
 
@@ -58,6 +65,44 @@ public struct LabelMatcher: Sendable, Hashable {
 
     /// About how many bytes its compiled regular expression takes; 0 without one.
     package var programSize: Int { expression?.programSize ?? 0 }
+
+    /// The approximate number of bytes that its regular expression may take while it matches; 0 without one.
+    package var memorySize: Int { expression?.memorySize ?? 0 }
+
+    /// Whether testing one value can take milliseconds.
+    package var isCostly: Bool { expression?.needsEngine ?? false }
+
+    /// A matcher that tests values quickly, because only those pass that were tested before.
+    ///
+    /// - Parameter passing: The ``hash(of:)`` of each value that has passed, apart from the empty one.
+    package func restricted(to passing: Set<Fingerprint>) -> LabelMatcher {
+        var (matcher, passing) = (self, passing)
+        if matchesEmpty { passing.insert(Self.hash(of: UnsafeBufferPointer(start: nil, count: 0))) }
+        matcher.shortcut = .known(passing)
+        return matcher
+    }
+
+    /// The 128 bits that stand for a value.
+    package static func hash(of value: UnsafeBufferPointer<UInt8>) -> Fingerprint {
+        Fingerprint(seed: valueSeed, key: UnsafeRawBufferPointer(value))
+    }
+
+    /// A matcher that stops testing values once a read has to end, so that every loop over values ends quickly.
+    ///
+    /// From then on no value passes. The caller must discard the result; see ``wasInterrupted``.
+    ///
+    /// - Parameter isOver: Must stay true once it is.
+    package func interruptible(by isOver: @escaping @Sendable () -> Bool) -> LabelMatcher {
+        guard isCostly else { return self }
+        var matcher = self
+        matcher.shortcut = .interruption(isOver)
+        return matcher
+    }
+
+    /// Whether it may have refused values without testing them.
+    package var wasInterrupted: Bool {
+        if case .interruption(let isOver) = shortcut { isOver() } else { false }
+    }
 
     /// Whether series without the label match.
     public var matchesEmpty: Bool { matches(UnsafeBufferPointer(start: nil, count: 0)) }
@@ -97,6 +142,16 @@ public struct LabelMatcher: Sendable, Hashable {
         for byte in name.utf8 { hasher.combine(byte) }
         hasher.combine(operation)
         for byte in value.utf8 { hasher.combine(byte) }
+    }
+
+    private static let valueSeed = TenantSeed(.anonymous)
+
+    private func passesExpression(_ text: UnsafeBufferPointer<UInt8>) -> Bool {
+        switch shortcut {
+        case .known(let passing): passing.contains(Self.hash(of: text))
+        case .interruption(let isOver) where isOver(): false
+        case .interruption, nil: expression?.matches(text) == (operation == .matches)
+        }
     }
 
     private static func equal(_ text: UnsafeBufferPointer<UInt8>, _ value: String) -> Bool {

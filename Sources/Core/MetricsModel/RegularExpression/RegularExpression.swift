@@ -10,6 +10,8 @@ internal import CRE2
 public final class RegularExpression: Sendable {
     public let pattern: String
     private let shortcut: PatternShortcut?
+    /// See ``PatternCost/memoryLimit``.
+    private let memoryLimit: Int
     /// Unchecked, because it is immutable after `init`, and RE2 allows matching on any number of threads.
     nonisolated(unsafe) let engine: OpaquePointer
 
@@ -20,10 +22,15 @@ public final class RegularExpression: Sendable {
 
     public init(_ pattern: String) throws(RegularExpressionError) {
         self.pattern = pattern
+        let cost = PatternCost(pattern)
+        guard cost.isAcceptable else {
+            throw RegularExpressionError(code: .patternTooLarge, argument: pattern)
+        }
+        memoryLimit = cost.memoryLimit
         var text = GroupNames.lengthened(pattern)
         let engine = text.withUTF8 { bytes in
             bytes.withMemoryRebound(to: CChar.self) {
-                engram_re2_new($0.baseAddress, $0.count, Self.maximumProgramSize)
+                engram_re2_new($0.baseAddress, $0.count, Int64(cost.memoryLimit))
             }
         }
         guard let engine else {
@@ -49,6 +56,12 @@ public final class RegularExpression: Sendable {
     }
 
     deinit { engram_re2_free(engine) }
+
+    /// Whether RE2 matches the texts, which can take milliseconds for each.
+    package var needsEngine: Bool { shortcut == nil }
+
+    /// The approximate number of bytes that the expression may take, with the states that RE2 caches while it matches.
+    package var memorySize: Int { programSize + (needsEngine ? memoryLimit / 3 : 0) }
 
     public func matches(_ text: UnsafeBufferPointer<UInt8>) -> Bool {
         shortcut?.matches(text) ?? engineMatches(text)

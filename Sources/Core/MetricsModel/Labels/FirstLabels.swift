@@ -1,0 +1,36 @@
+/// Keeps the first label sets in sorted order, of any number that come in any order.
+package struct FirstLabels: Sendable {
+    private let limit: Int
+    private var candidates: [Labels] = []
+    /// The last label set to keep; nil while there are fewer than the limit.
+    private var last: Labels?
+
+    /// - Parameter limit: At least 1.
+    package init(limit: Int) { self.limit = limit }
+
+    /// The approximate number of bytes that are kept.
+    package private(set) var size = 0
+
+    /// Adds a label set; it may have been added before.
+    package mutating func add(_ labels: Labels) {
+        guard last.map({ labels < $0 }) ?? true else { return }
+        candidates.append(labels)
+        size += labels.key.count + 64
+        if candidates.count / 2 > limit { cut() }
+    }
+
+    package consuming func finish() -> [Labels] {
+        cut()
+        return candidates
+    }
+
+    private mutating func cut() {
+        var kept: [Labels] = []
+        for labels in candidates.sorted() where kept.count < limit && labels != kept.last {
+            kept.append(labels)
+        }
+        candidates = kept
+        size = kept.reduce(0) { $0 + $1.key.count + 64 }
+        if kept.count == limit { last = kept.last }
+    }
+}
