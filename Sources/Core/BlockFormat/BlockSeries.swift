@@ -72,7 +72,7 @@ public struct BlockSeries: Sendable {
 ///
 /// Unlike ``BlockSeries`` it has no references, so that threads that read it do not wait for each other.
 public struct FloatPosition: Sendable {
-    let count: Int
+    package let count: Int
     let firstTimestamps: Int
     let firstValues: Int
 

@@ -21,6 +21,8 @@ public struct WriteRequestLimits: Sendable, Equatable {
     /// OpenTelemetry's collector sends 8192 points, each of which may be a histogram of 20 series with 800 bytes.
     public var maximumKeyBytes = 128 << 20
 
+    /// The bytes of all native histograms after decoding; a bucket has one byte in a request and twelve in memory.
+    package var maximumHistogramSize = Int.max
     /// The tenant's seed, if the caller looks series up before it needs their labels.
     ///
     /// Labels may then be hashed, and stay unread until ``DecodedSeries/confirmLabels(ofRows:limits:)``.

@@ -61,6 +61,32 @@ import Testing
         #expect(series.sampleCount == 4)
     }
 
+    @Test func `histograms that would be too large in memory are refused`() throws {
+        var message = MessageWriter()
+        message.message(1) { series in
+            series.message(1) {
+                $0.bytes(1, "__name__".utf8)
+                $0.bytes(2, "h".utf8)
+            }
+            series.message(4) { histogram in
+                histogram.varint(1, 0)
+                histogram.message(11) { $0.varint(2, 1000) }
+                histogram.bytes(12, [UInt8](repeating: 0, count: 1000))
+            }
+        }
+        func read(limit: Int) throws {
+            var limits = WriteRequestLimits()
+            var series = DecodedSeries()
+            limits.maximumHistogramSize = limit
+            try SnappyBlock.compress(message.bytes).withUnsafeBytes {
+                try RemoteWriteReader(.one).read($0, limits: limits, into: &series)
+            }
+        }
+        try read(limit: 20_000)
+        let error = #expect(throws: WriteRequestError.self) { try read(limit: 10_000) }
+        #expect(String(describing: error).contains("need more than 10000 bytes"))
+    }
+
     @Test func `series above the limits of a request are refused`() throws {
         var limits = WriteRequestLimits()
         limits.maximumSeries = 2

@@ -1,4 +1,6 @@
 extension BlockDirectory {
+    package var labelNameCount: Int { labelNameBytes.count }
+
     /// Approximate number of bytes in memory.
     ///
     /// An array takes 32 bytes besides its elements.

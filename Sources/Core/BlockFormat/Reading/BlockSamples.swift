@@ -289,6 +289,32 @@ public struct BlockSamples: Sendable {
         isCancelled: () -> Bool = { false },
         into columns: inout SampleColumns
     ) throws(BlockFormatError) {
+        try decode(
+            series,
+            needed: needed,
+            histogramsIn: nil,
+            isCancelled: isCancelled,
+            mayGrow: { _ in true },
+            into: &columns
+        )
+    }
+
+    /// Does the same within a limit on memory; a few stored bytes can stand for megabytes of samples.
+    ///
+    /// - Parameters:
+    ///   - range: Histograms outside of it are left out; nil keeps all.
+    ///   - mayGrow: Called with the bytes of the floats before they are decoded, and with those of each chunk of
+    ///     histograms before the next one is. If it returns false, the call throws ``BlockFormatError/cancelled``.
+    package func decode(
+        _ series: BlockSeries,
+        needed: NeededValues,
+        histogramsIn range: TimeRange?,
+        isCancelled: () -> Bool,
+        mayGrow: (Int) -> Bool,
+        into columns: inout SampleColumns
+    ) throws(BlockFormatError) {
+        let floatSize = SampleColumns.floatSize + (series.startColumns.isEmpty ? 0 : 8)
+        guard mayGrow(floatSize * series.floatCount) else { throw .cancelled }
         let floats = columns.timestamps.count
         try decode(
             series,
@@ -304,7 +330,12 @@ public struct BlockSamples: Sendable {
         let histogramCount = columns.histograms.timestamps.count
         do throws(BlockFormatError) {
             try decodeStarts(of: series, from: floats, into: &columns)
-            try decodeHistograms(of: series, isCancelled: isCancelled, into: &columns.histograms)
+            try decodeHistograms(of: series, into: &columns.histograms) { histograms, start in
+                if let range { histograms.keep(range, from: start) }
+                return mayGrow(histograms.memorySize(from: start))
+            } isCancelled: {
+                isCancelled()
+            }
         } catch {
             columns.truncate(floats: floats, histograms: histogramCount)
             throw error
@@ -358,8 +389,13 @@ public struct BlockSamples: Sendable {
             }
             if !hasSamples, !one.histogramChunks.isEmpty {
                 var columns = HistogramColumns()
-                try decodeHistograms(of: one, into: &columns)
-                hasSamples = columns.timestamps.contains { range.contains($0) }
+                try decodeHistograms(of: one, into: &columns) { histograms, _ in
+                    hasSamples = hasSamples || histograms.timestamps.contains(where: range.contains)
+                    histograms.removeAll()
+                    return true
+                } isCancelled: {
+                    false
+                }
             }
             if hasSamples { kept.append(one) }
         }
@@ -419,16 +455,18 @@ public struct BlockSamples: Sendable {
         return StaleMarker.isMarker(scratch[offset])
     }
 
+    /// - Parameter take: Called after each chunk with the index of its first histogram; returns whether to go on.
     private func decodeHistograms(
         of series: BlockSeries,
-        isCancelled: () -> Bool = { false },
-        into columns: inout HistogramColumns
+        into columns: inout HistogramColumns,
+        take: (inout HistogramColumns, _ start: Int) -> Bool,
+        isCancelled: () -> Bool
     ) throws(BlockFormatError) {
-        let end = columns.timestamps.count + series.histogramCount
+        var rest = series.histogramCount
         for chunk in series.histogramChunks {
             if chunk > series.histogramChunks.lowerBound, isCancelled() { throw .cancelled }
             let bytes = try histograms.column(chunk)
-            let rest = end - columns.timestamps.count
+            let start = columns.timestamps.count
             do throws(ChunkError) {
                 try HistogramChunk.decode(
                     bytes.span,
@@ -438,11 +476,10 @@ public struct BlockSamples: Sendable {
             } catch {
                 throw histograms.damage(of: chunk, error)
             }
+            rest -= columns.timestamps.count - start
+            guard take(&columns, start) else { throw .cancelled }
         }
-        let missing = end - columns.timestamps.count
-        guard missing == 0 else {
-            throw .missingHistograms(row: series.row, count: missing)
-        }
+        guard rest == 0 else { throw .missingHistograms(row: series.row, count: rest) }
     }
 
     private func decodeTimestamps(

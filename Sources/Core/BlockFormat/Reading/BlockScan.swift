@@ -129,6 +129,34 @@ public struct BlockScan: Sendable {
         try samples?.decode(current, into: &columns)
     }
 
+    /// Does the same, unless the samples take more than a number of bytes; the columns are then unchanged.
+    ///
+    /// - Returns: The bytes that the samples take; nil if they are too many.
+    package func decode(
+        into columns: inout SampleColumns,
+        maximumSize: Int
+    ) throws(BlockFormatError) -> Int? {
+        guard let current else { return 0 }
+        var size = 0
+        do throws(BlockFormatError) {
+            try samples?.decode(
+                current,
+                needed: .all,
+                histogramsIn: nil,
+                isCancelled: { false },
+                mayGrow: {
+                    size += $0
+                    return size <= maximumSize
+                },
+                into: &columns
+            )
+        } catch {
+            guard size > maximumSize else { throw error }
+            return nil
+        }
+        return size
+    }
+
     /// The exemplars of ``current``, in order of time.
     public var exemplars: [Exemplar] { current.flatMap { readExemplars?.exemplars(of: $0) } ?? [] }
 

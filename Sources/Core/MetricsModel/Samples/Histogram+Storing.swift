@@ -8,6 +8,9 @@ extension Histogram {
         positive.counts.count &+ negative.counts.count &+ customBounds.count
     }
 
+    /// The approximate number of bytes of its lists, without the bucket indexes, which histograms mostly share.
+    package var listSize: Int { 8 * elementCount + 96 }
+
     /// Whether all encodings can store the histogram: its schema is known, bucket indexes ascend and have one
     /// count each, and it does not have too many elements.
     ///

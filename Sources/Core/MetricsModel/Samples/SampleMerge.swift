@@ -55,7 +55,7 @@ public struct SampleMerge {
         var result = SampleColumns()
         result.reserve(columns.timestamps.count + run.timestamps.count)
         var (old, new) = (ColumnsCursor(columns), ColumnsCursor(run))
-        while let time = [old.time, new.time].compactMap(\.self).min() {
+        while let time = old.time.map({ min($0, new.time ?? $0) }) ?? new.time {
             if old.time == time {
                 if new.time == time { new.advance() }
                 old.append(to: &result)

@@ -2,7 +2,9 @@ public import MetricsModel
 
 /// The parts of a write request that are not floats.
 struct DecodedMessages: Sendable {
-    var histograms: [DecodedHistogram] = []
+    private(set) var histograms: [DecodedHistogram] = []
+    /// The approximate number of bytes of the histograms.
+    private(set) var histogramSize = 0
     var exemplars: [DecodedExemplar] = []
     /// Exemplars received, including those beyond the limit.
     var exemplarCount = 0
@@ -22,8 +24,21 @@ struct DecodedMessages: Sendable {
 
     /// Bytes of memory of the entries, about.
     var size: Int {
-        let buckets = histograms.reduce(0) { $0 + ((try? $1.content.get())?.elementCount ?? 0) }
-        return histograms.count * 300 + buckets * 12 + (exemplars.count + metadata.count) * 200
+        histogramSize + (exemplars.count + metadata.count) * 200
+    }
+
+    /// - Throws: If the histograms so far exceed their limit.
+    func check(_ limits: WriteRequestLimits) throws(WriteRequestError) {
+        guard histogramSize > limits.maximumHistogramSize else { return }
+        throw .tooLarge(
+            "the native histograms need more than \(limits.maximumHistogramSize) bytes of memory "
+                + "(process.memory); send fewer in each request"
+        )
+    }
+
+    private mutating func append(_ decoded: DecodedHistogram) {
+        histograms.append(decoded)
+        histogramSize += 300 + 12 * ((try? decoded.content.get())?.elementCount ?? 0)
     }
 
     mutating func append(_ samples: HistogramColumns, areObserved: Bool) {
@@ -39,7 +54,7 @@ struct DecodedMessages: Sendable {
         start: Int64,
         isObserved: Bool
     ) {
-        histograms.append(
+        append(
             DecodedHistogram(
                 timestamp: timestamp,
                 startTimestamp: DecodedWriteRequest.start(start, at: timestamp),
@@ -77,19 +92,21 @@ public struct DecodedExemplar: Sendable {
 }
 
 extension DecodedMessages {
-    /// Decodes the messages that a scanner has found.
+    /// Decodes the messages that a scanner has found; call ``check(_:)`` afterwards, because it stops at the limit.
     ///
     /// - Throws: ``WireError`` if a histogram is not a valid message, because skipping it would lose a sample.
     init(
         _ request: borrowing DecodedWriteRequest,
-        in body: UnsafeRawBufferPointer
+        in body: UnsafeRawBufferPointer,
+        limits: WriteRequestLimits
     ) throws(WireError) {
         exemplarCount = request.exemplarCount
         metadataCount = request.metadataCount
         droppedMetadataCount = request.metadataCount - request.metadataMessages.count
         forbidsMixedSeries = request.version == .two
         for index in request.histogramMessages.indices {
-            histograms.append(try Self.histogram(index, of: request, in: body))
+            guard histogramSize <= limits.maximumHistogramSize else { return }
+            append(try Self.histogram(index, of: request, in: body))
         }
         for place in request.exemplarMessages {
             let content: Result<Exemplar, ExemplarFault>

@@ -120,6 +120,7 @@ extension DecodedSeries {
         addingKeySize keySize: Int,
         samples: Int
     ) throws(WriteRequestError) {
+        try messages.check(limits)
         let problem: WireError.Problem
         if rows.count >= limits.maximumSeries {
             problem = .tooManySeries(limit: limits.maximumSeries)

@@ -40,7 +40,7 @@ extension DecodedSeries {
             case .one: try WriteRequestScanner.scan(message, limits: limits, into: &columns)
             case .two: try SymbolRequestScanner.scan(message, limits: limits, into: &columns)
             }
-            messages = try DecodedMessages(columns, in: message)
+            messages = try DecodedMessages(columns, in: message, limits: limits)
         } catch {
             switch error.problem {
             case .tooManySeries, .tooManySamples, .tooManySymbols, .keysTooLarge, .bodyTooLarge:
@@ -49,5 +49,6 @@ extension DecodedSeries {
                 throw .malformed(error.description)
             }
         }
+        try messages.check(limits)
     }
 }

@@ -65,6 +65,9 @@ extension DecodedSeries {
     /// Bytes of the decompressed body.
     package var messageSize: Int { received.count }
 
+    /// The approximate number of bytes of the decoded histograms, exemplars and metadata.
+    package var entrySize: Int { messages.size }
+
     /// Bytes of labels that were not received in this form.
     public var sideSize: Int { columns.sideSize }
 

@@ -1,0 +1,30 @@
+/// Merges many overlapping sources of one series in n log n; ``SampleMerge`` goes over all samples for each of them.
+///
+/// If several sources have a sample with the same timestamp, the value of the first source is used.
+package struct BalancedMerge {
+    /// Results of consecutive sources; each has more than twice the samples of the next.
+    private var runs: [SampleColumns] = []
+
+    package init() {}
+
+    package mutating func add(_ source: SampleColumns) {
+        runs.append(source)
+        while runs.count > 1, runs[runs.count - 2].count <= 2 * runs[runs.count - 1].count {
+            mergeLastRuns()
+        }
+    }
+
+    package consuming func finish() -> SampleColumns {
+        while runs.count > 1 { mergeLastRuns() }
+        return runs.popLast() ?? SampleColumns()
+    }
+
+    private mutating func mergeLastRuns() {
+        let (later, earlier) = (runs.removeLast(), runs.removeLast())
+        var memory = SampleColumns()
+        var merge = SampleMerge(emptying: &memory)
+        merge.add { $0 = earlier }
+        merge.add { $0.append(later) }
+        runs.append(merge.columns)
+    }
+}
