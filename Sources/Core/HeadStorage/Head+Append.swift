@@ -126,45 +126,13 @@ extension Head {
         if let refusal = limit.refusal(of: timestamp) { return .refused(refusal) }
         outOfOrder[number, default: OutOfOrderSamples()].insert(timestamp: timestamp, value: value)
         records[number].pointee.flags.insert(.outOfOrder)
+        lookup.add(.init(value), at: timestamp, lookupKey(number, timestamp))
         windows.note(timestamp, segment: segment, settings)
         counts.samples += 1
         if outOfOrder[number]?.count ?? 0 >= settings.samplesPerChunk {
             closeOutOfOrderSamples(number)
         }
         return .stored
-    }
-
-    /// The series' value at a timestamp, if it is known.
-    ///
-    /// The newest value is known even after its chunk has left memory.
-    func value(at timestamp: Int64, of number: UInt32) -> KnownValue? {
-        let record = records[number]
-        let flags = record.pointee.flags
-        if timestamp == record.pointee.newest {
-            if flags.contains(.others), let newest = others[number]?.newestHistogram {
-                return .histogram(newest)
-            }
-            return .float(bits: record.pointee.newestBits)
-        }
-        if record.pointee.sampleCount > 0, timestamp >= record.pointee.firstTimestamp {
-            let found = record.withSamples(in: chunks.arena) { timestamps, values in
-                timestamps.firstIndex(of: timestamp).map { values[$0].bitPattern }
-            }
-            if let found { return .float(bits: found) }
-        }
-        var chunk = newestChunk(of: number)
-        while let (found, header) = chunk {
-            if header.minTime <= timestamp, timestamp <= header.maxTime,
-                let value = OwnChunks.value(at: timestamp, in: chunks.encoded(found))
-            {
-                return value
-            }
-            chunk = self.chunk(header.older)
-        }
-        if flags.contains(.outOfOrder), let found = outOfOrder[number]?.value(at: timestamp) {
-            return .float(bits: found)
-        }
-        return flags.contains(.others) ? others[number]?.value(at: timestamp) : nil
     }
 
     /// Moves the out-of-order samples of a series to its closed chunks.

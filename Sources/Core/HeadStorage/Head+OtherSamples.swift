@@ -27,6 +27,7 @@ extension Head {
             }
             let limit = OutOfOrderLimit(window: lateWindow, now: now)
             if let refusal = limit.refusal(of: timestamp) { return .refused(refusal) }
+            lookup.add(.init(histogram), at: timestamp, lookupKey(number, timestamp))
         } else {
             closeOpenSamples(of: number, before: timestamp)
             record.pointee.newest = timestamp
@@ -72,6 +73,7 @@ extension Head {
             }
             let limit = OutOfOrderLimit(window: lateWindow, now: now)
             if let refusal = limit.refusal(of: timestamp) { return .refused(refusal) }
+            lookup.add(.init(value), at: timestamp, lookupKey(number, timestamp))
         } else if appendToOpenChunk(timestamp, value, start: start, of: number) {
             noteStored(timestamp, segment: segment)
             return .stored

@@ -72,6 +72,7 @@ extension Head {
         for number in 0..<UInt32(count) {
             fingerprints.insert(records[number].pointee.fingerprint, number: number)
         }
+        lookup = SampleLookup()
         counts.compactions += 1
     }
 

@@ -19,6 +19,7 @@ public struct Head: ~Copyable, Sendable {
     var others: [UInt32: OtherSamples] = [:]
     /// By series number, up to the last series that has any: the start timestamp of the newest float with one.
     var latestStarts = PagedTable<Int64>(pageShift: 12)
+    var lookup = SampleLookup()
     var labelIndex = LabelIndex()
     /// How many label indexes were replaced so far; numbers of labels are valid in one generation.
     public internal(set) var labelGeneration: UInt64 = 0
@@ -286,7 +287,7 @@ public struct Head: ~Copyable, Sendable {
     private var approximateBytes: Int {
         MemoryLayout<Head>.size + records.size + fingerprints.size + labelIndex.size
             + rebuild.size + freeNumbers.capacity * 4 + chunks.arena.size + counts.otherBytes
-            + latestStarts.size
+            + latestStarts.size + lookup.size
             + outOfOrder.values.reduce(0) { $0 + $1.size }
             + cuts.reduce(0) { $0 + $1.series.capacity * 4 }
     }

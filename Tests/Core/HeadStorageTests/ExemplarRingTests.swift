@@ -48,6 +48,15 @@ import Testing
         #expect(ring.oldestSegmentNeeded == nil)
     }
 
+    @Test func `a ring keeps the newest exemplars that fit its bytes, and counts the others`() {
+        var ring = ExemplarRing(limit: 1000)
+        ring.maximumSize = 10_000
+        for series in 0..<100 { Self.append(Self.exemplar(1), series, to: &ring) }
+        #expect((5000...10_000).contains(ring.size))
+        #expect(Set(Self.all(ring).keys) == Set((100 - ring.count..<100).map(Self.labels)))
+        #expect(ring.takeLostCount() == 100 - ring.count)
+    }
+
     @Test func `the rules of Prometheus hold for each series`() {
         var ring = ExemplarRing(limit: 10)
         #expect(Self.append(Self.exemplar(5), to: &ring) == .stored)

@@ -53,6 +53,17 @@ import Testing
         #expect(table.newest.map(\.help) == ["z", "w"])
     }
 
+    @Test func `entries beyond the bytes of a table are refused until others are forgotten`() {
+        let help = String(repeating: "x", count: 1000)
+        var table = Self.table([Self.seen("a", help, 1)])
+        table.maximumSize = table.size + 1000
+        #expect(table.observe(Self.seen("b", help, 2), segment: 1) == .tooManyMetrics)
+        #expect(table.observe(Self.seen("a", help + "y", 2), segment: 1) == .tooManyEntries)
+        table.forget(notSeenSince: 2)
+        #expect(table.size == 0)
+        #expect(table.observe(Self.seen("b", help, 2), segment: 1) == .stored)
+    }
+
     @Test func `metrics above the limit are refused, and known ones are not`() {
         var table = Self.table(["a", "b", "c"].map { Self.seen($0, "", 1) })
         #expect(table.observe(Self.seen("d", "", 2), segment: 1) == .tooManyMetrics)

@@ -23,6 +23,24 @@ public struct CutSeries: Sendable, Equatable {
     public func decode(into samples: inout SampleColumns) {
         OwnChunks.merge(chunks, into: &samples)
     }
+
+    /// Does the same for the first chunks, and removes them; a few bytes of a chunk can stand for a megabyte.
+    ///
+    /// - Parameter size: No further chunk is decoded once the samples take so many bytes.
+    package mutating func takeSamples(upTo size: Int, into samples: inout SampleColumns) {
+        samples.removeAll()
+        var (count, histogramSize) = (0, 0)
+        while count < chunks.count,
+            count == 0 || histogramSize + SampleColumns.floatSize * samples.timestamps.count < size
+        {
+            let start = samples.histograms.timestamps.count
+            OwnChunks.decode(chunks[count], into: &samples)
+            histogramSize += samples.histograms.memorySize(from: start)
+            count += 1
+        }
+        chunks.removeFirst(count)
+        OwnChunks.sort(&samples)
+    }
 }
 
 /// Numbers about the content of a head.

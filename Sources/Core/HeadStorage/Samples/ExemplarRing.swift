@@ -29,6 +29,12 @@ public struct ExemplarRing: Sendable {
 
     /// The most exemplars that the ring keeps.
     public private(set) var limit: Int
+    /// The maximum of ``size``; beyond it, the oldest exemplars are replaced too.
+    package var maximumSize = Int.max
+    /// The approximate number of bytes of the exemplars and of the labels of their series.
+    package private(set) var size = 0
+    /// The bytes of an exemplar and of a series besides their labels, with unused room in their tables.
+    private static let overhead = (exemplar: 128, series: 224)
     /// Pending exemplars that were replaced or expired since the last call of ``takeLostCount()``.
     private var lostCount = 0
     /// The entry with sequence number s is at `s % entries.count`.
@@ -90,6 +96,8 @@ public struct ExemplarRing: Sendable {
         series[number]?.newest = end
         series[number]?.count += 1
         end += 1
+        size += Self.overhead.exemplar + exemplar.labels.key.count
+        while size > maximumSize, count > 1 { removeOldest() }
         return .stored
     }
 
@@ -126,6 +134,7 @@ public struct ExemplarRing: Sendable {
             count: 0,
             newest: 0
         )
+        size += Self.overhead.series + (series[number]?.labels.key.count ?? 0)
         return number
     }
 
@@ -137,12 +146,14 @@ public struct ExemplarRing: Sendable {
         if entry.isPending { lostCount += 1 }
         entries[slot] = nil
         first += 1
+        size -= Self.overhead.exemplar + entry.exemplar.labels.key.count
         guard let count = series[entry.series]?.count, count == 1 else {
             series[entry.series]?.count -= 1
             return
         }
-        if let fingerprint = series[entry.series]?.fingerprint { numbers[fingerprint] = nil }
-        series[entry.series] = nil
+        guard let ended = series.removeValue(forKey: entry.series) else { return }
+        numbers[ended.fingerprint] = nil
+        size -= Self.overhead.series + ended.labels.key.count
     }
 
     private mutating func resize(to size: Int) {
@@ -166,6 +177,7 @@ public struct ExemplarRing: Sendable {
     package mutating func remove(_ ranges: [Fingerprint: [TimeRange]]) {
         guard !ranges.isEmpty else { return }
         var kept = ExemplarRing(limit: limit)
+        kept.maximumSize = maximumSize
         kept.lostCount = lostCount
         for entry in live {
             guard let owner = series[entry.series],
@@ -192,7 +204,15 @@ public struct ExemplarRing: Sendable {
         _ matchers: [LabelMatcher],
         _ range: TimeRange
     ) -> [(labels: Labels, exemplars: [Exemplar])] {
-        let wanted = series.filter { matchers.allMatch($0.value.labels) }
+        select(range) { matchers.allMatch($1) }
+    }
+
+    /// Does the same for the series that a function chooses.
+    package func select(
+        _ range: TimeRange,
+        where isWanted: (Fingerprint, Labels) -> Bool
+    ) -> [(labels: Labels, exemplars: [Exemplar])] {
+        let wanted = series.filter { isWanted($0.value.fingerprint, $0.value.labels) }
         guard !wanted.isEmpty else { return [] }
         var found: [Int: [Exemplar]] = [:]
         for entry in live where range.contains(entry.exemplar.timestamp) {

@@ -21,6 +21,11 @@ public struct MetadataTable: Sendable {
     /// Lowering it removes none.
     public var maximumEntriesPerMetric: Int
 
+    /// The maximum of ``size``; beyond it, new entries are refused.
+    package var maximumSize = Int.max
+    /// The approximate number of bytes of all entries.
+    package private(set) var size = 0
+
     /// Senders repeat their metadata about every minute.
     ///
     /// An entry may be replaced when it was not repeated for this many milliseconds.
@@ -42,7 +47,10 @@ public struct MetadataTable: Sendable {
     public mutating func observe(_ seen: SeenMetadata, segment: UInt64) -> MetadataOutcome {
         let name = ByteString(seen.metadata.name)
         guard var entries = metrics[name] else {
-            guard metrics.count < maximumMetrics else { return .tooManyMetrics }
+            guard metrics.count < maximumMetrics, seen.size <= maximumSize - size else {
+                return .tooManyMetrics
+            }
+            size += seen.size
             metrics[name] = [Entry(seen: seen, segment: segment)]
             return .stored
         }
@@ -51,15 +59,19 @@ public struct MetadataTable: Sendable {
             metrics[name]?[index].seen.lastSeen = newest
             return .known
         }
-        if entries.count >= maximumEntriesPerMetric {
+        if entries.count >= maximumEntriesPerMetric || seen.size > maximumSize - size {
             let oldest = entries.indices.min {
                 entries[$0].seen.lastSeen < entries[$1].seen.lastSeen
             }
             guard let oldest, entries[oldest].seen.isSilent(at: seen.lastSeen) else {
                 return .tooManyEntries
             }
-            entries.remove(at: oldest)
+            guard seen.size - entries[oldest].seen.size <= maximumSize - size else {
+                return .tooManyEntries
+            }
+            size -= entries.remove(at: oldest).seen.size
         }
+        size += seen.size
         entries.append(Entry(seen: seen, segment: segment))
         metrics[name] = entries
         return .stored
@@ -69,12 +81,17 @@ public struct MetadataTable: Sendable {
     public mutating func forget(notSeenSince time: Int64) {
         for (name, entries) in metrics where entries.contains(where: { $0.seen.lastSeen < time }) {
             let kept = entries.filter { $0.seen.lastSeen >= time }
+            size -= Self.size(of: entries) - Self.size(of: kept)
             metrics[name] = kept.isEmpty ? nil : kept
         }
     }
 
     /// Removes all entries of a metric.
-    package mutating func remove(_ metric: String) { metrics[bytesOf: metric] = nil }
+    package mutating func remove(_ metric: String) {
+        size -= Self.size(of: metrics.removeValue(forKey: ByteString(metric)) ?? [])
+    }
+
+    private static func size(of entries: [Entry]) -> Int { entries.reduce(0) { $0 + $1.seen.size } }
 
     /// The entries of one metric, or of all metrics, sorted by name and then newest first.
     public func select(_ metric: String? = nil) -> [SeenMetadata] {
@@ -131,6 +148,11 @@ extension MetricMetadata {
 }
 
 extension SeenMetadata {
+    /// The approximate number of bytes of the entry in a table.
+    fileprivate var size: Int {
+        256 + metadata.name.utf8.count + metadata.help.utf8.count + metadata.unit.utf8.count
+    }
+
     /// Whether the entry may be replaced, because no sender has repeated it for some time.
     fileprivate func isSilent(at time: Int64) -> Bool {
         let (gap, isOverflow) = time.subtractingReportingOverflow(lastSeen)

@@ -106,15 +106,24 @@ struct OtherSamples {
 enum KnownValue {
     case float(bits: UInt64)
     case histogram(Histogram)
+    case digest(SampleLookup.Digest)
 
     /// Whether a float is this value.
     func isFloat(_ value: Double) -> Bool {
-        if case .float(let bits) = self { bits == value.bitPattern } else { false }
+        switch self {
+        case .float(let bits): bits == value.bitPattern
+        case .histogram: false
+        case .digest(let digest): digest == SampleLookup.Digest(value)
+        }
     }
 
     /// Whether a histogram is this value.
     func isHistogram(_ histogram: Histogram) -> Bool {
-        if case .histogram(let known) = self { known.isIdentical(to: histogram) } else { false }
+        switch self {
+        case .float: false
+        case .histogram(let known): known.isIdentical(to: histogram)
+        case .digest(let digest): digest == SampleLookup.Digest(histogram)
+        }
     }
 }
 

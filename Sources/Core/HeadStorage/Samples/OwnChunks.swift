@@ -16,6 +16,11 @@ enum OwnChunks {
     static func merge(_ chunks: [EncodedChunk], into samples: inout SampleColumns) {
         samples.removeAll()
         for chunk in chunks { decode(chunk, into: &samples) }
+        sort(&samples)
+    }
+
+    /// Puts the samples of several chunks in order of time.
+    static func sort(_ samples: inout SampleColumns) {
         if let order = ascendingOrder(of: samples.timestamps) {
             samples.timestamps = order.map { samples.timestamps[$0] }
             samples.values = order.map { samples.values[$0] }
@@ -49,12 +54,5 @@ enum OwnChunks {
             order.append(index)
         }
         return order
-    }
-
-    /// The value at a timestamp, if the chunk has it.
-    static func value(at timestamp: Int64, in chunk: EncodedChunk) -> KnownValue? {
-        var samples = SampleColumns()
-        decode(chunk, into: &samples)
-        return samples.value(at: timestamp)
     }
 }

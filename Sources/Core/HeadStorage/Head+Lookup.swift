@@ -1,0 +1,86 @@
+internal import MetricsModel
+
+/// Finds the sample that a series already has at a timestamp.
+extension Head {
+    /// If a lookup decodes or passes so many chunks, the samples of its window are put into a table.
+    private static let costlyLookup = (decodedCount: 3, passedCount: 256)
+
+    /// The series' value at a timestamp, if it is known.
+    ///
+    /// The newest value is known even after its chunk has left memory.
+    mutating func value(at timestamp: Int64, of number: UInt32) -> KnownValue? {
+        let record = records[number]
+        let flags = record.pointee.flags
+        if timestamp == record.pointee.newest {
+            if flags.contains(.others), let newest = others[number]?.newestHistogram {
+                return .histogram(newest)
+            }
+            return .float(bits: record.pointee.newestBits)
+        }
+        let key = lookupKey(number, timestamp)
+        lookup.countLookup()
+        let through = lookup.completeThrough(key)
+        if through > .min, timestamp <= through {
+            return lookup.value(at: timestamp, key).map { .digest($0) }
+        }
+        if record.pointee.sampleCount > 0, timestamp >= record.pointee.firstTimestamp {
+            let found = record.withSamples(in: chunks.arena) { timestamps, values in
+                timestamps.firstIndex(of: timestamp).map { values[$0].bitPattern }
+            }
+            if let found { return .float(bits: found) }
+        }
+        if let found = closedValue(at: timestamp, key) { return found }
+        if flags.contains(.outOfOrder), let found = outOfOrder[number]?.value(at: timestamp) {
+            return .float(bits: found)
+        }
+        return flags.contains(.others) ? others[number]?.value(at: timestamp) : nil
+    }
+
+    func lookupKey(_ number: UInt32, _ timestamp: Int64) -> SampleLookup.Key {
+        SampleLookup.Key(series: number, window: settings.windowStart(of: timestamp))
+    }
+
+    private mutating func closedValue(at timestamp: Int64, _ key: SampleLookup.Key) -> KnownValue? {
+        var (decodedCount, passedCount) = (0, 0)
+        var value: KnownValue?
+        var chunk = newestChunk(of: key.series)
+        // No chunk crosses the border of a window.
+        while value == nil, let (found, header) = chunk, header.minTime >= key.window {
+            if header.minTime <= timestamp, timestamp <= header.maxTime {
+                value = lookup.value(at: timestamp, in: header, of: key.series) {
+                    chunks.encoded(found)
+                }
+                decodedCount += 1
+            }
+            passedCount += 1
+            chunk = self.chunk(header.older)
+        }
+        let costly = Self.costlyLookup
+        if decodedCount >= costly.decodedCount || passedCount >= costly.passedCount {
+            extendTable(key)
+        }
+        return value
+    }
+
+    /// Puts the samples of a window into a table, if there is room for them.
+    private mutating func extendTable(_ key: SampleLookup.Key) {
+        let through = lookup.completeThrough(key)
+        let missing = TimeRange(
+            start: through > .min ? through + 1 : key.window,
+            end: settings.windowEnd(ofStart: key.window)
+        )
+        var room = lookup.room
+        var chunk = newestChunk(of: key.series)
+        while room >= 0, let (_, header) = chunk, header.minTime >= key.window {
+            // A chunk of few large histograms takes as long to decode as any other.
+            if header.maxTime >= missing.start, header.minTime < missing.end {
+                room -= max(Int(header.count), settings.samplesPerChunk)
+            }
+            chunk = self.chunk(header.older)
+        }
+        guard room >= 0 else { return }
+        let newest = min(records[key.series].pointee.newest, missing.end - 1)
+        let found = chunks(of: key.series, in: missing)
+        lookup.extend(key, through: newest, with: found)
+    }
+}

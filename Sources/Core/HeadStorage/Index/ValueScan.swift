@@ -1,0 +1,73 @@
+package import MetricsModel
+
+/// Copies the values of one label in slices, so that a costly matcher can test them while the head is not locked.
+package struct ValueScan: Sendable {
+    fileprivate let generation: UInt64
+    fileprivate let name: UInt32
+    /// The series whose values are copied; nil for all values of the label.
+    fileprivate let serials: [UInt32]?
+    /// The numbers of the series, or the positions of the values, that are left.
+    fileprivate var rest: Range<Int>
+    /// The positions of the values of these series that were copied.
+    fileprivate var seen: Set<UInt32> = []
+    fileprivate var bytes: [UInt8] = []
+    fileprivate var ends: [Int] = []
+
+    /// The maximum number of series or values, and about that of bytes, in one slice.
+    fileprivate static let slice = (count: 4096, size: 256 << 10)
+
+    package var isFinished: Bool { rest.isEmpty }
+
+    /// Calls the body with each value of the last slice.
+    package func forEachValue(_ body: (UnsafeBufferPointer<UInt8>) throws -> Void) rethrows {
+        try bytes.withUnsafeBufferPointer { bytes in
+            var start = 0
+            for end in ends {
+                try body(UnsafeBufferPointer(rebasing: bytes[start..<end]))
+                start = end
+            }
+        }
+    }
+}
+
+extension Head {
+    /// Begins to copy the values of a label, at least those of the series that pass some matchers.
+    package func scanValues(of label: String, among matchers: [LabelMatcher]) -> ValueScan {
+        guard let name = labelIndex.name(label) else {
+            return ValueScan(generation: labelGeneration, name: 0, serials: nil, rest: 0..<0)
+        }
+        let count = labelIndex.pairs.names[Int(name)].pairs.count
+        // A few values are tested sooner than the candidates are found.
+        let named = matchers.filter { $0.literals != nil && !$0.matchesEmpty }
+        var serials = count > 64 && !named.isEmpty ? labelIndex.candidates(for: named).serials : nil
+        if serials?.count ?? 0 > 8 * count { serials = nil }
+        let rest = 0..<(serials?.count ?? count)
+        return ValueScan(generation: labelGeneration, name: name, serials: serials, rest: rest)
+    }
+
+    /// Copies the next slice of values.
+    ///
+    /// - Returns: False if the label index was rebuilt, so that the scan has to begin again.
+    package func continueScan(_ scan: inout ValueScan) -> Bool {
+        guard scan.generation == labelGeneration else { return false }
+        scan.bytes.removeAll(keepingCapacity: true)
+        scan.ends.removeAll(keepingCapacity: true)
+        for index in scan.rest.prefix(ValueScan.slice.count) {
+            guard scan.bytes.count < ValueScan.slice.size else { break }
+            scan.rest.removeFirst()
+            var place = UInt32(index)
+            if let serial = scan.serials?[index] {
+                guard let found = labelIndex.place(of: serial, name: scan.name),
+                    scan.seen.insert(found).inserted
+                else { continue }
+                place = found
+            }
+            let pair = labelIndex.pairs.names[Int(scan.name)].pairs[Int(place)]
+            labelIndex.symbols.withBytes(of: labelIndex.pairs.pairs[Int(pair)].value) {
+                scan.bytes.append(contentsOf: $0)
+            }
+            scan.ends.append(scan.bytes.count)
+        }
+        return true
+    }
+}
