@@ -69,8 +69,12 @@ final class EvaluationMemory {
     /// If most series have timestamps of their own, reading values twice costs more than it saves.
     var vainReadsLeft = 256
 
-    init(stepCount: Int, _ control: EvaluationControl) {
-        column = StepColumn(stepCount: stepCount)
+    /// Charges for ``samples``.
+    let sampleMemory: ReusedMemory
+
+    init(stepCount: Int, _ control: EvaluationControl) throws(EvaluationError) {
+        column = try StepColumn(stepCount: stepCount, memory: control.memory)
+        sampleMemory = ReusedMemory(control.memory)
         stopCheck = StopCheck(control)
     }
 }

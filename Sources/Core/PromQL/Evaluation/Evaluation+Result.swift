@@ -4,11 +4,10 @@ extension Evaluation {
     /// Evaluates the whole query.
     func result() throws(EvaluationError) -> QueryResult.Value {
         let grid = StepGrid(parameters)
-        if control.recording.contains(.steps), grid.count <= budget.limit, grid.count > 1 {
+        try budget.charge(stepsOf: grid)
+        if control.recording.contains(.steps), grid.count > 1 {
             stepCounts = StepCounts(stepCount: grid.count)
         }
-        // Every step takes time, even if there is no data.
-        guard grid.count <= budget.limit else { throw .tooManySamples(limit: budget.limit) }
         let expression = plan.expression
         switch expression.valueType {
         case .string:
@@ -134,7 +133,7 @@ extension Evaluation {
         _ grid: StepGrid
     ) throws(EvaluationError) -> [QueryResult.ResultSeries] {
         let input = try rangeInput(expression, grid)
-        let memory = EvaluationMemory(stepCount: 1, control)
+        let memory = try EvaluationMemory(stepCount: 1, control)
         var result: [QueryResult.ResultSeries] = []
         for index in 0..<input.source.count {
             try memory.stopCheck.count(StopCheck.seriesWeight)
@@ -142,7 +141,10 @@ extension Evaluation {
             memory.samples.removeMarkers()
             let window = try input.windows.contents(of: memory.samples, at: 0)
             guard !window.isEmpty else { continue }
-            try budget.charge(window.budget)
+            try budget.charge(
+                window.budget,
+                extraSize: 8 * window.count + memory.samples.histograms.memorySize()
+            )
             samplesProcessed += window.count
             let labels = input.source.labels(at: index)
             result.append(

@@ -93,7 +93,7 @@ extension Evaluation {
                     dropsName: stream.dropsName(at: index)
                 )
                 guard let column else { continue }
-                try budget.charge(column.values.count)
+                try budget.charge(column)
                 columns.append(column)
             }
             return columns

@@ -53,13 +53,13 @@ final class Evaluation {
             return try repeating(columns, grid)
         }
         try control.check()
-        let mark = budget.current
+        let mark = budget.mark
         recorder?.begin(expression, self)
         let columns = try ordered(operand: try vectorNode(expression, grid), expression)
         recorder?.end(elementCount: columns.count, self)
-        let size = columns.reduce(0) { $0 + $1.values.count }
+        let count = columns.reduce(0) { $0 + $1.values.count }
         budget.release(to: mark)
-        try budget.charge(size)
+        try budget.charge(count, extraSize: columns.reduce(0) { $0 + $1.extraSize })
         return columns
     }
 
@@ -91,7 +91,7 @@ final class Evaluation {
             try budget.charge(grid.count - 1)
             return [Double](repeating: value, count: grid.count)
         }
-        let mark = budget.current
+        let mark = budget.mark
         try budget.charge(grid.count)
         let values = try scalarNode(expression, grid)
         budget.release(to: mark)
@@ -131,7 +131,8 @@ final class Evaluation {
     ) throws(EvaluationError) -> [SeriesColumn] {
         var columns = columns
         for index in columns.indices {
-            try budget.charge(grid.count - 1)
+            let slotSize = columns[index].hasHistograms ? MemoryLayout<Histogram?>.stride : 0
+            try budget.charge(grid.count - 1, extraSize: slotSize * grid.count)
             columns[index].values = [Double](
                 repeating: columns[index].values[0],
                 count: grid.count

@@ -340,8 +340,11 @@ extension EvaluationMemory {
         do {
             try body()
             samplesRead += samples.count
+            try sampleMemory.cover(samples.memorySize)
         } catch let error as EvaluationError {
             throw error
+        } catch let error as MemoryLimitExceeded {
+            throw .outOfMemory(error)
         } catch {
             throw .unreadable(description: "\(error)")
         }

@@ -22,6 +22,17 @@ struct SeriesColumn: Sendable {
 
     var hasHistograms: Bool { !histograms.isEmpty }
 
+    /// The approximate number of bytes besides the floats: those of the column itself, its labels and its histograms.
+    var extraSize: Int {
+        var size = 128 + labels.key.count + MemoryLayout<Histogram?>.stride * histograms.count
+        var previous: Histogram?
+        for case let histogram? in histograms {
+            size += histogram.listSize(after: previous)
+            previous = histogram
+        }
+        return size
+    }
+
     /// The float at a step of the grid; absent if there is none.
     func value(at step: Int) -> Double {
         let index = step &- firstStep
@@ -45,6 +56,19 @@ struct SeriesColumn: Sendable {
     /// Whether there is a float or a histogram at a step.
     func isPresent(at step: Int) -> Bool {
         !value(at: step).isAbsent || (hasHistograms && histogram(at: step) != nil)
+    }
+}
+
+extension Histogram {
+    /// The bytes of the lists; 0 if they are those of the previous step, as when a selector looks back to a sample.
+    func listSize(after previous: Histogram?) -> Int {
+        func address(_ list: [Double]) -> UnsafePointer<Double>? {
+            list.withUnsafeBufferPointer(\.baseAddress)
+        }
+        guard let previous, address(positive.counts) == address(previous.positive.counts),
+            address(negative.counts) == address(previous.negative.counts)
+        else { return listSize }
+        return 0
     }
 }
 

@@ -13,7 +13,15 @@ final class StepColumn {
     /// Empty if no step has a histogram; otherwise one entry for each step of the grid.
     private(set) var histograms: [Histogram?] = []
 
-    init(stepCount: Int) {
+    /// Why histograms were left out; the evaluation then has to fail, because the column is incomplete.
+    private(set) var failure: EvaluationError?
+    private let memory: ReusedMemory
+    /// The bytes of the lists of ``histograms``.
+    private var listSize = 0
+
+    init(stepCount: Int, memory account: MemoryAccount) throws(EvaluationError) {
+        memory = ReusedMemory(account)
+        try memory.cover(MemoryLayout<Double>.stride * stepCount)
         self.stepCount = stepCount
         values = .allocate(capacity: stepCount)
         values.initialize(repeating: .absent, count: stepCount)
@@ -24,7 +32,9 @@ final class StepColumn {
     /// Sets the span after its floats, including absent ones, were written.
     func setFloats(_ span: Range<Int>) {
         self.span = span
-        if !histograms.isEmpty { histograms.removeAll(keepingCapacity: true) }
+        guard !histograms.isEmpty else { return }
+        histograms.removeAll(keepingCapacity: true)
+        listSize = 0
     }
 
     /// Removes all values, so that steps can be appended one by one.
@@ -42,6 +52,8 @@ final class StepColumn {
 
     /// Appends a histogram.
     func append(_ histogram: Histogram, at step: Int) {
+        let previous = span.last.flatMap { self.histogram(at: $0) }
+        guard makeRoom(forLists: histogram.listSize(after: previous)) else { return }
         extend(to: step)
         values[step] = .absent
         if histograms.isEmpty { histograms = [Histogram?](repeating: nil, count: stepCount) }
@@ -53,6 +65,20 @@ final class StepColumn {
         case .float(let value): append(value, at: step)
         case .histogram(let histogram): append(histogram, at: step)
         }
+    }
+
+    /// Charges for a slot of a histogram at each step, and for more lists.
+    private func makeRoom(forLists size: Int) -> Bool {
+        guard failure == nil else { return false }
+        let slotSize = MemoryLayout<Double>.stride + MemoryLayout<Histogram?>.stride
+        do {
+            try memory.cover(slotSize * stepCount + listSize + size)
+        } catch {
+            failure = error
+            return false
+        }
+        listSize += size
+        return true
     }
 
     @inline(__always)
@@ -95,7 +121,7 @@ final class StepColumn {
             (values + column.firstStep).update(from: base, count: source.count)
         }
         setFloats(column.steps)
-        guard !column.histograms.isEmpty else { return }
+        guard !column.histograms.isEmpty, makeRoom(forLists: 0) else { return }
         histograms = [Histogram?](repeating: nil, count: stepCount)
         for (step, histogram) in zip(column.steps, column.histograms) {
             histograms[step] = histogram

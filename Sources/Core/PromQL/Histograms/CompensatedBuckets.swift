@@ -7,6 +7,8 @@ struct CompensatedBuckets: Sendable {
     /// One for each of ``indexes``.
     private var sums: [KahanSum]
 
+    var count: Int { indexes.count }
+
     init(_ buckets: Histogram.Buckets) {
         indexes = buckets.indexes
         sums = buckets.counts.map { KahanSum($0) }

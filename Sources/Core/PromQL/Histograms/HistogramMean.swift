@@ -16,6 +16,8 @@ struct HistogramMean: Sendable {
 
     var notes: HistogramNotes { state.notes }
 
+    var bucketCount: Int { state.bucketCount }
+
     /// - Throws: An error if exactly one side has custom bounds.
     mutating func add(_ histogram: Histogram) throws(IncompatibleHistograms) {
         if !isIncremental {

@@ -15,6 +15,8 @@ struct HistogramSum: Sendable {
     private var hasSeenNoReset = false
     private var hasReconciledBounds = false
 
+    var bucketCount: Int { positive.count + negative.count }
+
     init(_ first: Histogram) {
         schema = first.schema
         resetHint = first.resetHint

@@ -77,17 +77,28 @@ extension ExpressionParser {
         try take()
         context = .matcherValue
         let value = stringLiteral(try expect(.string)).value
-        let matcher: LabelMatcher
-        do {
-            matcher = try LabelMatcher(name: name, operation: operation, value: value)
-        } catch {
-            throw self.error(error.messageText, at: label.sourceRange)
-        }
+        let made = try makeMatcher(name, operation, value)
+        let matcher = try made.mapError { error($0.messageText, at: label.sourceRange) }.get()
         programSize += matcher.programSize
         guard programSize <= Parser.maximumProgramSize else {
             throw error(Parser.programsTooLarge, at: label.sourceRange)
         }
+        if matcher.memorySize > 0 { try charge(matcher.memorySize) }
         return matcher
+    }
+
+    private mutating func makeMatcher(
+        _ name: String,
+        _ operation: LabelMatcher.Operation,
+        _ value: String
+    ) throws(ParseError) -> Result<LabelMatcher, RegularExpressionError> {
+        func make() -> Result<LabelMatcher, RegularExpressionError> {
+            Result { () throws(RegularExpressionError) in
+                try LabelMatcher(name: name, operation: operation, value: value)
+            }
+        }
+        guard let control, operation == .matches || operation == .notMatches else { return make() }
+        return try controlled { () throws(EvaluationError) in try control.compiling(value, make) }
     }
 
     static let nameLabel = "__name__"

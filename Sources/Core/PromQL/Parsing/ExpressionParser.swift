@@ -17,8 +17,21 @@ struct ExpressionParser {
     private var nesting = 0
     /// Bytes of the compiled regular expressions so far.
     var programSize = 0
+    /// Is charged for the tree and its regular expressions, and can stop the parser; nil if nothing does.
+    let control: EvaluationControl?
+    /// Why `control` has stopped the parser; the error that the parser then throws has no meaning.
+    private(set) var interruption: EvaluationError?
+    private var tokenCount = 0
 
-    init(_ text: String, features: LanguageFeatures) throws(ParseError) {
+    /// The memory of the tree is charged for so many tokens at a time, at so many bytes for each.
+    private static let charge = (tokenCount: 256, tokenSize: 128)
+
+    init(
+        _ text: String,
+        features: LanguageFeatures,
+        control: EvaluationControl? = nil
+    ) throws(ParseError) {
+        self.control = control
         guard text.utf8.count <= Parser.maximumLength else {
             throw ParseError(
                 message: "query is longer than \(Parser.maximumLength) bytes",
@@ -46,11 +59,36 @@ struct ExpressionParser {
         return node.expression
     }
 
+    /// Runs a step that the control of the parser may refuse.
+    mutating func controlled<Value>(
+        _ step: () throws(EvaluationError) -> Value
+    ) throws(ParseError) -> Value {
+        do {
+            return try step()
+        } catch {
+            interruption = error
+            throw ParseError(error.message, at: lastEnd, in: bytes)
+        }
+    }
+
+    mutating func charge(_ size: Int) throws(ParseError) {
+        guard let memory = control?.memory else { return }
+        try controlled { () throws(EvaluationError) in
+            do throws(MemoryLimitExceeded) { try memory.charge(size) } catch {
+                throw .outOfMemory(error)
+            }
+        }
+    }
+
     // MARK: Tokens
 
     mutating func peek() throws(ParseError) -> Token {
         if let lookahead { return lookahead }
         let token = try lexer.next()
+        tokenCount += 1
+        if tokenCount.isMultiple(of: Self.charge.tokenCount) {
+            try charge(Self.charge.tokenCount * Self.charge.tokenSize)
+        }
         lookahead = token
         return token
     }

@@ -30,13 +30,20 @@ public enum Parser {
         features: LanguageFeatures = .standard
     ) throws(ParseError) -> Expression {
         var parser = try ExpressionParser(text, features: features)
-        let expression = try parser.parseQuery()
-        let checker = TypeChecker(
-            bytes: parser.bytes,
-            inapplicableMatchings: parser.inapplicableMatchings
-        )
-        try checker.check(expression)
-        return expression
+        return try checkedQuery(&parser)
+    }
+
+    /// Parses and checks the query of a request.
+    ///
+    /// - Parameter control: Is charged for the tree and its regular expressions, and can stop the parser.
+    /// - Throws: ``ParseError``, or ``EvaluationError`` if `control` has stopped the parser.
+    package static func parse(
+        _ text: String,
+        features: LanguageFeatures,
+        control: EvaluationControl
+    ) throws -> Expression {
+        var parser = try ExpressionParser(text, features: features, control: control)
+        do { return try checkedQuery(&parser) } catch { throw parser.interruption ?? error }
     }
 
     /// Parses a series selector of a `match[]` parameter: a name, matchers, or both.
@@ -45,5 +52,26 @@ public enum Parser {
     public static func parseSelector(_ text: String) throws(ParseError) -> VectorSelector {
         var parser = try ExpressionParser(text, features: .standard)
         return try parser.parseSelector()
+    }
+
+    /// Does the same for a request; see ``parse(_:features:control:)``.
+    package static func parseSelector(
+        _ text: String,
+        control: EvaluationControl
+    ) throws -> VectorSelector {
+        var parser = try ExpressionParser(text, features: .standard, control: control)
+        do { return try parser.parseSelector() } catch { throw parser.interruption ?? error }
+    }
+
+    private static func checkedQuery(
+        _ parser: inout ExpressionParser
+    ) throws(ParseError) -> Expression {
+        let expression = try parser.parseQuery()
+        let checker = TypeChecker(
+            bytes: parser.bytes,
+            inapplicableMatchings: parser.inapplicableMatchings
+        )
+        try checker.check(expression)
+        return expression
     }
 }

@@ -75,10 +75,10 @@ import Testing
         try budget.charge(900)
         #expect(memory.current == 7200)
         #expect(throws: EvaluationError.tooManySamples(limit: 1000)) { try budget.charge(101) }
-        #expect(budget.current == 900)
+        #expect(budget.mark.count == 900)
         #expect(memory.current == 7200)
         budget.release(400)
-        #expect(budget.current == 500)
+        #expect(budget.mark.count == 500)
         #expect(budget.peak == 900)
         #expect(memory.current == 4000)
     }
@@ -89,7 +89,7 @@ import Testing
         try budget.charge(10)
         let expected = MemoryLimitExceeded(name: "query", limit: 80, needed: 88)
         #expect(throws: EvaluationError.outOfMemory(expected)) { try budget.charge(1) }
-        #expect(budget.current == 10)
+        #expect(budget.mark.count == 10)
         #expect(memory.current == 80)
     }
 
@@ -98,10 +98,10 @@ import Testing
         do {
             let budget = SampleBudget(limit: 1000, memory: memory)
             try budget.charge(5)
-            let mark = budget.current
+            let mark = budget.mark
             try budget.charge(300)
             budget.release(to: mark)
-            #expect(budget.current == 5)
+            #expect(budget.mark.count == 5)
             #expect(memory.current == 40)
         }
         #expect(memory.current == 0)

@@ -76,7 +76,7 @@ extension Evaluation {
         )
         let place = node.sourceRange.pointing(to: node.expression)
         let fold = SpanFold<Fold>(node, grid, histogramUse, budget)
-        let mark = budget.current
+        let mark = budget.mark
         defer { budget.release(to: mark) }
         let compute: SpanFold<Fold>.Compute = { span, memory throws(EvaluationError) in
             try fold.add(span, of: stream, keys, memory)

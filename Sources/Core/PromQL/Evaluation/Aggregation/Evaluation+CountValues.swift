@@ -20,7 +20,7 @@ extension Evaluation {
         var counts = ValueCounts(label: label, projection: projection)
         for column in columns {
             try control.check()
-            try budget.charge(column.values.count)
+            try budget.charge(column)
             counts.begin(column.labels)
             for (step, histogram) in zip(column.steps, column.histograms) {
                 if let histogram { counts.add(histogram.text, at: step) }

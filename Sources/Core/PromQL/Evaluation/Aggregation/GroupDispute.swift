@@ -90,7 +90,7 @@ extension Evaluation {
         var disputes = disputes
         var groups = groups
         let disputed = Set(disputes.keys.map { $0 / grid.count })
-        let memory = EvaluationMemory(stepCount: grid.count, control)
+        let memory = try EvaluationMemory(stepCount: grid.count, control)
         var key: [UInt8] = []
         for index in 0..<stream.count {
             try control.check()
@@ -99,6 +99,7 @@ extension Evaluation {
             let group = groups.number(of: key)
             guard disputed.contains(group) else { continue }
             try stream.compute(index, memory)
+            if let failure = memory.column.failure { throw failure }
             let labels = stream.labels(at: index)
             for step in memory.column.span {
                 guard let value = memory.column.sample(at: step) else { continue }

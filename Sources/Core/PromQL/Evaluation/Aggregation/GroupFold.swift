@@ -5,6 +5,9 @@ internal import MetricsModel
 /// A slot is one step of one group. Each loop goes over all steps of one element, so that it needs no branches,
 /// and every slot gets its elements in order.
 protocol GroupFold: Sendable {
+    /// The bytes of one slot.
+    static var slotSize: Int { get }
+
     init()
 
     /// Removes all slots, and may keep their memory.
@@ -36,6 +39,8 @@ extension GroupFold {
 
 /// `sum`, with compensation of rounding errors.
 struct SumFold: GroupFold {
+    static var slotSize: Int { 20 }
+
     private var sums: [Double] = []
     private var compensations: [Double] = []
     private var counts: [Int32] = []
@@ -154,6 +159,8 @@ struct SumFold: GroupFold {
 ///
 /// The result is NaN only if all floats are.
 struct ExtremeFold<Order: ExtremeOrder>: GroupFold {
+    static var slotSize: Int { 8 }
+
     private var best: [Double] = []
 
     init() {}
@@ -204,6 +211,8 @@ enum Larger: ExtremeOrder {
 
 /// `count`.
 struct CountFold: GroupFold {
+    static var slotSize: Int { 4 }
+
     private var counts: [Int32] = []
 
     mutating func grow(by slots: Int) { counts.append(contentsOf: repeatElement(0, count: slots)) }
@@ -235,6 +244,8 @@ struct CountFold: GroupFold {
 ///
 /// ``MeanAccumulator`` handles the rare case in which the sum overflows.
 struct AverageFold: GroupFold {
+    static var slotSize: Int { MemoryLayout<MeanAccumulator>.stride }
+
     private var means: [MeanAccumulator] = []
 
     mutating func grow(by slots: Int) {
@@ -267,6 +278,8 @@ struct AverageFold: GroupFold {
 ///
 /// NaN if any float is NaN or infinite.
 struct VarianceFold: GroupFold {
+    static var slotSize: Int { 24 }
+
     private var counts: [Double] = []
     private var means: [Double] = []
     private var squares: [Double] = []

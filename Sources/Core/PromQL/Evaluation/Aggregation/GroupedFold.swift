@@ -17,6 +17,9 @@ struct GroupedFold<Fold: GroupFold>: Sendable {
 
     var groupCount: Int { index.count }
 
+    /// The approximate number of bytes of the accumulated histograms.
+    var histogramSize: Int { histograms.size }
+
     /// Removes all groups but keeps the memory.
     mutating func removeAll() {
         index.removeAll()
@@ -25,9 +28,11 @@ struct GroupedFold<Fold: GroupFold>: Sendable {
         histograms = HistogramFold()
     }
 
-    /// Adds an element to the group with a key.
-    mutating func add(_ element: StepColumn, key: [UInt8], dropsName: Bool) {
-        let group = key.withUnsafeBufferPointer { self.group($0) }
+    /// Adds an element to a group; the slots of a new group are allocated here.
+    ///
+    /// - Parameter group: The result of ``number(of:)``.
+    mutating func add(_ element: StepColumn, to group: Int, dropsName: Bool) {
+        addSlots(ifNew: group)
         self.dropsName[group] = self.dropsName[group] || dropsName
         let slot = group * stepCount
         fold.fold(element.floats, at: slot + element.span.lowerBound)
@@ -42,7 +47,8 @@ struct GroupedFold<Fold: GroupFold>: Sendable {
     /// Adds all groups of another part of the elements.
     mutating func merge(_ other: GroupedFold) {
         for otherGroup in 0..<other.groupCount {
-            let group = other.index.withKey(otherGroup) { self.group($0) }
+            let group = other.index.withKey(otherGroup) { index.group($0) }
+            addSlots(ifNew: group)
             dropsName[group] = dropsName[group] || other.dropsName[otherGroup]
             fold.merge(
                 other.fold,
@@ -80,13 +86,10 @@ struct GroupedFold<Fold: GroupFold>: Sendable {
     /// The number of the group with a key; its slots begin at this number times the number of steps.
     mutating func number(of key: [UInt8]) -> Int { index.group(key) }
 
-    private mutating func group(_ key: UnsafeBufferPointer<UInt8>) -> Int {
-        let group = index.group(key)
-        if group == dropsName.count {
-            dropsName.append(false)
-            fold.grow(by: stepCount)
-        }
-        return group
+    private mutating func addSlots(ifNew group: Int) {
+        guard group == dropsName.count else { return }
+        dropsName.append(false)
+        fold.grow(by: stepCount)
     }
 
     /// One column for each group that has a value.

@@ -18,13 +18,21 @@ struct HistogramFold: Sendable {
         var mean: HistogramMean?
         /// Whether some have exponential and others custom buckets.
         var isMixed = false
+
+        /// The approximate number of bytes, with the compensation of each bucket and the result.
+        var size: Int {
+            2 * MemoryLayout<Slot>.stride + 28
+                * ((sum?.bucketCount ?? 0) + (mean?.bucketCount ?? 0))
+        }
     }
 
     private var slots: [Int: Slot] = [:]
+    /// The approximate number of bytes of all slots.
+    private(set) var size = 0
 
     mutating func add(_ histogram: Histogram, at slot: Int, _ use: HistogramUse) {
         guard use != .ignore else { return }
-        var state = slots.removeValue(forKey: slot) ?? Slot()
+        var state = take(slot) ?? Slot()
         state.count += 1
         do throws(IncompatibleHistograms) {
             if use == .sum {
@@ -43,15 +51,15 @@ struct HistogramFold: Sendable {
         } catch {
             state.isMixed = true
         }
-        slots[slot] = state
+        set(slot, to: state)
     }
 
     mutating func merge(_ other: HistogramFold, from otherSlot: Int, count: Int, at slot: Int) {
         guard !other.slots.isEmpty else { return }
         for index in 0..<count {
             guard let added = other.slots[otherSlot + index] else { continue }
-            guard var state = slots.removeValue(forKey: slot + index) else {
-                slots[slot + index] = added
+            guard var state = take(slot + index) else {
+                set(slot + index, to: added)
                 continue
             }
             state.count += added.count
@@ -62,8 +70,19 @@ struct HistogramFold: Sendable {
             } catch {
                 state.isMixed = true
             }
-            slots[slot + index] = state
+            set(slot + index, to: state)
         }
+    }
+
+    private mutating func take(_ slot: Int) -> Slot? {
+        let state = slots.removeValue(forKey: slot)
+        size -= state?.size ?? 0
+        return state
+    }
+
+    private mutating func set(_ slot: Int, to state: Slot) {
+        slots[slot] = state
+        size += state.size
     }
 
     /// The result of a slot, either from its floats or from its histograms.
@@ -110,12 +129,13 @@ extension HistogramFold: PartCodable {
 
     init(from reader: inout PartReader) throws(PartError) {
         for number in try reader.numbers() as [Int] {
-            slots[number] = Slot(
+            let state = Slot(
                 count: try reader.number(),
                 sum: try reader.value(),
                 mean: try reader.value(),
                 isMixed: try reader.value()
             )
+            set(number, to: state)
         }
     }
 }

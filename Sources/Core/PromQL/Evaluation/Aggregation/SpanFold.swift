@@ -40,33 +40,42 @@ final class SpanFold<Fold: GroupFold>: Sendable {
             guard !memory.column.span.isEmpty else { continue }
             key.removeAll(keepingCapacity: true)
             keys.append(index, to: &key)
-            let groupCount = part.groupCount
-            part.add(memory.column, key: key, dropsName: stream.dropsName(at: index))
-            if !memory.column.histograms.isEmpty, let ignored {
-                memory.annotations.add(ignored, at: place)
-            }
-            if part.groupCount > groupCount { try budget.charge(stepCount) }
+            let (groupCount, histogramSize) = (part.groupCount, part.histogramSize)
+            let group = part.number(of: key)
+            if group == groupCount { try charge(groups: 1) }
+            part.add(memory.column, to: group, dropsName: stream.dropsName(at: index))
+            guard !memory.column.histograms.isEmpty else { continue }
+            if let ignored { memory.annotations.add(ignored, at: place) }
+            try budget.charge(0, extraSize: part.histogramSize - histogramSize)
         }
         return part
     }
 
     /// Counts a part that another querier has made.
     func charge(_ part: Part) throws(EvaluationError) {
-        try budget.charge(part.groupCount * stepCount)
+        try charge(groups: part.groupCount)
+        try budget.charge(0, extraSize: part.histogramSize)
+    }
+
+    /// Charges for the slots of groups, and for the floats of their results.
+    private func charge(groups count: Int) throws(EvaluationError) {
+        try budget.charge(count * stepCount, extraSize: count * stepCount * Fold.slotSize)
     }
 
     @Sendable func merge(_ groups: inout Part, _ part: inout Part) throws(EvaluationError) {
         guard groups.groupCount > 0 else { return swap(&groups, &part) }
-        let groupCount = groups.groupCount
+        let (groupCount, histogramSize) = (groups.groupCount, groups.histogramSize)
         groups.merge(part)
         drop(&part, keeping: groups.groupCount - groupCount)
+        try budget.charge(0, extraSize: groups.histogramSize - histogramSize)
     }
 
     /// Keeps the memory of a part for the next spans.
     ///
     /// - Parameter count: So many of its groups are now elsewhere.
     func drop(_ part: inout Part, keeping count: Int = 0) {
-        budget.release((part.groupCount - count) * stepCount)
+        let slotCount = (part.groupCount - count) * stepCount
+        budget.release(slotCount, extraSize: slotCount * Fold.slotSize + part.histogramSize)
         part.removeAll()
         free.withLock { [part] in $0.append(part) }
     }

@@ -6,23 +6,22 @@ extension Evaluation {
         let destination = try labelName(call.arguments[1], "destination", call)
         let source = string(call.arguments[3])
         let pattern = string(call.arguments[4])
-        let expression: RegularExpression
-        do {
-            expression = try RegularExpression(pattern)
-        } catch {
+        guard let expression = try control.compiling(pattern, { try? RegularExpression(pattern) })
+        else {
             throw .execution(
                 message: "invalid regular expression in label_replace(): \(pattern)"
             )
         }
-        try charge(expression.programSize)
-        defer { control.memory.release(expression.programSize) }
+        try charge(expression.memorySize)
+        defer { control.memory.release(expression.memorySize) }
         let replacement = string(call.arguments[2])
         let template = ReplacementTemplate(replacement, for: expression)
         let references = replacement.utf8.count { $0 == UInt8(ascii: "$") }
         return try relabeled(
             try vector(call.arguments[0], grid),
             destination,
-            from: (text: replacement.utf8.count, labels: references)
+            from: (text: replacement.utf8.count, labels: references),
+            matching: expression.instructionCount
         ) { labels in
             expression.captures(in: labels.value(of: source) ?? "").map(template.expand)
         }
@@ -50,18 +49,21 @@ extension Evaluation {
     /// If `value` returns nil, the element is unchanged. New labels count as memory until the query ends, because
     /// nested calls can multiply their size.
     ///
-    /// - Parameter parts: A value has at most so many bytes of fixed text, and so many values of labels.
+    /// - Parameters:
+    ///   - parts: A value has at most so many bytes of fixed text, and so many values of labels.
+    ///   - instructionCount: The size of the regular expression that is run on a label.
     private func relabeled(
         _ columns: [SeriesColumn],
         _ destination: String,
         from parts: (text: Int, labels: Int),
+        matching instructionCount: Int = 0,
         _ value: (Labels) -> String?
     ) throws(EvaluationError) -> [SeriesColumn] {
         var stop = StopCheck(control)
         var columns = columns
         for index in columns.indices {
-            try stop.count(EvaluationControl.labelWeight)
             let labels = columns[index].labels
+            try stop.count(EvaluationControl.labelWeight + instructionCount * labels.key.count / 8)
             // The value is there twice, as text and in the labels.
             let most = labels.key.count + 2 * (parts.text + parts.labels * labels.key.count)
             try charge(most)

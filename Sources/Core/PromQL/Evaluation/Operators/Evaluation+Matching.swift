@@ -37,7 +37,7 @@ extension Evaluation {
         for group in groups.groups {
             try control.check()
             try matcher.match(group) { column throws(EvaluationError) in
-                try budget.charge(column.values.count)
+                try budget.charge(column)
                 result.append(column)
             }
         }

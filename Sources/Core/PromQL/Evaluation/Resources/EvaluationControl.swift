@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// Limits and options that the caller sets for an evaluation.
 public struct EvaluationControl: Sendable {
     /// Why an evaluation has to stop.
@@ -59,6 +61,20 @@ public struct EvaluationControl: Sendable {
         case .cancelled: throw .cancelled
         case .timedOut: throw .timedOut
         }
+    }
+
+    /// Compiles a regular expression, unless the evaluation has to stop or lacks the memory for it.
+    func compiling<Compiled>(
+        _ pattern: String,
+        _ compile: () -> Compiled
+    ) throws(EvaluationError) -> Compiled {
+        try check()
+        let cost = PatternCost(pattern)
+        // Other patterns are refused before anything is allocated.
+        let size = cost.isAcceptable ? cost.compileSize : 0
+        do { try memory.charge(size) } catch { throw .outOfMemory(error) }
+        defer { memory.release(size) }
+        return compile()
     }
 
     /// What an evaluation can record.

@@ -1,16 +1,20 @@
 internal import Synchronization
 
-/// Counts the bytes that queries hold while they run.
+/// Where an account takes its bytes from: another account, or the ledger of the process.
+package protocol MemorySource: Sendable {
+    func charge(_ bytes: Int) throws(MemoryLimitExceeded)
+    func release(_ bytes: Int)
+}
+
+/// Counts the bytes that a query, or a part of it, holds while it runs.
 ///
-/// The account of a query belongs to the account of its process: bytes that are charged count in both.
+/// The bytes count in the parent too, until they are released or the account is gone.
 public final class MemoryAccount: Sendable {
     /// The name that appears in error messages.
     public let name: String
     /// The most bytes that may be held.
     public let limit: Int
-    private let parent: MemoryAccount?
-    /// Whether bytes may be held that the parent has no room for; they count in ``current`` already.
-    private let mayExceed: (@Sendable () -> Bool)?
+    private let source: (any MemorySource)?
     private let held = Atomic(0)
     private let highest = Atomic(0)
 
@@ -23,29 +27,22 @@ public final class MemoryAccount: Sendable {
     public init(name: String, limit: Int, parent: MemoryAccount? = nil) {
         self.name = name
         self.limit = limit
-        self.parent = parent
-        mayExceed = nil
+        source = parent
     }
 
-    /// Creates an account whose bytes may exceed the limit of its parent for a short time.
-    ///
-    /// - Parameter mayExceed: Called when the parent has no room; returns whether it will have some soon.
-    package init(
-        name: String,
-        limit: Int,
-        parent: MemoryAccount,
-        mayExceed: @escaping @Sendable () -> Bool
-    ) {
+    package init(name: String, limit: Int, source: any MemorySource) {
         self.name = name
         self.limit = limit
-        self.parent = parent
-        self.mayExceed = mayExceed
+        self.source = source
     }
 
-    deinit { parent?.release(held.load(ordering: .relaxed)) }
+    deinit { source?.release(held.load(ordering: .relaxed)) }
 
     /// An account without a limit.
     public static func unbounded() -> MemoryAccount { MemoryAccount(name: "memory", limit: .max) }
+
+    /// A new account for a part of the work; it gives its bytes back to this one when it is gone.
+    package func part() -> MemoryAccount { MemoryAccount(name: name, limit: .max, parent: self) }
 
     /// Bytes held now.
     public var current: Int { held.load(ordering: .relaxed) }
@@ -58,34 +55,25 @@ public final class MemoryAccount: Sendable {
     /// - Throws: An error if they exceed a limit; they are then not counted.
     public func charge(_ bytes: Int) throws(MemoryLimitExceeded) {
         let total = held.wrappingAdd(bytes, ordering: .relaxed).newValue
-        guard total <= limit else {
-            held.wrappingSubtract(bytes, ordering: .relaxed)
-            throw MemoryLimitExceeded(name: name, limit: limit, needed: total)
-        }
         do throws(MemoryLimitExceeded) {
-            try parent?.charge(bytes)
-        } catch {
-            guard let mayExceed, mayExceed() else {
-                held.wrappingSubtract(bytes, ordering: .relaxed)
-                throw error
+            guard total <= limit else {
+                throw MemoryLimitExceeded(name: name, limit: limit, needed: total)
             }
-            parent?.hold(bytes)
+            try source?.charge(bytes)
+        } catch {
+            held.wrappingSubtract(bytes, ordering: .relaxed)
+            throw error
         }
         highest.max(total, ordering: .relaxed)
-    }
-
-    /// Counts bytes, whatever the limit is.
-    private func hold(_ bytes: Int) {
-        let total = held.wrappingAdd(bytes, ordering: .relaxed).newValue
-        highest.max(total, ordering: .relaxed)
-        parent?.hold(bytes)
     }
 
     public func release(_ bytes: Int) {
         held.wrappingSubtract(bytes, ordering: .relaxed)
-        parent?.release(bytes)
+        source?.release(bytes)
     }
 }
+
+extension MemoryAccount: MemorySource {}
 
 /// A query needs more memory than an account allows.
 public struct MemoryLimitExceeded: Error, Hashable, Sendable, CustomStringConvertible {
@@ -95,9 +83,19 @@ public struct MemoryLimitExceeded: Error, Hashable, Sendable, CustomStringConver
     public let limit: Int
     /// The bytes that would have been held.
     public let needed: Int
+    /// Says what the tenant holds memory for; empty if the limit is that of one query.
+    private let holdings: String
+
+    package init(name: String, limit: Int, needed: Int, holdings: String = "") {
+        self.name = name
+        self.limit = limit
+        self.needed = needed
+        self.holdings = holdings
+    }
 
     public var description: String {
         "query needs more memory than \(name) allows: \(needed) bytes at this point, the limit is \(limit); "
+            + (holdings.isEmpty ? "" : "\(holdings); ")
             + "ask for fewer series, a shorter range or a longer step"
     }
 }

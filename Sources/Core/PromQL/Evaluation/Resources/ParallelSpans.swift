@@ -60,10 +60,17 @@ struct ParallelSpans {
         let control = evaluation.control
         evaluation.workers.forEach(spans.count) { [spans] number in
             guard !run.hasFailed(before: number) else { return }
-            let memory = memories.take()
+            let memory: EvaluationMemory
+            do throws(EvaluationError) {
+                memory = try memories.take()
+            } catch {
+                return run.fail(number, error)
+            }
             do throws(EvaluationError) {
                 try control.check()
-                run.finish(number, .success(try compute(spans[number], memory)), memory)
+                let part = try compute(spans[number], memory)
+                if let failure = memory.column.failure { throw failure }
+                run.finish(number, .success(part), memory)
             } catch {
                 run.finish(number, .failure(error), memory)
             }
@@ -97,9 +104,9 @@ private final class MemoryPool: Sendable {
         self.control = control
     }
 
-    func take() -> EvaluationMemory {
+    func take() throws(EvaluationError) -> EvaluationMemory {
         if let memory = free.withLock({ $0.popLast() })?.memory { return memory }
-        let memory = EvaluationMemory(stepCount: stepCount, control)
+        let memory = try EvaluationMemory(stepCount: stepCount, control)
         if countsSteps { memory.stepCounts = StepCounts(stepCount: stepCount) }
         return memory
     }
@@ -130,6 +137,10 @@ private final class SpanRun<Part: Sendable, Result: Sendable>: Sendable {
         var annotations: [Int: Annotations] = [:]
         var samplesProcessed = 0
         var samplesRead = 0
+
+        mutating func fail(_ span: Int, _ error: EvaluationError) {
+            if failure.map({ span < $0.span }) ?? true { failure = (span, error) }
+        }
     }
 
     private let state: Mutex<State>
@@ -147,6 +158,8 @@ private final class SpanRun<Part: Sendable, Result: Sendable>: Sendable {
     func hasFailed(before span: Int) -> Bool {
         state.withLock { $0.failure.map { $0.span < span } ?? false }
     }
+
+    func fail(_ span: Int, _ error: EvaluationError) { state.withLock { $0.fail(span, error) } }
 
     func finish(
         _ span: Int,
@@ -166,7 +179,7 @@ private final class SpanRun<Part: Sendable, Result: Sendable>: Sendable {
                     state.next += 1
                 }
             } catch {
-                if state.failure.map({ span < $0.span }) ?? true { state.failure = (span, error) }
+                state.fail(span, error)
             }
         }
     }

@@ -44,4 +44,47 @@ public struct QueryTrace: Sendable {
     public var nodes: [SourceRange: NodeWork]
     /// The work of each of the plan's fetches, added by the caller that fetches the data.
     public var fetches: [FetchWork] = []
+    /// How the query was divided, added by the caller that divides it.
+    package var execution = Execution()
+
+    /// The parts of a query; the work of nodes and fetches is the sum of the evaluations in this process.
+    package struct Execution: Sendable, Hashable {
+        package var evaluationCount = 0
+        /// The number of steps that were taken from the results cache.
+        package var cachedStepCount = 0
+        /// The number of parts that other queriers have computed.
+        package var remotePartCount = 0
+        /// The indexes of the fetches whose series were counted without reading their samples.
+        package var countedFetches: Set<Int> = []
+    }
+
+    package init(tree: PlanTree, nodes: [SourceRange: NodeWork] = [:]) {
+        self.tree = tree
+        self.nodes = nodes
+    }
+
+    /// Adds the work of an evaluation of some steps or series.
+    package mutating func add(nodes more: [SourceRange: NodeWork], fetches fetched: [FetchWork]) {
+        execution.evaluationCount += 1
+        nodes.merge(more) { sum, work in
+            NodeWork(
+                evaluationCount: sum.evaluationCount + work.evaluationCount,
+                elementCount: max(sum.elementCount, work.elementCount),
+                samplesRead: sum.samplesRead + work.samplesRead,
+                time: sum.time + work.time
+            )
+        }
+        guard !fetches.isEmpty else {
+            fetches = fetched
+            return
+        }
+        fetches = zip(fetches, fetched).map { sum, work in
+            FetchWork(
+                seriesCount: max(sum.seriesCount, work.seriesCount),
+                samplesRead: sum.samplesRead + work.samplesRead,
+                size: sum.size + work.size,
+                time: sum.time + work.time
+            )
+        }
+    }
 }

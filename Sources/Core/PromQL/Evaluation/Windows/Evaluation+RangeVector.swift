@@ -60,8 +60,7 @@ extension Evaluation {
         _ grid: StepGrid
     ) throws(EvaluationError) -> [SeriesColumn] {
         guard let inner = subqueryGrid(node, grid) else { return [] }
-        // Every step takes time, even if there is no data.
-        guard inner.count <= budget.limit else { throw .tooManySamples(limit: budget.limit) }
+        try budget.charge(stepsOf: inner)
         return try withinSubquery { () throws(EvaluationError) in
             try vector(node.expression, inner)
         }

@@ -42,6 +42,8 @@ final class GrowthShapes: Sendable {
     private static let maximumSeen = 4096
     /// With fewer steps, a shape saves too little time for its memory.
     private static let fewestSteps = 8
+    /// The greatest number of steps for which a single shape fits into ``maximumSize``.
+    private static let mostSteps = maximumSize / 64
 
     /// Nil if shapes are not possible or not useful for the function and its windows.
     init?(
@@ -51,7 +53,8 @@ final class GrowthShapes: Sendable {
         memory: MemoryAccount
     ) {
         guard case .growth(let isCounter, let isRate) = computation else { return nil }
-        guard windows.edges == .plain, windows.grid.count >= Self.fewestSteps, seriesCount > 1
+        guard windows.edges == .plain, seriesCount > 1,
+            (Self.fewestSteps...Self.mostSteps).contains(windows.grid.count)
         else { return nil }
         self.windows = windows
         self.isRate = isRate

@@ -1,0 +1,22 @@
+/// Charges for a buffer that is used again and again, at the greatest size that it has had.
+///
+/// Only one thread may use it at a time. The bytes are released when it is gone.
+final class ReusedMemory {
+    private let account: MemoryAccount
+    private var size = 0
+
+    init(_ account: MemoryAccount) { self.account = account }
+
+    deinit { if size > 0 { account.release(size) } }
+
+    @inline(__always)
+    func cover(_ needed: Int) throws(EvaluationError) {
+        if needed > size { try grow(to: needed) }
+    }
+
+    @inline(never)
+    private func grow(to needed: Int) throws(EvaluationError) {
+        do { try account.charge(needed - size) } catch { throw .outOfMemory(error) }
+        size = needed
+    }
+}
