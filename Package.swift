@@ -105,7 +105,10 @@ let runtime = layer("Runtime") {
     plain("BackgroundWork", ["ClusterInterface", lifecycle])
     plain("Machine", ["CBuildInformation", "ClusterInterface"])
     plain("Telemetry", ["Machine", "MetricsModel", logging, metrics, tracing])
-    fast("Scheduling", ["ClusterInterface", "Machine", "MetricsModel", "PromQL", metrics])
+    fast(
+        "Scheduling",
+        ["ClusterInterface", "Machine", "MetricsModel", "PromQL", "Telemetry", metrics]
+    )
     plain(
         "ConfigurationText",
         ["ClusterInterface", "Machine", "MetricsModel", "PromQL", "YAMLCoding"]
@@ -146,7 +149,7 @@ let roles = layer("Roles") {
         "Ingestion",
         [
             "BlockFormat", "ClusterInterface", "HashRing", "HeadStorage", "MetricsModel",
-            "Telemetry", "WriteAheadLog", metrics,
+            "Scheduling", "Telemetry", "WriteAheadLog", metrics,
         ]
     )
     fast(
@@ -161,7 +164,7 @@ let roles = layer("Roles") {
         "Ruling",
         [
             "BackgroundWork", "CHashing", "ClusterInterface", "Machine", "MetricsModel", "PromQL",
-            "Telemetry", "YAMLCoding", lifecycle, logging, metrics,
+            "Scheduling", "Telemetry", "YAMLCoding", lifecycle, logging, metrics,
         ]
     )
     tests(
@@ -172,14 +175,14 @@ let roles = layer("Roles") {
         "IngestionTests",
         [
             "BlockFormat", "ChunkCoding", "ClusterInterface", "HashRing", "HeadStorage",
-            "Ingestion", "MetricsModel", "WriteAheadLog",
+            "Ingestion", "MetricsModel", "Scheduling", "WriteAheadLog",
         ]
     )
     tests(
         "QueryingTests",
         [
             "BlockFormat", "ChunkCoding", "ClusterInterface", "MetricsModel", "PromQL",
-            "QueryFuzzing", "Querying",
+            "QueryFuzzing", "Querying", "Scheduling",
         ]
     )
     tests(
@@ -193,7 +196,8 @@ let roles = layer("Roles") {
         "RulingTests",
         [
             "AlertSending", "ClusterInterface", "EmbeddedStorage", "Machine", "MetricsModel",
-            "PromQL", "QueryScripts", "RuleScripts", "Ruling", "StorageSchema", logging,
+            "PromQL", "QueryScripts", "RuleScripts", "Ruling", "Scheduling", "StorageSchema",
+            logging,
         ]
     )
 }
@@ -340,7 +344,8 @@ let network = layer("Network") {
             "ClusterTransport", "Compaction", "ConfigurationText", "Distribution",
             "EmbeddedStorage", "HashRing", "Ingestion", "Limits", "MetricsModel", "NetworkFixtures",
             "OTLP", "PromQL", "PrometheusAPI", "QueryClient", "Querying", "RemoteWrite",
-            "RuleScripts", "Ruling", "StorageSchema", httpTypes, hummingbird, hummingbirdCore,
+            "RuleScripts", "Ruling", "Scheduling", "StorageSchema", httpTypes, hummingbird,
+            hummingbirdCore,
             hummingbirdTesting, logging, nioCore, nioEmbedded, yams,
         ]
     )

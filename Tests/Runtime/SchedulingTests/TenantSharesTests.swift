@@ -1,56 +1,72 @@
 import MetricsModel
+import TestSupport
 import Testing
 
 @testable import ClusterInterface
 @testable import Scheduling
 
 @Suite struct TenantSharesTests {
-    private let a = TenantID.known("a")
-    private let b = TenantID.known("b")
-
-    @Test func `a tenant alone may have everything, and no more`() {
-        var shares = TenantShares(limit: 100)
-        #expect(shares.take(60, of: a) == nil)
-        #expect(shares.take(40, of: a) == nil)
-        #expect(shares.take(1, of: a) == .limit)
-        shares.give(back: 60, of: a)
-        #expect(shares.take(60, of: a) == nil)
-        #expect(shares.total == 100)
+    private static func shares(_ amounts: [Int], _ weights: [Int]) -> TenantShares {
+        var shares = TenantShares()
+        for (index, amount) in amounts.enumerated() {
+            shares.add(amount, to: .known("t\(index)"), weight: weights[index])
+        }
+        return shares
     }
 
-    @Test func `a single larger amount is accepted while nothing else is used`() {
-        var shares = TenantShares(limit: 100)
-        #expect(shares.take(500, of: a) == nil)
-        #expect(shares.take(1, of: a) == .limit)
+    @Test(
+        arguments: [
+            ([999], [nil]), ([1000], [.limit]), ([900, 100], [.share(900), nil]),
+            ([500, 500], [.share(500), .share(500)]), ([520, 490], [.share(510), nil]),
+            // Tenants that use little leave their share to the others.
+            ([600, 390, 5, 5], [.share(600), nil, nil, nil]),
+            // The reserve is for those with less than their share, and has an end.
+            ([1000, 249], [.share(751), nil]), ([1000, 250], [.share(750), .crowded]),
+        ] as [([Int], [TenantShares.Refusal?])]
+    )
+    func `at the limit only tenants with their whole share are refused`(
+        amounts: [Int],
+        expected: [TenantShares.Refusal?]
+    ) {
+        let shares = Self.shares(amounts, amounts.map { _ in 1 })
+        let found = amounts.indices.map {
+            shares.refusal(of: 1, to: .known("t\($0)"), weight: 1, limit: 1000)
+        }
+        #expect(found == expected)
     }
 
-    @Test func `at the limit those are refused that have more than their share`() {
-        var shares = TenantShares(limit: 100)
-        #expect(shares.take(100, of: a) == nil)
-        #expect(shares.take(20, of: b) == nil)
-        #expect(shares.take(1, of: a) == .share(50))
-        // What is used beyond the limit is limited too.
-        #expect(shares.take(6, of: b) == .limit)
-        shares.give(back: 30, of: a)
-        #expect(shares.take(10, of: a) == nil)
-        #expect(shares.take(1, of: a) == .share(50))
-        #expect(shares.take(5, of: b) == nil)
-    }
-
-    @Test(arguments: [(1, 50), (3, 75), (9, 90)])
+    @Test(arguments: [(1, 500), (3, 750), (9, 900)])
     func `a share follows the weight`(weight: Int, share: Int) {
-        var shares = TenantShares(limit: 100)
-        #expect(shares.take(10, of: b) == nil)
-        #expect(shares.take(90, of: a, weight: weight) == nil)
-        #expect(shares.take(1, of: a, weight: weight) == .share(share))
+        let shares = Self.shares([1000, 1000], [weight, 1])
+        #expect(shares.share(of: .known("t0"), weight: weight, limit: 1000) == share)
     }
 
     @Test func `a tenant that has given back everything does not count`() {
-        var shares = TenantShares(limit: 10)
-        #expect(shares.take(5, of: b) == nil)
-        shares.give(back: 5, of: b)
-        #expect(shares.take(10, of: a) == nil)
-        #expect(shares.take(1, of: a) == .limit)
+        var shares = Self.shares([10, 5], [1, 1])
+        shares.add(-5, to: .known("t1"), weight: 1)
+        #expect(shares.refusal(of: 1, to: .known("t0"), weight: 1, limit: 10) == .limit)
         #expect(shares.total == 10)
+    }
+
+    @Test(arguments: 0..<200 as Range<UInt64>)
+    func `a share is what is left when all tenants are filled up evenly`(seed: UInt64) {
+        var random = SeededGenerator(seed: seed)
+        let amounts = (0..<Int.random(in: 1...12, using: &random)).map { _ in
+            Int.random(in: 1...(1 << Int.random(in: 1...11, using: &random)), using: &random)
+        }
+        let weights = amounts.map { _ in Int.random(in: 1...3, using: &random) }
+        // The highest level at which all fit, if the first tenant takes all that it may.
+        let level = (0...2000).last { level in
+            zip(amounts, weights).dropFirst().reduce(level * weights[0]) {
+                $0 + min($1.0, level * $1.1)
+            }
+                <= 2000
+        }
+        let share = Self.shares(amounts, weights).share(
+            of: .known("t0"),
+            weight: weights[0],
+            limit: 2000
+        )
+        #expect(share / weights[0] == level)
     }
 }

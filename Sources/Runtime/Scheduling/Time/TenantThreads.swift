@@ -30,12 +30,16 @@ package final class TenantThreads: Sendable {
     }
 
     /// Where tasks for a tenant run.
-    func executor(of tenant: TenantID) -> any TaskExecutor { TenantExecutor(tenant, self) }
+    @Sendable package func executor(of tenant: TenantID) -> any TaskExecutor {
+        _ = active.withLock { $0.isAlone(tenant, at: .now) }
+        return TenantExecutor(tenant, self)
+    }
 
-    /// The same; nil while no other tenant sends requests, as changing threads costs a tenth of a write.
+    /// Where a write of ordinary size runs; nil while no other tenant sends requests, because changing threads costs a
+    /// tenth of such a write.
     @Sendable package func executorBesideOthers(of tenant: TenantID) -> (any TaskExecutor)? {
         let isAlone = active.withLock { $0.isAlone(tenant, at: .now) }
-        return isAlone ? nil : executor(of: tenant)
+        return isAlone ? nil : TenantExecutor(tenant, self)
     }
 
     fileprivate func enqueue(_ job: UnownedJob, on executor: TenantExecutor) {

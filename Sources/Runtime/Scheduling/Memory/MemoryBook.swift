@@ -1,0 +1,221 @@
+internal import MetricsModel
+
+/// The entries of the ``MemoryLedger``, and its decisions about whom to refuse and which request to end.
+struct MemoryBook {
+    /// How near the resident memory of the process is to its limit.
+    enum Pressure: Comparable {
+        case none
+        /// From 80 % on, large requests end.
+        case short
+        /// From 90 % on, tenants that hold more than the average get nothing more.
+        case critical
+        /// From 95 % on, no tenant gets more.
+        case exhausted
+    }
+
+    /// Who asks for memory.
+    struct Asker {
+        let tenant: TenantID
+        let weight: Int
+        let use: MemoryUse
+    }
+
+    /// A request that can be ended for the good of others.
+    struct Holder {
+        let asker: Asker
+        let end: @Sendable (MemoryShortage) -> Void
+        var size = 0
+        var isEnding = false
+    }
+
+    /// A request that has to end, and why.
+    typealias Ending = (end: @Sendable (MemoryShortage) -> Void, cause: MemoryShortage)
+
+    private struct Page {
+        var key = MemoryBook.processKey
+        var limit = Int.max
+        var shares = TenantShares()
+    }
+
+    private static let processKey = "process.memory"
+    /// Ending a smaller request would not help the process.
+    private static let largeRequest = 1 << 20
+
+    private let processSize: Int
+    private var uses = MemoryUse.allCases.map { _ in Page() }
+    /// The sum of all uses that take memory.
+    private var whole = Page()
+    private var holders: [ObjectIdentifier: Holder] = [:]
+    private(set) var pressure = Pressure.none
+    private var residentSize = 0
+
+    init(processSize: Int, budget: Int) {
+        self.processSize = processSize
+        whole.limit = budget
+    }
+
+    func limit(of use: MemoryUse?) -> Int { page(use).limit }
+
+    func size(of use: MemoryUse?) -> Int { page(use).shares.total }
+
+    func peak(of use: MemoryUse?) -> Int { page(use).shares.peak }
+
+    var tenants: Set<TenantID> { Set(uses.lazy.flatMap(\.shares.tenants)) }
+
+    func sizes(of tenant: TenantID) -> [MemoryUse: Int] {
+        var sizes: [MemoryUse: Int] = [:]
+        for use in MemoryUse.allCases { sizes[use] = uses[use.rawValue].shares.amount(of: tenant) }
+        return sizes
+    }
+
+    mutating func setLimit(_ limit: Int, key: String, for use: MemoryUse) {
+        (uses[use.rawValue].limit, uses[use.rawValue].key) = (limit, key)
+    }
+
+    mutating func add(_ bytes: Int, for asker: Asker) {
+        uses[asker.use.rawValue].shares.add(bytes, to: asker.tenant, weight: asker.weight)
+        guard asker.use != .spool else { return }
+        whole.shares.add(bytes, to: asker.tenant, weight: asker.weight)
+    }
+
+    /// Notes that bytes belong to a request that can be ended.
+    mutating func add(_ bytes: Int, to id: ObjectIdentifier, _ holder: @autoclosure () -> Holder) {
+        holders[id, default: holder()].size += bytes
+        if holders[id]?.size == 0 { holders[id] = nil }
+    }
+
+    /// Why a claim may not grow; nil if it may.
+    ///
+    /// - Parameters:
+    ///   - held: The bytes that the claim has.
+    ///   - limit: Replaces the limit of the use.
+    func shortage(of bytes: Int, for asker: Asker, held: Int, limit: Int? = nil) -> MemoryShortage?
+    {
+        let isOnlyClaim = asker.use.allowsOneLargeClaim && size(of: asker.use) == held
+        if !isOnlyClaim, let found = shortage(of: bytes, for: asker, in: asker.use, limit: limit) {
+            return found
+        }
+        guard asker.use != .spool else { return nil }
+        if !asker.use.isWriting, let found = shortage(of: bytes, for: asker, in: nil) {
+            return found
+        }
+        return shortage(for: asker.tenant, from: .critical)
+    }
+
+    /// Why a tenant has to give way to the whole process; nil if it does not.
+    ///
+    /// - Parameter level: From here on, tenants that hold more than the average have to; from the next level on, all.
+    func shortage(for tenant: TenantID, from level: Pressure) -> MemoryShortage? {
+        guard pressure >= level else { return nil }
+        let isLarge = whole.shares.isAboveAverage(tenant)
+        guard isLarge || pressure > level else { return nil }
+        return processShortage(for: tenant, isLarge ? .limit : .crowded)
+    }
+
+    /// Chooses a request of a tenant beyond its share, if the limit of a use or of the process is exceeded.
+    mutating func chooseEnding(for asker: Asker, wanting bytes: Int) -> Ending? {
+        for use in [asker.use, nil] where bytes > limit(of: use) - size(of: use) {
+            let (page, inside) = (
+                page(use), holders.filter { use == nil || $0.value.asker.use == use }
+            )
+            // Requests that end need some time to give back their memory.
+            let returning = inside.values.reduce(0) { $0 + ($1.isEnding ? $1.size : 0) }
+            guard bytes - returning > page.limit - page.shares.total,
+                let (id, holder) = Self.largest(of: inside, by: page.shares),
+                holder.asker.tenant != asker.tenant || asker.use.isWriting
+            else { continue }
+            var shares = page.shares
+            shares.add(bytes, to: asker.tenant, weight: asker.weight)
+            let other = holder.asker
+            let refusal = shares.refusal(
+                of: 0,
+                to: other.tenant,
+                weight: other.weight,
+                limit: page.limit
+            )
+            guard let refusal, refusal != .crowded else { continue }
+            holders[id]?.isEnding = true
+            return (
+                holder.end, describe(refusal, of: bytes, for: other.tenant, in: use, page.limit)
+            )
+        }
+        return nil
+    }
+
+    /// Takes a measurement of the resident memory, and chooses a large request to end if it is near the limit.
+    mutating func note(residentSize size: Int) -> Ending? {
+        residentSize = size
+        let percent = size / max(1, processSize / 100)
+        pressure =
+            percent >= 95 ? .exhausted : percent >= 90 ? .critical : percent >= 80 ? .short : .none
+        guard pressure > .none else { return nil }
+        let large = holders.filter { $0.value.size > Self.largeRequest }
+        guard let (id, holder) = Self.largest(of: large, by: page(.queries).shares) else {
+            return nil
+        }
+        holders[id]?.isEnding = true
+        return (holder.end, processShortage(for: holder.asker.tenant, .limit))
+    }
+
+    private func page(_ use: MemoryUse?) -> Page { use.map { uses[$0.rawValue] } ?? whole }
+
+    private func shortage(
+        of bytes: Int,
+        for asker: Asker,
+        in use: MemoryUse?,
+        limit: Int? = nil
+    ) -> MemoryShortage? {
+        let limit = limit ?? self.limit(of: use)
+        guard bytes > limit - size(of: use) else { return nil }
+        return page(use).shares.refusal(
+            of: bytes,
+            to: asker.tenant,
+            weight: asker.weight,
+            limit: limit
+        )
+        .map { describe($0, of: bytes, for: asker.tenant, in: use, limit) }
+    }
+
+    private func describe(
+        _ refusal: TenantShares.Refusal,
+        of bytes: Int,
+        for tenant: TenantID,
+        in use: MemoryUse?,
+        _ limit: Int
+    ) -> MemoryShortage {
+        MemoryShortage(
+            use: use,
+            key: page(use).key,
+            limit: limit,
+            needed: size(of: use) + bytes,
+            refusal: refusal,
+            sizes: sizes(of: tenant)
+        )
+    }
+
+    private func processShortage(
+        for tenant: TenantID,
+        _ refusal: TenantShares.Refusal
+    ) -> MemoryShortage {
+        MemoryShortage(
+            use: nil,
+            key: Self.processKey,
+            limit: processSize,
+            needed: residentSize,
+            refusal: refusal,
+            sizes: sizes(of: tenant)
+        )
+    }
+
+    /// The largest request of the tenant that holds the most, relative to its weight.
+    private static func largest(
+        of holders: [ObjectIdentifier: Holder],
+        by shares: TenantShares
+    ) -> (ObjectIdentifier, Holder)? {
+        func rank(_ holder: Holder) -> (Int, Int) {
+            (shares.amount(of: holder.asker.tenant) / holder.asker.weight, holder.size)
+        }
+        return holders.filter { !$0.value.isEnding }.max { rank($0.value) < rank($1.value) }
+            .map { ($0.key, $0.value) }
+    }
+}

@@ -1,0 +1,105 @@
+package import MetricsModel
+package import PromQL
+internal import Synchronization
+
+/// The bytes that one request, head, cache or rule group holds in the ``MemoryLedger``.
+///
+/// They are given back when the claim is gone. Several threads may use it.
+package final class MemoryClaim: Sendable {
+    package let tenant: TenantID
+    let use: MemoryUse
+    /// Makes the holder end soon, and so give back its bytes; nil if it cannot.
+    let end: (@Sendable (MemoryShortage) -> Void)?
+    private let ledger: MemoryLedger
+    private let held = Atomic(0)
+    private let tenantWeight: Atomic<Int>
+
+    init(
+        of tenant: TenantID,
+        for use: MemoryUse,
+        in ledger: MemoryLedger,
+        end: (@Sendable (MemoryShortage) -> Void)?
+    ) {
+        self.tenant = tenant
+        self.use = use
+        self.ledger = ledger
+        self.end = end
+        tenantWeight = Atomic(ledger.weight(of: tenant))
+    }
+
+    deinit { if size != 0 { ledger.add(-size, to: self) } }
+
+    /// The bytes that are held now.
+    package var size: Int { held.load(ordering: .relaxed) }
+
+    var weight: Int { tenantWeight.load(ordering: .relaxed) }
+
+    /// Takes bytes before they are allocated, if the tenant may have them.
+    package func take(_ bytes: Int) throws(MemoryShortage) {
+        guard bytes > 0 else { return }
+        try ledger.take(bytes, for: self)
+        held.add(bytes, ordering: .relaxed)
+    }
+
+    /// Takes what the claim lacks of a size.
+    package func cover(_ size: Int) throws(MemoryShortage) { try take(size - self.size) }
+
+    /// Counts bytes that cannot be refused; a negative number gives them back.
+    package func add(_ bytes: Int) {
+        guard bytes != 0 else { return }
+        held.add(bytes, ordering: .relaxed)
+        ledger.add(bytes, to: self)
+    }
+
+    /// Replaces an estimate by a measured size.
+    package func set(_ size: Int) {
+        tenantWeight.store(ledger.weight(of: tenant), ordering: .relaxed)
+        ledger.add(size - held.exchange(size, ordering: .relaxed), to: self)
+    }
+
+    /// The account through which parsing, fetching and evaluation charge this claim, up to a limit of their own.
+    package func account(named name: String, limit: Int) -> MemoryAccount {
+        let step = min(BufferedClaim.largestStep, ledger.limit(of: use) / 1024)
+        return MemoryAccount(name: name, limit: limit, source: BufferedClaim(self, step: step))
+    }
+}
+
+/// Takes bytes in steps, so that the threads of queries rarely wait for the lock of the ledger.
+private final class BufferedClaim: MemorySource {
+    static let largestStep = 64 << 10
+
+    private let claim: MemoryClaim
+    private let step: Int
+    /// The bytes that were taken and are not charged.
+    private let spare = Atomic(0)
+
+    init(_ claim: MemoryClaim, step: Int) {
+        self.claim = claim
+        self.step = step
+    }
+
+    deinit { claim.add(-spare.load(ordering: .relaxed)) }
+
+    func charge(_ bytes: Int) throws(MemoryLimitExceeded) {
+        guard spare.subtract(bytes, ordering: .relaxed).newValue < 0 else { return }
+        defer { spare.add(bytes, ordering: .relaxed) }
+        do {
+            try claim.take(bytes + step)
+        } catch {
+            // The same request would succeed without the other tenants, so its client is told to try again.
+            if error.refusal != .limit { claim.end?(error) }
+            throw MemoryLimitExceeded(
+                name: error.key,
+                limit: error.limit,
+                needed: error.needed,
+                holdings: error.holdings
+            )
+        }
+        spare.add(step, ordering: .relaxed)
+    }
+
+    func release(_ bytes: Int) {
+        guard spare.add(bytes, ordering: .relaxed).newValue > 2 * step else { return }
+        claim.add(-spare.exchange(0, ordering: .relaxed))
+    }
+}

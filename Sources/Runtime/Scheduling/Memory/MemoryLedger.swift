@@ -1,0 +1,122 @@
+package import ClusterInterface
+package import MetricsModel
+internal import Synchronization
+
+/// The one account of all memory that tenants make a process hold.
+///
+/// A feature takes a ``MemoryClaim`` for a tenant and a ``MemoryUse``, and charges it before it allocates. Each use has a
+/// limit, and so has their sum; at each of them, ``TenantShares`` decides who is refused. Charges are estimates, so the
+/// ledger also reacts to the resident memory of the process. See `docs/decisions/fairness.md`.
+package final class MemoryLedger: Sendable {
+    private let book: Mutex<MemoryBook>
+    private let limits: LimitsTable?
+
+    /// - Parameters:
+    ///   - processSize: The bytes at which the process is killed.
+    ///   - budget: The limit on the sum of all uses.
+    ///   - limits: Has the weights of tenants; nil if all are the same.
+    package init(processSize: Int = .max, budget: Int = .max, limits: LimitsTable? = nil) {
+        book = Mutex(MemoryBook(processSize: processSize, budget: budget))
+        self.limits = limits
+    }
+
+    /// Sets the limit of a use, which has none before.
+    ///
+    /// - Parameter key: The setting that errors name.
+    package func setLimit(_ bytes: Int, key: String = "process.memory", for use: MemoryUse) {
+        book.withLock { $0.setLimit(bytes, key: key, for: use) }
+    }
+
+    /// The limit of a use, or of their sum if it is nil.
+    package func limit(of use: MemoryUse?) -> Int { book.withLock { $0.limit(of: use) } }
+
+    /// The bytes that all tenants hold for a use, or for all uses that take memory if it is nil.
+    package func size(of use: MemoryUse?) -> Int { book.withLock { $0.size(of: use) } }
+
+    /// The greatest ``size(of:)`` so far.
+    package func peak(of use: MemoryUse?) -> Int { book.withLock { $0.peak(of: use) } }
+
+    /// The bytes of each tenant that holds any, by use.
+    package var sizes: [TenantID: [MemoryUse: Int]] {
+        let book = book.withLock { $0 }
+        return book.tenants.reduce(into: [:]) { $0[$1] = book.sizes(of: $1) }
+    }
+
+    /// Begins a claim without bytes.
+    ///
+    /// - Parameter end: Makes the holder end soon, when others need its memory; it must return at once.
+    package func claim(
+        of tenant: TenantID,
+        for use: MemoryUse,
+        end: (@Sendable (MemoryShortage) -> Void)? = nil
+    ) -> MemoryClaim {
+        MemoryClaim(of: tenant, for: use, in: self, end: end)
+    }
+
+    /// Counts bytes of a store that has a limit of its own and many small entries; a negative number gives them back.
+    package func add(_ bytes: Int, of tenant: TenantID, for use: MemoryUse) {
+        guard bytes != 0 else { return }
+        let weight = bytes > 0 ? weight(of: tenant) : 1
+        book.withLock { $0.add(bytes, for: .init(tenant: tenant, weight: weight, use: use)) }
+    }
+
+    /// Why a tenant may not have more for a use whose growth is known only afterwards; nil if it may.
+    ///
+    /// - Parameter limit: Replaces the limit of the use.
+    package func shortage(
+        of tenant: TenantID,
+        weight: Int,
+        for use: MemoryUse,
+        limit: Int? = nil
+    ) -> MemoryShortage? {
+        let asker = MemoryBook.Asker(tenant: tenant, weight: max(1, weight), use: use)
+        return book.withLock { $0.shortage(of: 1, for: asker, held: -1, limit: limit) }
+    }
+
+    /// Why large work of a tenant that is not charged has to end, because the process is short of memory; nil if it
+    /// may go on.
+    package func shortage(forLargeWorkOf tenant: TenantID) -> MemoryShortage? {
+        book.withLock { $0.shortage(for: tenant, from: .short) }
+    }
+
+    /// Takes a measurement of the resident memory of the process.
+    package func note(residentSize: Int) {
+        if let ending = book.withLock({ $0.note(residentSize: residentSize) }) {
+            ending.end(ending.cause)
+        }
+    }
+
+    func weight(of tenant: TenantID) -> Int {
+        max(1, limits?.limits(for: tenant).tenantWeight ?? 1)
+    }
+
+    func take(_ bytes: Int, for claim: MemoryClaim) throws(MemoryShortage) {
+        let (shortage, ending) = book.withLock { book in
+            let shortage = book.shortage(of: bytes, for: claim.asker, held: claim.size)
+            let isAtFault = shortage.map { $0.refusal != .crowded } ?? false
+            let ending = isAtFault ? nil : book.chooseEnding(for: claim.asker, wanting: bytes)
+            if shortage == nil { Self.add(bytes, to: claim, in: &book) }
+            return (shortage, ending)
+        }
+        if let ending { ending.end(ending.cause) }
+        if let shortage { throw shortage }
+    }
+
+    func add(_ bytes: Int, to claim: MemoryClaim) {
+        book.withLock { Self.add(bytes, to: claim, in: &$0) }
+    }
+
+    private static func add(_ bytes: Int, to claim: MemoryClaim, in book: inout MemoryBook) {
+        book.add(bytes, for: claim.asker)
+        guard let end = claim.end else { return }
+        book.add(
+            bytes,
+            to: ObjectIdentifier(claim),
+            MemoryBook.Holder(asker: claim.asker, end: end)
+        )
+    }
+}
+
+extension MemoryClaim {
+    fileprivate var asker: MemoryBook.Asker { .init(tenant: tenant, weight: weight, use: use) }
+}

@@ -1,0 +1,56 @@
+/// What a tenant makes a process hold; each use has a limit of its own in the ``MemoryLedger``.
+package enum MemoryUse: Int, CaseIterable, Sendable {
+    /// The heads of an ingester, with exemplars and metadata.
+    case samples
+    /// The bodies of writes while they are received.
+    case incomingWrites
+    /// Decoded writes, until their last replica has answered.
+    case writes
+    /// Blocks that a flush or merge is writing, whose size the settings limit.
+    case blocks
+    /// The bodies of all other requests.
+    case requests
+    /// Parsed queries, regular expressions, fetched series, steps and results.
+    case queries
+    /// Responses that wait for their clients.
+    case responses
+    /// Alerts, and the series that recording rules have written last.
+    case rules
+    /// Caches, which evict entries at their own limits.
+    case caches
+    /// Finished queries and the uses of metrics, of which the oldest are forgotten at their own limits.
+    case history
+    /// Files with long responses, which take room on the disk instead of memory.
+    case spool
+
+    /// The name in metrics and in the API.
+    package var name: String {
+        switch self {
+        case .incomingWrites: "incoming_writes"
+        default: "\(self)"
+        }
+    }
+
+    /// The name in error messages.
+    var text: String {
+        switch self {
+        case .samples: "recent samples"
+        case .incomingWrites: "writes being received"
+        case .writes: "writes in flight"
+        case .blocks: "blocks being written"
+        case .requests: "request bodies"
+        case .queries: "queries"
+        case .responses: "unread responses"
+        case .rules: "alerts and rules"
+        case .caches: "caches"
+        case .history: "remembered queries"
+        case .spool: "responses on disk"
+        }
+    }
+
+    /// Whether it is a part of writing, for which the process rather ends queries than refuses it.
+    var isWriting: Bool { self == .samples || self == .incomingWrites || self == .writes }
+
+    /// Whether one claim may exceed the limit while there is no other; the size of a request has a limit of its own.
+    var allowsOneLargeClaim: Bool { self != .samples && self != .queries && self != .rules }
+}

@@ -1,0 +1,84 @@
+package import MetricsModel
+
+/// Decides who may have more of a limited amount that tenants share, such as memory.
+///
+/// Below the limit, each tenant may have as much as it likes. At the limit, the amount is divided by the weights of the
+/// tenants, and what one does not use goes to the others (max-min fairness). Tenants that would exceed their share are
+/// refused. The others may go a fourth beyond the limit, until some of the amount is given back.
+package struct TenantShares {
+    /// Why a tenant may not have more.
+    package enum Refusal: Equatable, Sendable {
+        /// The tenant would have more than its share, which is less than the limit because others have some.
+        case share(Int)
+        /// The tenant alone would exceed the limit.
+        case limit
+        /// The tenant is within its share, but others have not given back enough yet.
+        case crowded
+    }
+
+    private struct Holding {
+        var amount = 0
+        var weight = 1
+    }
+
+    package private(set) var total = 0
+    /// The greatest total so far.
+    private(set) var peak = 0
+    /// Has no entry for a tenant that holds nothing.
+    private var holdings: [TenantID: Holding] = [:]
+
+    package init() {}
+
+    package var tenants: some Sequence<TenantID> { holdings.keys }
+
+    package func amount(of tenant: TenantID) -> Int { holdings[tenant]?.amount ?? 0 }
+
+    /// Adds to what a tenant holds, whatever the limit is; a negative amount is given back.
+    package mutating func add(_ amount: Int, to tenant: TenantID, weight: Int) {
+        total += amount
+        peak = max(peak, total)
+        guard let index = holdings.index(forKey: tenant) else {
+            if amount != 0 { holdings[tenant] = Holding(amount: amount, weight: weight) }
+            return
+        }
+        holdings.values[index].amount += amount
+        if amount > 0 { holdings.values[index].weight = weight }
+        if holdings.values[index].amount == 0 { holdings.remove(at: index) }
+    }
+
+    /// Why a tenant may not have an amount more; nil if it may.
+    package func refusal(of amount: Int, to tenant: TenantID, weight: Int, limit: Int) -> Refusal? {
+        guard amount > limit - total else { return nil }
+        let share = share(of: tenant, weight: weight, limit: limit)
+        guard amount <= share - self.amount(of: tenant) else {
+            return share == limit ? .limit : .share(share)
+        }
+        return amount - (limit - total) <= max(1, limit / 4) ? nil : .crowded
+    }
+
+    /// What a tenant may hold while the others want no more than they hold now.
+    package func share(of tenant: TenantID, weight: Int, limit: Int) -> Int {
+        var (level, satisfiedCount) = (0, -1)
+        // Each round raises the share of a unit of weight by what the tenants below it leave.
+        while true {
+            var (left, weights, count) = (limit, weight, 0)
+            for (other, holding) in holdings where other != tenant {
+                if holding.amount / holding.weight < level {
+                    left -= holding.amount
+                    count += 1
+                } else {
+                    weights += holding.weight
+                }
+            }
+            guard weights > weight else { return left }
+            guard count > satisfiedCount else { return level * weight }
+            (level, satisfiedCount) = (max(level, left / weights), count)
+        }
+    }
+
+    /// Whether a tenant holds at least the average, relative to its weight.
+    func isAboveAverage(_ tenant: TenantID) -> Bool {
+        guard let own = holdings[tenant] else { return false }
+        return own.amount / own.weight >= total / holdings.values.reduce(0) { $0 + $1.weight }
+    }
+}
