@@ -15,15 +15,15 @@ extension Ingester {
     /// - Throws: If it cannot be written. The one before then stays.
     public func checkpointIfDue() async throws -> Bool {
         guard life.takesReads, log.failureReason == nil,
-            checkpoints.withLock({ $0.isDue(least: settings.minimumLogPerCheckpoint) })
+            journal.checkpoints.withLock({ $0.isDue(least: settings.minimumLogPerCheckpoint) })
         else { return false }
         // Read first, because all records of a head that appears later are after it.
         let start = log.end
         guard let writer = try log.beginCheckpoint(from: start) else { return false }
-        checkpoints.withLock { $0.begin() }
+        journal.checkpoints.withLock { $0.begin() }
         do {
             let size = try await copyHeads(from: start, to: writer)
-            checkpoints.withLock { $0.noteSize(size) }
+            journal.checkpoints.withLock { $0.noteSize(size) }
             metrics.checkpointSize.record(size)
             return true
         } catch {
@@ -36,7 +36,9 @@ extension Ingester {
         from start: LogPosition,
         to writer: any CheckpointWriter
     ) async throws -> Int {
-        try writer.append(CheckpointRecord.begin(start, newestCut: newestCut.withLock { $0 }))
+        try writer.append(
+            CheckpointRecord.begin(start, newestCut: journal.newestCut.withLock { $0 })
+        )
         for tenant in heads.all { try await copy(tenant, to: writer) }
         try writer.append(CheckpointRecord.endBytes)
         return try writer.finish()
@@ -49,8 +51,8 @@ extension Ingester {
         for _ in 0..<Self.attempts {
             // The work of a cut that has just begun or ended has to be done first.
             while tenant.state.withLock({ state in
-                state.head.continueCut(limit: Self.seriesPerSlice)
-                    || state.head.continueFinishing(limit: Self.seriesPerSlice)
+                state.head.continueCut(limit: Flusher.seriesPerSlice)
+                    || state.head.continueFinishing(limit: Flusher.seriesPerSlice)
                     || state.isRemovingSeries
             }) {
                 await Task.yield()
@@ -141,7 +143,7 @@ struct CheckpointCopy: Sendable {
             )
             guard isWhole else { return [added] }
             let all = state.head.seriesNumbers
-            let slice = next..<min(next + Ingester.seriesPerSlice, all.upperBound)
+            let slice = next..<min(next + Flusher.seriesPerSlice, all.upperBound)
             next = slice.upperBound
             isComplete = next == all.upperBound
             let header = CheckpointRecord.seriesHeader(at: log.end)

@@ -22,7 +22,7 @@ extension Ingester {
         guard life.takesReads else { throw IngesterError.notAcceptingReads(state: life.name) }
         if let head = heads.existing(tenant) {
             let rules = try await deletionSource.withLock { $0 }?.pending(of: tenant)
-            let report = await flush([head], isUrgent: true) { _, _ in
+            let report = await flusher.flush([head], isUrgent: true) { _, _ in
                 // The head is locked, so that the older segments have no sample that this flush leaves in memory.
                 log.rotate()
                 return .max
@@ -33,24 +33,24 @@ extension Ingester {
             if let rules { await removeDeleted(from: head, rules) }
         }
         // Otherwise a replay could store the samples again, also those of earlier flushes.
-        try await trimLog(of: tenant)
+        try await flusher.trimmer.trim(tenant)
     }
 
     /// Removes what was deleted while the ingester was away; call it after ``flushAll()``.
     ///
     /// Does nothing unless ``setDeletionsSeen(_:)`` has set a number.
     package func removeMissedDeletions() async throws {
-        guard life.takesReads, let seen = deletionsSeen.withLock({ $0 }),
+        guard life.takesReads, let seen = flusher.publisher.deletionsSeen.withLock({ $0 }),
             let source = deletionSource.withLock({ $0 })
         else { return }
-        let tenants = Set(heads.all.map(\.tenant) + forgottenTenants.withLock { Array($0.keys) })
+        let tenants = Set(heads.all.map(\.tenant) + flusher.trimmer.forgottenTenants)
         for tenant in tenants.sorted() {
             let rules = try await source.missed(of: tenant, after: seen)
             guard rules.concern(.memory) else { continue }
             if let head = heads.existing(tenant) { await removeDeleted(from: head, rules) }
-            if log.failureReason == nil { try await trimLog(of: tenant) }
+            if log.failureReason == nil { try await flusher.trimmer.trim(tenant) }
         }
-        if log.failureReason == nil { try await wait(for: log.rotate()) }
+        if log.failureReason == nil { try await journal.wait(for: log.rotate()) }
     }
 
     /// Entries of a log record with removed exemplars or metadata.
@@ -72,7 +72,7 @@ extension Ingester {
             }
         }
         let metadata = deletedMetadata(of: tenant, rules, removed: metrics)
-        await flushing.exclusively {
+        await flusher.gate.exclusively {
             let size = Self.removalsPerRecord
             for start in stride(from: 0, to: max(exemplars.count, metadata.count), by: size) {
                 let removal = LoggedRemoval(

@@ -14,14 +14,14 @@ extension Ingester {
         of tenant: TenantHead,
         where isMeant: (SeriesReference, borrowing Head) -> Bool = { _, _ in true }
     ) async {
-        await flushing.exclusively {
+        await flusher.gate.exclusively {
             var numbers = tenant.state.withLock { state in
                 state.isRemovingSeries = true
                 return state.head.seriesNumbers
             }
             var isFirst = true
             while !numbers.isEmpty {
-                let slice = numbers.prefix(Self.seriesPerSlice)
+                let slice = numbers.prefix(Flusher.seriesPerSlice)
                 numbers = numbers.dropFirst(slice.count)
                 tenant.state.withLock { state in
                     let series = state.head.emptySeries(in: slice)
@@ -42,7 +42,7 @@ extension Ingester {
     private func freeMemory(of tenant: TenantHead) async {
         // No series is idle since then, so this only rebuilds the label index, if most of it is unused.
         tenant.state.withLock { $0.head.startRemovingSeries(idleSince: .min) }
-        while tenant.state.withLock({ $0.head.continueFinishing(limit: Self.seriesPerSlice) }) {
+        while tenant.state.withLock({ $0.head.continueFinishing(limit: Flusher.seriesPerSlice) }) {
             await Task.yield()
         }
         tenant.state.withLock { state in
@@ -61,7 +61,7 @@ extension Ingester {
         state.apply(removal)
         // A log that has failed accepts nothing, and is deleted before the next write.
         guard log.failureReason == nil, !state.isForgotten else { return }
-        _ = append(LogRecordEncoder.removal(removal, tenant: tenant))
+        _ = journal.append(LogRecordEncoder.removal(removal, tenant: tenant))
     }
 }
 

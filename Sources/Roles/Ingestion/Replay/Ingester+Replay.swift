@@ -7,10 +7,17 @@ public import WriteAheadLog
 
 extension Ingester {
     /// Keeps new writes out of the heads until the replay has ended; call it before the first write.
-    public func beginReplay() {
-        replayGate.begin(
-            HeadTable(settings: settings, limits: limits, isAside: true, now: now)
-        )
+    public func beginReplay() { replayer.begin() }
+
+    /// Rebuilds the heads from a checkpoint; call it before the log is replayed.
+    ///
+    /// - Parameter read: Passes the bytes of all records in order, and returns their size; nil if there is no checkpoint.
+    /// - Returns: Where the replay has to begin; nil if there is no checkpoint.
+    /// - Throws: If the checkpoint cannot be used. All heads are then empty again, and the whole log has to be replayed.
+    public func restore(
+        _ read: ((UnsafeRawBufferPointer) throws -> Void) throws -> Int?
+    ) throws -> RestoredLog? {
+        try replayer.restore(read)
     }
 
     /// Reads the log of the last run, and then the writes that have arrived meanwhile.
@@ -22,16 +29,7 @@ extension Ingester {
         before first: UInt64,
         _ read: (Range<UInt64>) async throws -> Void
     ) async throws {
-        try await read(0..<first)
-        var next = first
-        var isLast = false
-        while !isLast {
-            let part = await endArrivals()
-            isLast = part.isLast
-            guard let end = part.end else { continue }
-            try await read(next..<end)
-            next = end
-        }
+        try await replayer.replayLog(before: first, read)
     }
 
     /// Ends the segment of the writes that have arrived during the replay, so that it can be read too.
@@ -41,11 +39,7 @@ extension Ingester {
     ///
     /// - Returns: The number after the last segment to be read; nil if there is nothing to read.
     public func endArrivals() async -> (end: UInt64?, isLast: Bool) {
-        let round = replayGate.beginRound()
-        guard !round.isEmpty else { return (nil, round.isLast) }
-        // Only durable records were acknowledged. If the log has failed, there are no others.
-        try? await log.waitUntilDurable(log.rotate())
-        return (log.currentSegment + (log.failureReason == nil ? 0 : 1), round.isLast)
+        await replayer.endArrivals()
     }
 
     /// Repeats what a record of the log describes.
@@ -59,28 +53,16 @@ extension Ingester {
 
     /// Repeats what a record of the log describes, unless the checkpoint that was restored includes it or it was trimmed.
     public func replay(_ record: LogRecord, at position: LogPosition) {
-        if case .cutBegun(_, let id, _) = record { noteCut(id) }
-        if trims[record.tenant]?.excludes(record, in: position.segment) == true { return }
-        let tenant =
-            switch record {
-            case .cutBegun, .cutFinished: heads.existing(record.tenant)
-            case .samples, .exemplars, .metadata: heads.replayedHead(of: record.tenant)
-            }
-        tenant?.replay(record, at: position)
+        replayer.replay(record, at: position)
     }
 
     /// Ends the replay; from now on the ingester accepts reads and writes if its state allows it.
     public func finishReplay(_ outcome: ReplayOutcome) {
-        for tenant in heads.all { tenant.state.withLock { $0.forgetReplay() } }
-        metrics.replayDuration.record(outcome.seconds)
-        metrics.recordsDamaged.record(outcome.damagedRecords)
-        metrics.recordsUnreadable.record(outcome.unreadableBlocks)
-        metrics.segmentsMissing.record(outcome.missingSegments)
-        replayGate.open()
+        replayer.finish(outcome)
     }
 
     /// Makes the ingester refuse writes, because the log cannot be read.
-    public func abandonReplay(_ cause: String) { replayGate.fail(cause) }
+    public func abandonReplay(_ cause: String) { replayer.gate.fail(cause) }
 }
 
 /// The result of replaying a log.

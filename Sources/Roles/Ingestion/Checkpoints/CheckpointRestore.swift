@@ -4,30 +4,6 @@ internal import MetricsModel
 internal import Synchronization
 internal import WriteAheadLog
 
-extension Ingester {
-    /// Rebuilds the heads from a checkpoint; call it before the log is replayed.
-    ///
-    /// - Parameter read: Passes the bytes of all records in order, and returns their size; nil if there is no checkpoint.
-    /// - Returns: Where the replay has to begin; nil if there is no checkpoint.
-    /// - Throws: If the checkpoint cannot be used. All heads are then empty again, and the whole log has to be replayed.
-    public func restore(
-        _ read: ((UnsafeRawBufferPointer) throws -> Void) throws -> Int?
-    ) throws -> RestoredLog? {
-        var restore = CheckpointRestore(heads: heads, trims: trims)
-        do {
-            guard let size = try read({ try restore.add($0) }) else { return nil }
-            let restored = try restore.finish()
-            noteCut(restore.newestCut)
-            checkpoints.withLock { $0.noteSize(size) }
-            return restored
-        } catch {
-            // Without a checkpoint there may be writes in the heads already.
-            if restore.hasBegun { heads.removeAll() }
-            throw error
-        }
-    }
-}
-
 /// What a checkpoint includes of a log.
 public struct RestoredLog: Sendable, Equatable {
     /// All records before this position are included.
@@ -37,7 +13,7 @@ public struct RestoredLog: Sendable, Equatable {
 }
 
 /// Adds the records of a checkpoint to heads.
-private struct CheckpointRestore {
+struct CheckpointRestore {
     private let heads: HeadTable
     private let trims: [TenantID: TenantTrim]
     private var start: LogPosition?
