@@ -2,6 +2,7 @@ internal import BlockFormat
 internal import ClusterInterface
 internal import HeadStorage
 internal import MetricsModel
+internal import Scheduling
 
 /// Writes the series of one window of a cut into blocks of limited size.
 struct WindowWriter {
@@ -9,8 +10,17 @@ struct WindowWriter {
     private let range: TimeRange
     private let maximumSeries: Int
     private let maximumMemory: Int
+    private let maximumSeriesSize: Int
     /// About how many bytes the current block takes until it is stored.
     private var memory = 0
+    /// Holds the bytes of the current block and series.
+    private let claim: MemoryClaim
+    /// The hashes of the label names in the current block.
+    private var names: Set<UInt64> = []
+    /// The hashes of the names of the last series; its neighbours mostly have the same.
+    private var lastNames: [UInt64] = []
+    /// The bytes that a block takes for each distinct label name while it is written.
+    private static let nameSize = 1500
     private let pending: PendingExemplars
     private let metadata: [MetricMetadata]
     private var builder: BlockBuilder
@@ -25,8 +35,10 @@ struct WindowWriter {
         window: Int64,
         exemplars: PendingExemplars,
         metadata: [MetricMetadata],
-        settings: IngestionSettings
+        settings: IngestionSettings,
+        claim: MemoryClaim
     ) {
+        self.claim = claim
         self.tenant = tenant
         pending = exemplars
         self.metadata = metadata
@@ -34,14 +46,32 @@ struct WindowWriter {
         range = TimeRange(start: window, end: isBeyond ? .max : end)
         maximumSeries = settings.maximumSeriesPerBlock
         maximumMemory = settings.maximumBlockMemory
+        maximumSeriesSize = settings.maximumSeriesSize
         builder = BlockBuilder(range: range)
     }
 
-    /// How many series may be added to the current block.
-    var room: Int { memory < maximumMemory ? maximumSeries - builder.seriesCount : 0 }
+    /// Writes the next series into a block, until it is full; nil if there are none.
+    mutating func nextBlock(from source: inout WindowSeries) throws -> NewBlock? {
+        var samples = SampleColumns()
+        while !isFull, var series = source.next() {
+            series.takeSamples(upTo: maximumSeriesSize, into: &samples)
+            add(series.labels, series.fingerprint, samples)
+            let size = memory + samples.memorySize
+            if size > claim.size { claim.add(size - claim.size + 256 << 10) }
+            guard !series.chunks.isEmpty else { continue }
+            // A block has a series only once.
+            source.putBack(series)
+            break
+        }
+        return try finishBlock()
+    }
+
+    private var isFull: Bool {
+        builder.seriesCount > 0 && (memory >= maximumMemory || builder.seriesCount >= maximumSeries)
+    }
 
     /// Adds one series with its exemplars; its samples must be in order of time and within the window.
-    mutating func add(
+    private mutating func add(
         _ labels: Labels,
         _ fingerprint: Fingerprint,
         _ samples: SampleColumns
@@ -49,13 +79,26 @@ struct WindowWriter {
         let exemplars = takeExemplars(of: fingerprint, near: samples)
         // Values that do not compress are there three times at the end.
         memory += 600 + 2 * labels.key.count + 12 * samples.timestamps.count
-        memory += 200 * samples.histograms.timestamps.count
+        noteNames(of: labels)
+        let size = builder.size
         builder.add(
             labels: labels,
             fingerprint: fingerprint,
             samples: samples,
             exemplars: exemplars
         )
+        if !samples.histograms.isEmpty { memory += 3 * (builder.size - size) }
+    }
+
+    private mutating func noteNames(of labels: Labels) {
+        var index = 0
+        labels.visitLabels { name, _ in
+            let hash = LabelMatcher.hash(of: name).low
+            defer { index += 1 }
+            guard index >= lastNames.count || lastNames[index] != hash else { return }
+            if index < lastNames.count { lastNames[index] = hash } else { lastNames.append(hash) }
+            if names.insert(hash).inserted { memory += Self.nameSize }
+        }
     }
 
     /// The pending exemplars of a series that are close enough to its samples.
@@ -67,17 +110,19 @@ struct WindowWriter {
         let times = samples.timestamps + samples.histograms.timestamps
         guard let first = times.min(), let last = times.max() else { return [] }
         let range = BlockExemplars.times(around: first...last)
-        storedExemplars[fingerprint] = range
+        let earlier = storedExemplars[fingerprint] ?? range
+        storedExemplars[fingerprint] =
+            min(earlier.lowerBound, range.lowerBound)...max(earlier.upperBound, range.upperBound)
         return waiting.filter { range.contains($0.timestamp) }
     }
 
     /// The block of the series that were added since the last one; nil if there are none.
-    mutating func finishBlock() throws -> NewBlock? {
+    private mutating func finishBlock() throws -> NewBlock? {
         guard builder.seriesCount > 0 else { return nil }
         var full = builder
         full.add(metadata: metadata)
         builder = BlockBuilder(range: range)
-        memory = 0
+        (memory, names, lastNames) = (0, [], [])
         return NewBlock(try full.finish(), of: tenant, level: 0)
     }
 }

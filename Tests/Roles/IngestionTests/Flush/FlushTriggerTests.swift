@@ -1,5 +1,6 @@
 import ClusterInterface
 import MetricsModel
+import Scheduling
 import TestSupport
 import Testing
 import WriteAheadLog
@@ -140,7 +141,11 @@ import WriteAheadLog
         }
         let report = try #require(await fixture.ingester.watchMemory())
         #expect(report.failures.count == 1)
-        let refusal = IngesterError.overloaded(what: "bytes of samples in memory", limit: 1_000_000)
+        let refusal = IngesterError.overloaded(
+            what:
+                "bytes of samples in memory (this tenant holds \(fixture.ingester.ledger.size(of: .samples)) bytes for recent samples)",
+            limit: 1_000_000
+        )
         let batch = WriteBatch(tenant, Fixture.labels(1), [(fixture.clock.wallClock + 1, 1)])
         await #expect(throws: refusal) { try await fixture.ingester.write(batch) }
         // A flush that frees no memory is not repeated every second.

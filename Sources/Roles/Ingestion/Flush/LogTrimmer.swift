@@ -5,9 +5,33 @@ internal import Synchronization
 internal import WriteAheadLog
 
 /// Drops what the log does not have to keep.
-extension Ingester {
+final class LogTrimmer: Sendable {
+    private let heads: HeadTable
+    private let journal: IngesterLog
+    private let gate: FlushGate
+    private let workers: any WorkerPool
+    /// Tenants without a head whose records may still be in the log, each with the last segment that may have some.
+    private let forgotten = Mutex<[TenantID: UInt64]>([:])
+
+    init(heads: HeadTable, journal: IngesterLog, gate: FlushGate, workers: any WorkerPool) {
+        self.heads = heads
+        self.journal = journal
+        self.gate = gate
+        self.workers = workers
+    }
+
+    /// The tenants without a head whose records may still be in the log.
+    var forgottenTenants: [TenantID] { forgotten.withLock { Array($0.keys) } }
+
+    private var log: any SampleLog { journal.log }
+
+    /// Notes that the head of a tenant was removed.
+    func noteForgotten(_ tenant: TenantID) {
+        forgotten.withLock { $0[tenant] = log.currentSegment }
+    }
+
     /// Deletes the segments whose samples and exemplars are all stored; metadata in them is written again first.
-    func trimLog() async {
+    func trim() async {
         // Read first, because a head that appears later needs no older segment.
         var needed = log.currentSegment
         let tenants = heads.all
@@ -28,7 +52,10 @@ extension Ingester {
                 let entries = state.metadata.entries(before: needed)
                 // The current segment or a later one, because the record may go to a later one.
                 let segment = log.currentSegment
-                guard let ticket = note(LogRecordEncoder.metadata(entries, tenant: tenant.tenant))
+                guard
+                    let ticket = journal.note(
+                        LogRecordEncoder.metadata(entries, tenant: tenant.tenant)
+                    )
                 else { return }
                 last = ticket
                 state.metadata.moveEntries(before: needed, to: segment)
@@ -36,26 +63,26 @@ extension Ingester {
         }
         if let last {
             // The old copies stay until the new ones are durable. A log that has failed is not changed.
-            guard (try? await wait(for: last)) != nil else { return }
+            guard (try? await journal.wait(for: last)) != nil else { return }
         }
         log.removeSegments(below: needed)
-        forgottenTenants.withLock { $0 = $0.filter { $0.value >= needed } }
+        forgotten.withLock { $0 = $0.filter { $0.value >= needed } }
     }
 
     /// Keeps every later replay from reading what a tenant does not hold any more, although other tenants still need the
     /// segments; see ``TenantTrim``.
     ///
     /// When it returns, all earlier records are on stable storage, in every sync mode.
-    func trimLog(of tenant: TenantID) async throws {
+    func trim(_ tenant: TenantID) async throws {
         // No head is removed meanwhile.
-        try await flushing.exclusively {
+        try await gate.exclusively {
             if heads.existing(tenant) == nil { log.rotate() }
             // Read first, because a head that appears later needs no older segment.
             let current = log.currentSegment
             let trim =
                 heads.existing(tenant).map(beginSegment(for:))
                 ?? TenantTrim(samples: current, rest: current)
-            try await wait(for: log.rotate())
+            try await journal.wait(for: log.rotate())
             if let cause = log.failureReason { throw IngesterError.storageFailed(cause) }
             do {
                 try await workers.run { [log] in try log.trim(tenant, to: trim) }
@@ -70,7 +97,9 @@ extension Ingester {
         tenant.state.withLock { state in
             log.rotate()
             let segment = log.currentSegment
-            for record in state.exemplarAndMetadataRecords(of: tenant.tenant) { _ = append(record) }
+            for record in state.exemplarAndMetadataRecords(of: tenant.tenant) {
+                _ = journal.append(record)
+            }
             return TenantTrim(
                 samples: min(segment, state.head.oldestSegmentNeeded ?? .max),
                 rest: segment
