@@ -3,7 +3,7 @@ internal import ClusterInterface
 internal import HeadStorage
 internal import MetricsModel
 
-extension Ingester {
+extension CutPublisher {
     /// The series of one window of a cut whose samples the store already has.
     ///
     /// Blocks have a digest of each series. If other ingesters have stored so many blocks that reading the digests
@@ -49,25 +49,22 @@ extension Ingester {
         before end: Int64,
         of tenant: TenantHead
     ) async throws -> [Fingerprint: SeriesDigest] {
-        try await workers.run {
+        try await workers.run { [settings] in
             var digests: [Fingerprint: SeriesDigest] = [:]
             var samples = SampleColumns()
-            let (count, pending) = tenant.state.withLock {
-                ($0.head.cutSeriesCount(cut), $0.exemplars.pending(before: end))
+            let pending = tenant.state.withReadLock { $0.exemplars.pending(before: end) }
+            // A replica's block may lack exemplars of a series; such a series is stored again.
+            var series = WindowSeries(cut: cut, window: window, of: tenant) {
+                pending.exemplars[$0] != nil
             }
-            for begin in stride(from: 0, to: count, by: Self.seriesPerSlice) {
-                let slice = begin..<min(count, begin + Self.seriesPerSlice)
-                let series = tenant.state.withLock {
-                    $0.head.readCutSeries(cut, window: window, slice: slice)
-                }
-                // A replica's block may lack exemplars of a series; such a series is stored again.
-                for one in series where pending.exemplars[one.fingerprint] == nil {
-                    one.decode(into: &samples)
-                    digests[one.fingerprint] = SeriesDigest(
-                        fingerprint: one.fingerprint,
-                        samples: samples
-                    )
-                }
+            while var one = series.next() {
+                one.takeSamples(upTo: settings.maximumSeriesSize, into: &samples)
+                // No block has the digest of a series that is too large for one.
+                guard one.chunks.isEmpty else { continue }
+                digests[one.fingerprint] = SeriesDigest(
+                    fingerprint: one.fingerprint,
+                    samples: samples
+                )
             }
             return digests
         }

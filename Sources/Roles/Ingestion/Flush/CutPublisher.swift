@@ -1,0 +1,136 @@
+internal import ClusterInterface
+internal import CoreMetrics
+internal import HeadStorage
+internal import MetricsModel
+internal import Scheduling
+internal import Synchronization
+internal import Telemetry
+
+/// Stores the series of a cut as blocks.
+final class CutPublisher: Sendable {
+    let settings: IngestionSettings
+    let store: any BlockStore
+    let workers: any WorkerPool
+    let metrics: IngestionMetrics
+    private let ledger: MemoryLedger
+    /// What blocks say about deletions; see ``NewBlock/deletionsSeen``.
+    let deletionsSeen = Mutex<Int64?>(nil)
+
+    init(
+        settings: IngestionSettings,
+        store: any BlockStore,
+        workers: any WorkerPool,
+        metrics: IngestionMetrics,
+        ledger: MemoryLedger
+    ) {
+        self.ledger = ledger
+        self.settings = settings
+        self.store = store
+        self.workers = workers
+        self.metrics = metrics
+    }
+
+    /// Which series of a cut to store.
+    enum Part {
+        case all
+        /// The series that this ingester has to store before other replicas.
+        case share(FlushShare.TenantShare)
+        /// The series whose samples the store does not have yet.
+        case missing
+    }
+
+    /// Stores series of a cut in one or more blocks for each window.
+    func publish(
+        _ cut: UInt64,
+        of tenant: TenantHead,
+        _ part: Part,
+        report: inout FlushReport
+    ) async throws {
+        try await traced(.job("flush", of: tenant.tenant.name, isRare: true)) { span in
+            let before = report
+            try await settings.crashGuard.run("flush of tenant \(tenant.tenant)") {
+                try await publishWindows(cut, of: tenant, part, report: &report)
+            }
+            span?.set("engram.blocks", report.blocks - before.blocks)
+            span?.set("engram.samples", report.samples - before.samples)
+            if report.blocks > before.blocks { report.span = span }
+        }
+    }
+
+    private func publishWindows(
+        _ cut: UInt64,
+        of tenant: TenantHead,
+        _ part: Part,
+        report: inout FlushReport
+    ) async throws {
+        // From the newest to the oldest, as ``Head/readCutSeries(_:window:slice:)`` wants it.
+        for window in tenant.state.withLock({ $0.head.cutWindows(cut) }).reversed() {
+            let isStored: @Sendable (Fingerprint) -> Bool
+            switch part {
+            case .all: isStored = { _ in false }
+            case .share(let share): isStored = { !share.contains($0) }
+            case .missing:
+                let stored = try await storedSeries(cut, window: window, of: tenant)
+                metrics.seriesFoundStored.increment(by: stored.count)
+                isStored = { stored.contains($0) }
+            }
+            try await publish(cut, window: window, of: tenant, leavingOut: isStored, &report)
+        }
+    }
+
+    /// Stores one window of a cut, one block after the other, so that only one of them is in memory.
+    private func publish(
+        _ cut: UInt64,
+        window: Int64,
+        of tenant: TenantHead,
+        leavingOut isStored: @escaping @Sendable (Fingerprint) -> Bool,
+        _ report: inout FlushReport
+    ) async throws {
+        let (exemplars, metadata) = tenant.state.withLock { state in
+            let (end, isBeyond) = window.addingReportingOverflow(settings.blockDuration)
+            return (state.exemplars.pending(before: isBeyond ? .max : end), state.metadata.newest)
+        }
+        var writer = WindowWriter(
+            tenant: tenant.tenant,
+            window: window,
+            exemplars: exemplars,
+            metadata: metadata,
+            settings: settings,
+            claim: ledger.claim(of: tenant.tenant, for: .blocks)
+        )
+        var series = WindowSeries(cut: cut, window: window, of: tenant, leavingOut: isStored)
+        while !series.isFinished {
+            let block: NewBlock?
+            (block, writer, series) = try await workers.run { [writer, series] in
+                var (writer, series) = (writer, series)
+                return (try writer.nextBlock(from: &series), writer, series)
+            }
+            guard let block else { continue }
+            try await traced("store block") { span in
+                span?.set("engram.block", "\(block.record.id)")
+                span?.set("engram.bytes", block.record.size)
+                tenant.state.withLock { _ = $0.unconfirmedBlocks.insert(block.record.id) }
+                try await publish(block)
+                tenant.state.withLock { _ = $0.unconfirmedBlocks.remove(block.record.id) }
+            }
+            metrics.blocksFlushed.increment()
+            report.blocks += 1
+            report.samples += block.record.sampleCount
+        }
+        let stored = writer.storedExemplars
+        tenant.state.withLock { $0.exemplars.markStored(exemplars, stored) }
+    }
+
+    private func publish(_ block: NewBlock) async throws {
+        var block = block
+        block.deletionsSeen = deletionsSeen.withLock { $0 }
+        do {
+            try await store.publish(block)
+        } catch StoreError.deleted(_, let newest) where block.deletionsSeen == nil {
+            // This ingester had stored all samples that these deletions apply to before they were processed. So these
+            // are new samples, written after the deletions.
+            block.deletionsSeen = newest
+            try await store.publish(block)
+        }
+    }
+}

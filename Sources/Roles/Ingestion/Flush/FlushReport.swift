@@ -1,0 +1,26 @@
+public import MetricsModel
+internal import Telemetry
+
+/// The result of a flush.
+public struct FlushReport: Sendable, Equatable {
+    public var blocks = 0
+    public var samples = 0
+    /// Tenants whose flush failed, with the first error.
+    ///
+    /// Their samples stay in memory and in the log.
+    public var failures: [(tenant: TenantID, cause: String)] = []
+    /// The last span, which is that of the largest tenant; the duration of the flush has it as its exemplar.
+    var span: TraceSpan?
+
+    /// Adds the result of another flush.
+    mutating func add(_ other: FlushReport) {
+        blocks += other.blocks
+        samples += other.samples
+        failures += other.failures
+    }
+
+    public static func == (left: FlushReport, right: FlushReport) -> Bool {
+        left.blocks == right.blocks && left.samples == right.samples
+            && left.failures.elementsEqual(right.failures) { $0 == $1 }
+    }
+}

@@ -1,0 +1,221 @@
+internal import BlockFormat
+internal import ClusterInterface
+internal import CoreMetrics
+internal import HeadStorage
+internal import MetricsModel
+internal import Synchronization
+internal import Telemetry
+internal import WriteAheadLog
+
+/// Cuts samples from the heads, has them stored as blocks, and then removes them from memory and from the log.
+struct Flusher: Sendable {
+    /// Lets one flush, checkpoint or removal run at a time.
+    let gate = FlushGate()
+    let publisher: CutPublisher
+    let trimmer: LogTrimmer
+    private let heads: HeadTable
+    private let journal: IngesterLog
+    private let limits: LimitsTable
+    /// Milliseconds since the Unix epoch.
+    private let now: @Sendable () -> Int64
+    /// The series that this ingester stores before other replicas; nil if there is only one copy of each series.
+    private let share: @Sendable () -> FlushShare?
+
+    init(
+        heads: HeadTable,
+        journal: IngesterLog,
+        publisher: CutPublisher,
+        limits: LimitsTable,
+        now: @escaping @Sendable () -> Int64,
+        share: @escaping @Sendable () -> FlushShare?
+    ) {
+        self.heads = heads
+        self.journal = journal
+        self.publisher = publisher
+        self.limits = limits
+        self.now = now
+        self.share = share
+        trimmer = LogTrimmer(heads: heads, journal: journal, gate: gate, workers: publisher.workers)
+    }
+
+    private var settings: IngestionSettings { publisher.settings }
+
+    private var metrics: IngestionMetrics { publisher.metrics }
+
+    /// Consecutive failures after which the store counts as unavailable; each may have taken as long as its timeout.
+    private static let patience = 3
+
+    /// - Parameters:
+    ///   - tenants: The tenants to flush; nil for all.
+    ///   - isUrgent: Whether to store everything now instead of waiting for other replicas.
+    func flush(
+        _ tenants: [TenantHead]?,
+        isUrgent: Bool,
+        before end: @Sendable (borrowing TenantHead.State, Int64) -> Int64?
+    ) async -> FlushReport {
+        await gate.exclusively {
+            let began = ContinuousClock.now
+            var report = FlushReport()
+            var failuresInARow = 0
+            metrics.tenants.record(heads.unordered.count)
+            for tenant in Self.smallestFirst(tenants ?? heads.all) {
+                do {
+                    try await flush(tenant, isUrgent: isUrgent, before: end, report: &report)
+                    failuresInARow = 0
+                    tenant.state.withLock { $0.backoff.noteSuccess() }
+                } catch {
+                    metrics.flushFailures.increment()
+                    report.failures.append((tenant.tenant, String(describing: error)))
+                    tenant.state.withLock { $0.backoff.noteFailure(at: now(), cause: "\(error)") }
+                    guard case StoreError.unavailable = error else { continue }
+                    failuresInARow += 1
+                    if failuresInARow >= Self.patience { break }
+                }
+            }
+            // While the log is being read, it is not known which segments are needed.
+            if journal.life.takesReads { await trimmer.trim() }
+            if report.blocks > 0 {
+                within(report.span) { metrics.countFlush(lasting: ContinuousClock.now - began) }
+            }
+            return report
+        }
+    }
+
+    /// Tenants by the number of their series, so that a large one does not hold up the windows of the others.
+    private static func smallestFirst(_ tenants: [TenantHead]) -> [TenantHead] {
+        tenants.map { ($0, $0.state.withReadLock { $0.head.seriesCount }) }
+            .sorted { $0.1 < $1.1 }.map(\.0)
+    }
+
+    private func flush(
+        _ tenant: TenantHead,
+        isUrgent: Bool,
+        before end: @Sendable (borrowing TenantHead.State, Int64) -> Int64?,
+        report: inout FlushReport
+    ) async throws {
+        // Differs from all numbers in the log that is being read, whatever the clock says.
+        let begun = journal.life.takesReads ? journal.nextCut() : journal.nextCut() | 1 << 63
+        let now = now()
+        let isReplayed = journal.life.takesReads
+        var takesAll = false
+        let ticket = tenant.state.withLock { state -> LogTicket? in
+            metrics.setSeries(state.head.seriesCount, of: tenant.tenant)
+            state.metadata.forget(notSeenSince: now - settings.metadataRetention)
+            state.exemplars.setLimit(
+                limits.limits(for: tenant.tenant).exemplars(with: heads.ringShare.withLock { $0 })
+            )
+            if isReplayed { state.arrivals.look(windowEnd: state.head.newestWindowEnd, at: now) }
+            guard let end = end(state, now) else { return nil }
+            state.arrivals.cut(before: end)
+            takesAll = end == .max
+            // Also if nothing was stored, because finding that out takes a pass over all series.
+            if end < .max { state.schedule.cut(before: end) }
+            guard state.head.startCut(id: begun, before: end) else {
+                state.head.startRemovingSeries(idleSince: now - idleTime)
+                return nil
+            }
+            state.pendingCuts.append(begun)
+            return journal.note(
+                LogRecordEncoder.cutBegun(tenant: tenant.tenant, id: begun, before: end)
+            )
+        }
+        if let ticket { try await journal.wait(for: ticket) }
+        await inSlices { tenant.state.withLock { $0.head.continueCut(limit: Self.seriesPerSlice) } }
+        for cut in tenant.state.withLock({ $0.pendingCuts }) {
+            try await store(cut, of: tenant, isUrgent: isUrgent, report: &report)
+        }
+        await inSlices {
+            tenant.state.withLock { $0.head.continueFinishing(limit: Self.seriesPerSlice) }
+        }
+        tenant.state.withLock { state in
+            // The rest of the cut waits for other replicas.
+            guard state.pendingCuts.isEmpty else { return }
+            // Samples before the last cut are stored, also those of earlier attempts, so that these exemplars have no
+            // more samples to be stored with.
+            let over = min(now, state.schedule.cutBefore)
+            state.exemplars.expirePending(
+                before: BlockExemplars.times(around: over...over).lowerBound
+            )
+            metrics.exemplarsLost.increment(by: state.exemplars.takeLostCount())
+            let cutBefore = takesAll ? .max : state.schedule.cutBefore
+            let stored = storedThrough(cutBefore: cutBefore, at: now, of: tenant.tenant)
+            state.storedThrough = max(
+                state.storedThrough,
+                stored,
+                min(now, state.arrivals.cutThrough)
+            )
+        }
+        guard heads.forgetIfEmpty(tenant) else { return }
+        metrics.forgetSeries(of: tenant.tenant)
+        trimmer.noteForgotten(tenant.tenant)
+    }
+
+    /// The time before which all received samples are stored.
+    ///
+    /// Samples that a flush did not cut are newer than the cut, and no sample was further in the future than the
+    /// tenant's limit allows.
+    private func storedThrough(cutBefore: Int64, at now: Int64, of tenant: TenantID) -> Int64 {
+        guard cutBefore < .max else { return now }
+        let ahead = limits.limits(for: tenant).creationGracePeriodMilliseconds
+        let (time, overflows) = cutBefore.subtractingReportingOverflow(ahead)
+        return overflows ? .min : min(now, time)
+    }
+
+    /// How long a series without samples stays in memory after its newest sample, in milliseconds.
+    private var idleTime: Int64 { 2 * settings.blockDuration }
+
+    /// Calls `slice` until it returns false, and yields the thread in between.
+    private func inSlices(_ slice: () -> Bool) async {
+        while slice() { await Task.yield() }
+    }
+
+    /// Stores those series of a cut that are due, and removes the cut once all of it is in blocks.
+    private func store(
+        _ cut: UInt64,
+        of tenant: TenantHead,
+        isUrgent: Bool,
+        report: inout FlushReport
+    ) async throws {
+        let isReplayed = tenant.state.withLock { $0.replayedCuts.contains(cut) }
+        guard !isReplayed, let share = share() else {
+            try await publisher.publish(cut, of: tenant, .all, report: &report)
+            return await finish(cut, of: tenant)
+        }
+        let now = now()
+        let sharedAt = tenant.state.withLock { $0.sharedCuts[cut] }
+        if !isUrgent {
+            guard let sharedAt else {
+                let own = share.share(of: tenant.tenant)
+                try await publisher.publish(cut, of: tenant, .share(own), report: &report)
+                tenant.state.withLock { $0.sharedCuts[cut] = now }
+                return
+            }
+            // If the clock was set back, the delay must still end.
+            guard now >= sharedAt + settings.replicaDelay || now < sharedAt else { return }
+        }
+        try await publisher.publish(cut, of: tenant, .missing, report: &report)
+        await finish(cut, of: tenant)
+    }
+
+    /// Removes a cut that is in blocks.
+    private func finish(_ cut: UInt64, of tenant: TenantHead) async {
+        // A query that has asked this ingester before has the samples from memory. One that asks later reads the
+        // catalog afterwards, and finds the blocks.
+        let idleBefore = now() - idleTime
+        tenant.state.withLock { state in
+            state.head.startFinishing(cut, removingSeriesIdleSince: idleBefore)
+            state.flushedAt = settings.uptime()
+            state.pendingCuts.removeAll { $0 == cut }
+            state.sharedCuts[cut] = nil
+            state.replayedCuts.remove(cut)
+            if state.pendingCuts.isEmpty { state.unconfirmedBlocks = [] }
+            _ = journal.note(LogRecordEncoder.cutFinished(tenant: tenant.tenant, id: cut))
+        }
+        await inSlices {
+            tenant.state.withLock { $0.head.continueFinishing(limit: Self.seriesPerSlice) }
+        }
+    }
+
+    /// Series that are read while the head's lock is held.
+    static let seriesPerSlice = 1024
+}
