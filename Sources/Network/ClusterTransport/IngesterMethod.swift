@@ -60,6 +60,9 @@ enum IngesterMethod: String, CaseIterable {
     /// message.
     static let tenantHeader = "x-scope-orgid"
 
+    /// Has ``SelectRequest/limit``; earlier versions ignore it.
+    static let limitHeader = "engram-limit"
+
     /// Marks a stream of writes that come from no client.
     static let ownWritesHeader = "engram-own-writes"
 
@@ -68,11 +71,13 @@ enum IngesterMethod: String, CaseIterable {
     /// - Parameter common: The headers of all calls.
     static func headers(
         of tenant: TenantID,
+        limit: Int? = nil,
         beside common: HPACKHeaders,
         _ span: TraceSpan?
     ) -> HPACKHeaders {
         var headers = common
         headers.add(name: tenantHeader, value: tenant.name)
+        if let limit { headers.add(name: limitHeader, value: "\(limit)") }
         for (name, value) in span?.headers.fields ?? [] {
             // Each value comes once, so it is not worth a place in the table of headers.
             headers.add(name: name.rawValue, value: value, indexing: .nonIndexable)

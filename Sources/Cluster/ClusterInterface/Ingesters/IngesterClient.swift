@@ -15,7 +15,7 @@ public protocol IngesterClient: Sendable {
 
     /// The series of ``select(_:)`` in pages, all at once.
     ///
-    /// - Returns: nil if the ingester is in another process; call ``streamSeries(_:_:)`` then.
+    /// - Returns: nil if the ingester is in another process.
     func pages(_ request: SelectRequest) async throws -> SeriesPages?
 
     /// The series of ``select(_:)`` in the order of their fingerprints, in pieces.
@@ -30,6 +30,8 @@ public protocol IngesterClient: Sendable {
     ) async throws
 
     /// Answers in pieces; each is made after `take` has returned for the one before.
+    ///
+    /// The three calls above are other forms of this one. Queries use them only if it is unsupported.
     ///
     /// - Parameter take: An error that it throws ends the call.
     func read(
@@ -214,6 +216,10 @@ public struct SelectRequest: Sendable, Equatable {
     public var range: TimeRange
     /// Samples of other series are not needed; only ``IngesterClient/read(_:_:)`` leaves them out.
     public var shards = SeriesShards.all
+    /// A list of series, label names or values needs only so many of its first entries; nil if it needs all.
+    ///
+    /// An answer may have more, because earlier versions ignore it.
+    package var limit: Int?
 
     public init(tenant: TenantID, matchers: [LabelMatcher], range: TimeRange) {
         self.tenant = tenant

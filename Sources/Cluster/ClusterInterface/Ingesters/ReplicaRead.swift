@@ -27,10 +27,22 @@ public struct ReplicaRead: Sendable, Equatable {
 
     public var request: SelectRequest
     public var content: Content
+    /// Whether no other replica is asked; it is not sent to other processes.
+    ///
+    /// An ingester in the same process then makes no digests, and may pass on pieces from several tasks at once.
+    package var isAlone = false
 
     public init(_ request: SelectRequest, _ content: Content) {
         self.request = request
         self.content = content
+    }
+}
+
+extension ReplicaRead {
+    /// A read of all samples that are not compared with those of a replica.
+    package init(alone request: SelectRequest) {
+        self.init(request, .samples(.all))
+        isAlone = true
     }
 }
 
@@ -69,6 +81,15 @@ public struct SeriesDigests: Sendable, Equatable {
     public var fingerprints: [Fingerprint]
     /// For each series, a hash of its fingerprint and of the bytes of its chunks.
     public var checksums: [UInt64]
+    /// Whether the series never left this process, and so need no check.
+    package var isLocal = false
+
+    /// Stands beside the series of a read that is alone.
+    package static var local: SeriesDigests {
+        var digests = SeriesDigests()
+        digests.isLocal = true
+        return digests
+    }
 
     public init(fingerprints: [Fingerprint] = [], checksums: [UInt64] = []) {
         self.fingerprints = fingerprints

@@ -53,12 +53,17 @@ extension PackedSeries {
         var packer = SeriesPacker(pieceSize: size)
         var pieces: [PackedSeries] = []
         for index in 0..<count {
-            var series = SelectedSeries(labels: labels(at: index), chunks: [])
-            var cursor = try chunks(at: index)
-            while let chunk = try next(&cursor) { series.chunks.append(encoded(chunk)) }
-            pieces += packer.add(fingerprints[index], series)
+            pieces += packer.add(fingerprints[index], try series(at: index))
         }
         return pieces + (packer.finish().map { [$0] } ?? [])
+    }
+
+    /// A copy of an item that was checked, or made here.
+    package func series(at index: Int) throws(PackedSeriesError) -> SelectedSeries {
+        var series = SelectedSeries(labels: labels(at: index), chunks: [])
+        var cursor = try chunks(at: index)
+        while let chunk = try next(&cursor) { series.chunks.append(encoded(chunk)) }
+        return series
     }
 }
 

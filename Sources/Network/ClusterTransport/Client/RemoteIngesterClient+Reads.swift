@@ -9,7 +9,7 @@ extension RemoteIngesterClient {
         _ method: IngesterMethod,
         _ message: SelectMessage
     ) async throws -> [Item] {
-        try await call(method, message, for: message.request.tenant) { try await self.collect($0) }
+        try await call(method, message, for: message.request) { try await self.collect($0) }
     }
 
     /// Passes on series piece by piece; each piece is read after the previous one was processed, and the ingester waits
@@ -20,7 +20,7 @@ extension RemoteIngesterClient {
         _ request: SelectRequest,
         _ take: @escaping @Sendable (PackedSeries) async throws -> Void
     ) async throws {
-        try await call(.streamSeries, SelectMessage(request), for: request.tenant) { call in
+        try await call(.streamSeries, SelectMessage(request), for: request) { call in
             var pieces = SeriesPieceCount()
             var size = 0
             while let payload = try await call.message() {
@@ -51,7 +51,7 @@ extension RemoteIngesterClient {
         _ read: ReplicaRead,
         _ take: @escaping @Sendable (ReplicaPiece) async throws -> Void
     ) async throws -> ReplicaReadEnd {
-        try await call(.read, ReplicaReadMessage(read), for: read.request.tenant) { call in
+        try await call(.read, ReplicaReadMessage(read), for: read.request) { call in
             var count: UInt64 = 0
             while let payload = try await call.message() {
                 switch try payload.decode(ReplicaAnswerMessage.self) {
@@ -75,7 +75,7 @@ extension RemoteIngesterClient {
     private func call<Result: Sendable>(
         _ method: IngesterMethod,
         _ message: some WireMessage,
-        for tenant: TenantID,
+        for request: SelectRequest,
         _ receive: (Call) async throws -> Result
     ) async throws -> Result {
         guard message.encodedSize <= settings.maximumMessageSize else {
@@ -85,7 +85,12 @@ extension RemoteIngesterClient {
             do {
                 return try await client.call(
                     method.path,
-                    IngesterMethod.headers(of: tenant, beside: headers, span),
+                    IngesterMethod.headers(
+                        of: request.tenant,
+                        limit: request.limit,
+                        beside: headers,
+                        span
+                    ),
                     timeout: settings.readTimeout,
                     message: Payload(message)
                 ) { call in

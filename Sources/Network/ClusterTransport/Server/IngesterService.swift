@@ -46,21 +46,40 @@ struct IngesterService: CallService {
             return try await receiver.serve(call)
         }
         let payload = try await call.onlyMessage()
-        let read = method == .read ? try payload.decode(ReplicaReadMessage.self).read : nil
-        let message =
+        // Decoding compiles regular expressions, so it runs on the threads of the tenant too.
+        let named = headers.first(name: IngesterMethod.tenantHeader).flatMap { try? TenantID($0) }
+        try await withTaskExecutorPreference(executors(named ?? .anonymous)) {
+            try await answer(method, payload, headers, start, call)
+        }
+    }
+
+    /// - Parameter start: The headers of the response.
+    private func answer(
+        _ method: IngesterMethod,
+        _ payload: Payload,
+        _ headers: HPACKHeaders,
+        _ start: HPACKHeaders,
+        _ call: Call
+    ) async throws {
+        var read = method == .read ? try payload.decode(ReplicaReadMessage.self).read : nil
+        var message =
             try read.map { SelectMessage($0.request) } ?? payload.decode(SelectMessage.self)
         let tenant = message.request.tenant
         guard headers[IngesterMethod.tenantHeader].allSatisfy({ $0 == tenant.name }) else {
             throw IngesterError.invalidRequest("the tenants of header and message differ")
         }
+        if let limit = headers.first(name: IngesterMethod.limitHeader).flatMap({ Int($0) }),
+            limit > 0
+        {
+            message.request.limit = limit
+            read?.request.limit = limit
+        }
         if method.readsSamples { try admission?.admit(message.request) }
         call.begin(start, isUrgent: false)
         let span = TraceSpan.call(method.spanName, of: tenant.name, headers: TraceHeaders(headers))
-        try await traced(span) { _ in
-            try await withTaskExecutorPreference(executors(tenant)) {
-                guard let read else { return try await answer(method, message, call) }
-                try await answer(read, call)
-            }
+        try await traced(span) { [read, message] _ in
+            guard let read else { return try await answer(method, message, call) }
+            try await answer(read, call)
         }
     }
 

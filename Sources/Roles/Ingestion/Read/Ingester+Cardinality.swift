@@ -8,9 +8,9 @@ extension Ingester {
     /// A series that is flushed meanwhile may be missing. It is then in a block, and blocks are read after ingesters
     /// are asked.
     public func countedSeries(_ request: SelectRequest) async throws -> [CountedSeries] {
-        guard let head = try readable(request.tenant) else { return [] }
-        let tally = try head.run(unless: settings.refusalOfLargeReads) { head in
-            (search: head.search(request.matchers, request.range), tally: SeriesTally())
+        guard let read = try await beginRead(request) else { return [] }
+        let tally = try read.run { head in
+            (search: head.search(read.request.matchers, request.range), tally: SeriesTally())
         } slice: { head, state, limit in
             guard head.isCurrent(state.search) else { return .outdated }
             head.count(&state.search, into: &state.tally, limit: limit)

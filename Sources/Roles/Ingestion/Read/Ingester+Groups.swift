@@ -8,19 +8,19 @@ extension Ingester {
         by labels: [String]
     ) async throws -> [GroupCount]? {
         guard labels.count <= SeriesGroup.maximumLabelCount else { return nil }
-        guard let head = try readable(request.tenant) else { return [] }
+        guard let read = try await beginRead(request) else { return [] }
         while true {
-            let (names, generation) = head.state.withReadLock {
+            let (names, generation) = read.state.withReadLock {
                 ($0.head.nameNumbers(labels), $0.head.labelGeneration)
             }
-            let slices = try await head.collect(request, settings) {
+            let slices = try await read.collect {
                 head,
                 search,
                 limit in [head.groups(&search, limit: limit, by: names)]
             }
             guard slices.allSatisfy({ $0 != nil }) else { return nil }
             let groups = Self.merged(slices.lazy.compactMap(\.self).joined())
-            let counts = head.state.withReadLock { state -> [GroupCount]? in
+            let counts = read.state.withReadLock { state -> [GroupCount]? in
                 // Otherwise the labels have other numbers now.
                 guard state.head.labelGeneration == generation else { return nil }
                 return groups.map {

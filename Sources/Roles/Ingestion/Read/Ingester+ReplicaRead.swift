@@ -4,7 +4,7 @@ internal import HeadStorage
 internal import MetricsModel
 internal import Telemetry
 
-/// The reads of queriers that compare replicas.
+/// The one call by which queriers read samples.
 extension Ingester {
     private typealias Take = @Sendable (ReplicaPiece) async throws -> Void
 
@@ -14,6 +14,7 @@ extension Ingester {
     ) async throws -> ReplicaReadEnd {
         let request = read.request
         switch read.content {
+        case .samples(.all) where read.isAlone: try await sendAlone(request, take)
         case .samples(let detail): try await send(.whole, detail, request, take)
         case .labelSets(let detail): try await send(.labels, detail, request, take)
         case .labelNames: try await take(.texts(try await labelNames(request)))
@@ -34,22 +35,37 @@ extension Ingester {
         _ request: SelectRequest,
         _ take: Take
     ) async throws {
-        guard let head = try readable(request.tenant) else { return }
+        guard let read = try await beginRead(request) else { return }
         let content = detail == .digestsOnly ? content.subtracting(.labels) : content
-        var slices = PageSlices(request, detail, content, pieceSize: settings.pieceSize)
+        var slices = PageSlices(read.request, detail, content, pieceSize: settings.pieceSize)
         try await traced("search head") { _ in
-            var count = 0
-            while let pages = head.state.withReadLock({ slices.next(of: $0.head) }) {
+            while let pages = try await slices.next(in: read) {
                 for page in pages { try await send(page, withSeries: detail != .digestsOnly, take) }
-                guard !slices.isFinished else { return }
-                count += 1
-                // Other requests on this thread wait for about a millisecond; a yield takes as long as a small slice.
-                if count.isMultiple(of: 4) {
-                    if detail == .all, let progress = slices.progress { try await take(progress) }
-                    await Task.yield()
-                }
-                try Task.checkCancellation()
-                if slices.isLarge, let refusal = settings.refusalOfLargeReads() { throw refusal }
+                if detail == .all, let progress = slices.progress { try await take(progress) }
+            }
+        }
+    }
+
+    /// Passes on pages as the head makes them; a large search runs in several tasks.
+    private func sendAlone(_ request: SelectRequest, _ take: @escaping Take) async throws {
+        guard let read = try await beginRead(request) else { return }
+        @Sendable func send(_ search: SeriesSearch) async throws {
+            var slices = PageSlices(
+                read.request,
+                .all,
+                .whole,
+                pieceSize: settings.pieceSize,
+                search: search
+            )
+            while let pages = try await slices.next(in: read) {
+                for page in pages { try await take(.series(.local, PackedSeries(page))) }
+            }
+        }
+        try await traced("search head") { _ in
+            let parts = read.searchParts()
+            if parts.count == 1 { return try await send(parts[0]) }
+            try await withThrowingDiscardingTaskGroup { group in
+                for part in parts { group.addTask { try await send(part) } }
             }
         }
     }
@@ -69,8 +85,8 @@ extension Ingester {
         by labels: [String]
     ) async throws -> [NewestSamples]? {
         guard labels.count <= SeriesGroup.maximumLabelCount else { return nil }
-        guard let head = try readable(request.tenant) else { return [] }
-        let slices = try await head.collect(request, settings) {
+        guard let read = try await beginRead(request) else { return [] }
+        let slices = try await read.collect {
             head,
             search,
             limit in [head.newestSamples(&search, limit: limit, by: labels)]

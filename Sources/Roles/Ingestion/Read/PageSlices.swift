@@ -2,6 +2,7 @@ internal import ChunkCoding
 internal import ClusterInterface
 internal import HeadStorage
 internal import MetricsModel
+internal import Scheduling
 
 /// Packs the series of a ``ReplicaRead`` slice by slice, each of about the size of a piece.
 struct PageSlices {
@@ -15,32 +16,50 @@ struct PageSlices {
     private var limit = 128
     /// The candidates that the search began with.
     private var total = 0
+    private var sliceCount = 0
 
-    /// How far the search has come; nil if there is none.
-    var progress: ReplicaPiece? { search.map { .progress(total - $0.leftCount, of: total) } }
+    /// How far the search has come; nil if there is none, or if it is too early to say so again.
+    var progress: ReplicaPiece? {
+        guard isPause, !isFinished, let search else { return nil }
+        return .progress(total - search.leftCount, of: total)
+    }
+
+    /// Other requests on this thread wait for about a millisecond; a yield takes as long as a small slice.
+    private var isPause: Bool { sliceCount > 0 && sliceCount.isMultiple(of: 4) }
 
     /// Whether more series are left than a slice can have.
-    var isLarge: Bool { wanted?.count ?? search?.leftCount ?? 0 > TenantHead.seriesPerSlice }
+    private var isLarge: Bool { wanted?.count ?? search?.leftCount ?? 0 > HeadRead.seriesPerSlice }
 
+    /// - Parameter search: The part of a search that is to be packed; nil for all of it.
     init(
         _ request: SelectRequest,
         _ detail: ReplicaRead.Detail,
         _ content: ItemContent,
-        pieceSize: Int
+        pieceSize: Int,
+        search: SeriesSearch? = nil
     ) {
+        self.search = search
         self.request = request
         self.content = content
         self.pieceSize = pieceSize
         if case .only(let fingerprints) = detail { wanted = fingerprints[...] }
     }
 
-    var isFinished: Bool { wanted?.isEmpty ?? search?.isFinished ?? false }
+    private var isFinished: Bool { wanted?.isEmpty ?? search?.isFinished ?? false }
 
     /// The pages of the next slice; nil after the last one.
     ///
     /// If the label index was rebuilt, the search begins again, and series come twice.
-    mutating func next(of head: borrowing Head) -> [SeriesPage]? {
+    mutating func next(in read: HeadRead) async throws -> [SeriesPage]? {
         guard !isFinished else { return nil }
+        if isPause { await Task.yield() }
+        try Task.checkCancellation()
+        if isLarge { try read.checkMemory() }
+        sliceCount += 1
+        return read.state.withReadLock { next(of: $0.head) }
+    }
+
+    private mutating func next(of head: borrowing Head) -> [SeriesPage] {
         let pages: [SeriesPage]
         if let rest = wanted {
             pages = head.pack(rest.prefix(limit), in: request.range, content)
@@ -51,7 +70,7 @@ struct PageSlices {
             self.search = search
         }
         let size = pages.reduce(1) { $0 + $1.bytes.count }
-        limit = min(max(limit * pieceSize / size, 1), TenantHead.seriesPerSlice)
+        limit = min(max(limit * pieceSize / size, 1), HeadRead.seriesPerSlice)
         return pages
     }
 

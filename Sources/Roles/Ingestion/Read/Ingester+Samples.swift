@@ -1,0 +1,50 @@
+internal import ChunkCoding
+public import ClusterInterface
+internal import HeadStorage
+internal import MetricsModel
+internal import Synchronization
+
+/// The older calls for samples, as other forms of the pages of ``Ingester/read(_:_:)``.
+extension Ingester {
+    public func select(_ request: SelectRequest) async throws -> [SelectedSeries] {
+        // A series comes twice if the search had to begin again.
+        var found: [Fingerprint: SelectedSeries] = [:]
+        for page in try await pages(request)?.pages ?? [] {
+            for index in 0..<page.count {
+                found[page.fingerprints[index]] = try page.series(at: index)
+            }
+        }
+        return found.values.sorted { $0.labels < $1.labels }
+    }
+
+    public func pages(_ request: SelectRequest) async throws -> SeriesPages? {
+        let pages = Mutex(SeriesPages())
+        _ = try await read(ReplicaRead(alone: request)) { piece in
+            if case .series(_, let page) = piece { pages.withLock { $0.append(page) } }
+        }
+        return pages.withLock { $0 }
+    }
+
+    public func streamSeries(
+        _ request: SelectRequest,
+        _ take: @escaping @Sendable (PackedSeries) async throws -> Void
+    ) async throws {
+        guard let read = try await beginRead(request) else { return }
+        // Only the fingerprints are held; the samples of a series are read when its turn comes.
+        let found = try await read.collect { head, search, limit in
+            head.find(&search, limit: limit).map(\.fingerprint)
+        }
+        let pieceSize = settings.pieceSize
+        var slices = PageSlices(read.request, .only(found.sorted()), .whole, pieceSize: pieceSize)
+        var packer = SeriesPacker(pieceSize: pieceSize)
+        while let pages = try await slices.next(in: read) {
+            for page in pages.map(PackedSeries.init) {
+                for index in 0..<page.count {
+                    let full = packer.add(page.fingerprints[index], try page.series(at: index))
+                    for piece in full { try await take(piece) }
+                }
+            }
+        }
+        if let piece = packer.finish() { try await take(piece) }
+    }
+}
