@@ -1,6 +1,7 @@
 internal import ClusterInterface
 internal import HeadStorage
 internal import MetricsModel
+internal import Scheduling
 internal import Synchronization
 
 /// The heads of all tenants of an ingester.
@@ -9,7 +10,10 @@ final class HeadTable: Sendable {
     private let limits: LimitsTable
     /// Milliseconds since the Unix epoch.
     private let now: @Sendable () -> Int64
+    private let ledger: MemoryLedger
     private let isAside: Bool
+    /// This ingester's share of all series, for limits on the whole cluster.
+    let ringShare = Mutex(RingShare())
     private let state = Mutex(State())
 
     private struct State {
@@ -26,13 +30,20 @@ final class HeadTable: Sendable {
     init(
         settings: IngestionSettings,
         limits: LimitsTable,
+        ledger: MemoryLedger,
         isAside: Bool = false,
         now: @escaping @Sendable () -> Int64
     ) {
         self.settings = settings
+        self.ledger = ledger
         self.isAside = isAside
         self.limits = limits
         self.now = now
+    }
+
+    /// An empty table for the writes that arrive during a replay.
+    func makeAside() -> HeadTable {
+        HeadTable(settings: settings, limits: limits, ledger: ledger, isAside: true, now: now)
     }
 
     func existing(_ tenant: TenantID) -> TenantHead? { state.withLock { $0.heads[tenant] } }
@@ -61,6 +72,7 @@ final class HeadTable: Sendable {
                 tenant: tenant,
                 settings: settings,
                 limits: limits.limits(for: tenant),
+                ledger: ledger,
                 isAside: isAside,
                 storedThrough: begin()
             )
@@ -76,17 +88,17 @@ final class HeadTable: Sendable {
     ///
     /// - Returns: Whether the head was removed.
     func forgetIfEmpty(_ head: TenantHead) -> Bool {
-        state.withLock { table in
-            let isEmpty = head.state.withLock { state in
-                state.isForgotten = state.holdsNothing
-                if state.isForgotten {
-                    table.newestForgotten = max(table.newestForgotten, state.head.newestDropped)
-                    table.flushedAt = max(table.flushedAt, state.flushedAt)
-                }
-                return state.isForgotten
+        // The table is locked last, so that no other tenant waits for the lock of this head.
+        head.state.withLock { own in
+            own.isForgotten = own.holdsNothing
+            guard own.isForgotten else { return false }
+            let (newest, flushedAt) = (own.head.newestDropped, own.flushedAt)
+            state.withLock { table in
+                table.newestForgotten = max(table.newestForgotten, newest)
+                table.flushedAt = max(table.flushedAt, flushedAt)
+                if table.heads[head.tenant] === head { table.heads[head.tenant] = nil }
             }
-            if isEmpty, table.heads[head.tenant] === head { table.heads[head.tenant] = nil }
-            return isEmpty
+            return true
         }
     }
 

@@ -7,7 +7,7 @@ internal import Synchronization
 extension Ingester {
     /// How much of their limits on series in memory the tenants use.
     public var limitUsage: [LimitUsage] {
-        let share = ringShare.withLock { $0 }
+        let share = heads.ringShare.withLock { $0 }
         return heads.unordered.flatMap { head in
             let limits = limits.limits(for: head.tenant)
             let count = Double(head.state.withReadLock { $0.head.seriesCount })

@@ -2,6 +2,7 @@ public import ClusterInterface
 internal import CoreMetrics
 internal import HeadStorage
 internal import MetricsModel
+internal import Scheduling
 internal import Synchronization
 internal import Telemetry
 internal import WriteAheadLog
@@ -13,36 +14,25 @@ internal import WriteAheadLog
 public final class Ingester: IngesterClient {
     let settings: IngestionSettings
     let limits: LimitsTable
-    let log: any SampleLog
-    let store: any BlockStore
+    let journal: IngesterLog
     let workers: any WorkerPool
     /// Milliseconds since the Unix epoch.
     let now: @Sendable () -> Int64
-    /// The series that this ingester stores before other replicas; nil if there is only one copy of each series.
-    let flushShare: @Sendable () -> FlushShare?
     let metrics = IngestionMetrics()
     let heads: HeadTable
-    let flushing = FlushGate()
-    let replayGate = ReplayGate()
-    private let lifecycle = Mutex(MemberLife())
-    let ringShare = Mutex(RingShare())
+    let flusher: Flusher
+    let replayer: Replayer
+    let ledger: MemoryLedger
+    let marks: MemoryMarks
+    let labelAnswers: LabelAnswers
     /// See ``setSeenRing(instances:departure:)``.
     let seenRing = Mutex((instances: Set<ByteString>(), departure: Int64.min))
-    let deletionsSeen = Mutex<Int64?>(nil)
-    let newestCut = Mutex<UInt64>(0)
-    let checkpoints = Mutex(CheckpointSchedule())
     /// The number of the ingester's start as a change; see ``SampleChange/number``.
     let firstChange: UInt64
     /// The number of the latest change of any tenant.
     private let latestChange: Atomic<UInt64>
     private let storedBefore: Mutex<StoredPast>
-    let budget: MemoryBudget
-    let memory = MemoryWatch()
     let deletionSource = Mutex<DeletionSource?>(nil)
-    /// Tenants without a head whose records may still be in the log, each with the last segment that may have some.
-    let forgottenTenants = Mutex<[TenantID: UInt64]>([:])
-    /// See ``SampleLog/earlierTrims``.
-    let trims: [TenantID: TenantTrim]
     /// When flushing for lack of memory is tried again.
     let relief = Mutex(FlushBackoff())
 
@@ -60,21 +50,38 @@ public final class Ingester: IngesterClient {
     ) {
         self.settings = settings
         self.limits = limits
-        self.log = log
-        trims = log.earlierTrims
-        self.store = store
         self.workers = workers
         self.now = now
-        self.flushShare = flushShare
         storedBefore = Mutex(StoredPast(unknownBefore: now(), newest: .min))
         firstChange = .random(in: 0...UInt64.max / 2)
         latestChange = Atomic(firstChange)
-        budget = MemoryBudget(limit: settings.maximumMemory)
-        heads = HeadTable(settings: settings, limits: limits, now: now)
+        marks = MemoryMarks(limit: settings.maximumMemory)
+        ledger = settings.ledger ?? MemoryLedger(limits: limits)
+        ledger.setLimit(marks.limit, key: "ingester.maxMemory", for: .samples)
+        labelAnswers = LabelAnswers(size: max(marks.limit / 16, 1 << 20), in: ledger)
+        heads = HeadTable(settings: settings, limits: limits, ledger: ledger, now: now)
+        journal = IngesterLog(log, now: now)
+        replayer = Replayer(heads: heads, journal: journal, metrics: metrics)
+        flusher = Flusher(
+            heads: heads,
+            journal: journal,
+            publisher: CutPublisher(
+                settings: settings,
+                store: store,
+                workers: workers,
+                metrics: metrics,
+                ledger: ledger
+            ),
+            limits: limits,
+            now: now,
+            share: flushShare
+        )
     }
 
+    var log: any SampleLog { journal.log }
+
     /// Whether the ingester accepts writes and reads.
-    public var life: MemberLife { lifecycle.withLock { $0 } }
+    public var life: MemberLife { journal.life }
 
     /// Changes whether the ingester accepts writes and reads.
     ///
@@ -82,11 +89,13 @@ public final class Ingester: IngesterClient {
     public func setLife(_ life: MemberLife) {
         // The last run may have flushed just before its end.
         if life.takesReads, !self.life.takesReads { heads.noteFlushOfAll() }
-        lifecycle.withLock { $0 = life }
+        journal.lifecycle.withLock { $0 = life }
     }
 
     /// Sets what blocks say about deletions from now on; see ``NewBlock/deletionsSeen``.
-    public func setDeletionsSeen(_ number: Int64?) { deletionsSeen.withLock { $0 = number } }
+    public func setDeletionsSeen(_ number: Int64?) {
+        flusher.publisher.deletionsSeen.withLock { $0 = number }
+    }
 
     /// What earlier runs have stored.
     var past: StoredPast { storedBefore.withLock { $0 } }
@@ -97,7 +106,7 @@ public final class Ingester: IngesterClient {
     public func setPast(_ past: StoredPast) { storedBefore.withLock { $0 = past } }
 
     /// Sets this ingester's share of all series, for limits on the whole cluster.
-    public func setRingShare(_ share: RingShare) { ringShare.withLock { $0 = share } }
+    public func setRingShare(_ share: RingShare) { heads.ringShare.withLock { $0 = share } }
 
     /// Sets what this ingester knows of the ring, for queriers that cannot read it.
     ///
@@ -111,8 +120,8 @@ public final class Ingester: IngesterClient {
     public func write(_ batch: WriteBatch) async throws -> WriteAnswer {
         let life = life
         guard life.takesWrites else { throw IngesterError.notAcceptingWrites(state: life.name) }
-        try memory.checkWrite(of: batch.tenant)
-        if let refusal = settings.refusalOfWrites() { throw refusal }
+        let limits = limits.limits(for: batch.tenant)
+        try checkMemory(forWriteOf: batch.tenant, weight: limits.tenantWeight)
         guard log.hasRoom else {
             throw IngesterError.storageFailed("the disk of the log does not keep up")
         }
@@ -122,36 +131,46 @@ public final class Ingester: IngesterClient {
         guard batch.rowCount > 0 || !batch.metadata.isEmpty else { return WriteAnswer() }
         let append = try await traced("append to head") { span in
             span?.set("engram.series", batch.rowCount)
-            return try await self.append(batch)
+            return try await self.append(batch, limits)
         }
-        noteGrowth(by: append)
-        if let ticket = append.ticket { try await wait(for: ticket) }
+        if let ticket = append.ticket { try await journal.wait(for: ticket) }
         metrics.samplesAppended.increment(by: append.stored.count)
         metrics.samplesDuplicate.increment(by: append.duplicates)
         if let failure = append.failure { throw failure }
         return append.answer
     }
 
-    private func append(_ batch: WriteBatch) async throws(IngesterError) -> BatchAppend {
+    private func append(
+        _ batch: WriteBatch,
+        _ limits: TenantLimits
+    ) async throws(IngesterError) -> BatchAppend {
         while true {
-            let tenant = try await replayGate.heads(heads).head(of: batch.tenant)
+            let tenant = try await replayer.gate.heads(heads).head(of: batch.tenant)
+            let refusal =
+                tenant.isAside
+                ? nil : refusal(ofNewSeries: batch.tenant, weight: limits.tenantWeight)
+            // A second is long for a flood of series, so `watchMemory` alone would be too late.
+            let isMeasured = tenant.memory.charge(batch, step: marks.step)
+            defer { if isMeasured { tenant.measure() } }
             // Repeated if the head was removed meanwhile.
-            if let append = try append(batch, to: tenant) { return append }
+            if let append = try append(batch, to: tenant, limits, refusal) { return append }
         }
     }
 
     /// Adds a batch to head and log under the head's lock, so that both have the same order.
     ///
+    /// - Parameter memoryRefusal: Why memory allows no new series; nil if it does.
     /// - Returns: nil if the head was removed, and nothing has happened.
     private func append(
         _ batch: WriteBatch,
-        to tenant: TenantHead
+        to tenant: TenantHead,
+        _ limits: TenantLimits,
+        _ memoryRefusal: IngesterError?
     ) throws(IngesterError) -> BatchAppend? {
-        let limits = limits.limits(for: batch.tenant)
         // During a replay, the heads do not know yet which series are new.
         let seriesLimits =
             tenant.isAside
-            ? SeriesLimits.none : SeriesLimits(limits, share: ringShare.withLock { $0 })
+            ? SeriesLimits.none : SeriesLimits(limits, share: heads.ringShare.withLock { $0 })
         return try tenant.state.withLock { state throws(IngesterError) in
             guard !state.isForgotten else { return nil }
             // Checked again under the lock. A flush that begins after the state has changed takes this lock later, so
@@ -171,7 +190,7 @@ public final class Ingester: IngesterClient {
                 lateWindow: limits.lateWindowMilliseconds,
                 limits: seriesLimits
             )
-            if !tenant.isAside { append.memoryRefusal = memory.refusal(ofNewSeries: batch.tenant) }
+            append.memoryRefusal = memoryRefusal
             append.run(on: &state.head)
             append.stored.note(
                 in: &state.changes,
@@ -204,7 +223,7 @@ public final class Ingester: IngesterClient {
                 segment = log.currentSegment
                 if ticket != nil {
                     let size = record.bytes.count - record.definitionsSize
-                    checkpoints.withLock { $0.noteLogged(size) }
+                    journal.checkpoints.withLock { $0.noteLogged(size) }
                 }
             }
             // After the records of exemplars and metadata.
@@ -218,82 +237,13 @@ public final class Ingester: IngesterClient {
         exemplars.run(
             on: &state,
             limits: limits.limits(for: append.batch.tenant),
-            share: ringShare.withLock { $0 },
+            share: heads.ringShare.withLock { $0 },
             settings: settings,
             answer: &append.answer
         )
-        for record in exemplars.records { append.ticket = self.append(record) }
+        for record in exemplars.records { append.ticket = journal.append(record) }
         metrics.exemplarsAppended.increment(by: exemplars.exemplarsStored)
         metrics.metadataOfNewMetrics.increment(by: exemplars.metadataOfNewMetrics)
         metrics.metadataOfFullMetrics.increment(by: exemplars.metadataOfFullMetrics)
-    }
-
-    /// Appends a record without series; such a record may be in any segment.
-    func append(_ record: [UInt8]) -> LogTicket {
-        while true {
-            guard let ticket = log.append(record, encodedFor: log.currentSegment) else { continue }
-            checkpoints.withLock { $0.noteLogged(record.count) }
-            return ticket
-        }
-    }
-
-    /// A number for a new cut, larger than all before in this log: the time, or the newest number plus one.
-    func nextCut() -> UInt64 {
-        newestCut.withLock { newest in
-            newest = max(newest + 1, UInt64(max(0, now())))
-            return newest
-        }
-    }
-
-    /// Records the number of a cut in the old log.
-    func noteCut(_ id: UInt64) { newestCut.withLock { $0 = max($0, id) } }
-
-    func wait(for ticket: LogTicket) async throws {
-        do {
-            try await traced("sync log") { _ in try await log.waitUntilDurable(ticket) }
-        } catch {
-            throw IngesterError.storageFailed(String(describing: error))
-        }
-    }
-}
-
-/// The state of an ingester, which decides what it accepts.
-public enum MemberLife: Sendable, Equatable {
-    /// It replays its log, and accepts nothing.
-    case starting
-    /// It replays its log, and accepts writes.
-    case replaying
-    case active
-    /// It accepts reads only.
-    case readOnly
-    /// It flushes and leaves; it accepts reads only.
-    case leaving
-
-    init() { self = .starting }
-
-    /// The state in which an ingester accepts these requests.
-    public init(takesReads: Bool, takesWrites: Bool) {
-        self =
-            switch (takesReads, takesWrites) {
-            case (true, true): .active
-            case (true, false): .readOnly
-            case (false, true): .replaying
-            case (false, false): .starting
-            }
-    }
-
-    public var takesWrites: Bool { self == .active || self == .replaying }
-
-    /// During the replay an answer would lack samples, and it is not known which segments are needed.
-    public var takesReads: Bool { self != .starting && self != .replaying }
-
-    public var name: String {
-        switch self {
-        case .starting: "starting"
-        case .replaying: "replaying its log"
-        case .active: "active"
-        case .readOnly: "read only"
-        case .leaving: "leaving"
-        }
     }
 }

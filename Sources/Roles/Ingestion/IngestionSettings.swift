@@ -1,4 +1,5 @@
 package import ClusterInterface
+package import Scheduling
 
 /// Settings of an ingester; all times are in milliseconds.
 public struct IngestionSettings: Sendable {
@@ -17,6 +18,8 @@ public struct IngestionSettings: Sendable {
     public var maximumSeriesPerBlock = 200_000
     /// About how many bytes of memory a block may take while it is written; a larger window becomes several blocks.
     package var maximumBlockMemory = Int.max
+    /// About how many bytes the decoded samples of a series may take in one block; more become several blocks.
+    package var maximumSeriesSize = Int.max
     /// Maximum number of tenants; others are refused.
     public var maximumTenants = 100_000
     /// Maximum number of metrics with metadata for each tenant, even if its limits allow more.
@@ -34,10 +37,10 @@ public struct IngestionSettings: Sendable {
     public var readConcurrency = 1
     /// Size in bytes at which a piece of a streamed answer is sent.
     public var pieceSize = PackedSeries.pieceSize
-    /// An error while the whole process is so short of memory that searches of many series have to end.
-    package var refusalOfLargeReads: @Sendable () -> IngesterError? = { nil }
-    /// An error while the whole process is so short of memory that nothing may be written.
-    package var refusalOfWrites: @Sendable () -> IngesterError? = { nil }
+    /// The ledger of the process; nil for one of the ingester alone.
+    package var ledger: MemoryLedger?
+    /// Sets a flush aside that has ended the process twice.
+    package var crashGuard = CrashGuard.none
     /// Milliseconds of a clock that does not go back.
     package var uptime: @Sendable () -> Int64 = { [start = ContinuousClock.now] in
         Int64((ContinuousClock.now - start) / .milliseconds(1))

@@ -1,6 +1,8 @@
 internal import ClusterInterface
 internal import HeadStorage
 internal import MetricsModel
+internal import Scheduling
+internal import Synchronization
 internal import WriteAheadLog
 
 /// One tenant's head, exemplars and metadata, with their lock and the state of their flushes.
@@ -10,7 +12,11 @@ final class TenantHead: Sendable {
     /// Whether the head exists only until the log is read; see ``ReplayGate``.
     let isAside: Bool
     let state: ReadWriteLock<State>
-    let labelAnswers = LabelAnswers()
+    let memory: HeadMemory
+    /// Tells this head from earlier ones of the tenant.
+    let number = TenantHead.count.add(1, ordering: .relaxed).newValue
+
+    private static let count = Atomic(0)
 
     /// Everything that the lock protects.
     struct State: ~Copyable {
@@ -49,7 +55,9 @@ final class TenantHead: Sendable {
         var flushedAt = Int64.min
 
         /// Bytes of memory, about.
-        var approximateSize: Int { head.statistics.approximateBytes }
+        var approximateSize: Int {
+            head.statistics.approximateBytes + exemplars.size + metadata.size
+        }
 
         /// Whether the head may be removed without losing anything.
         var holdsNothing: Bool {
@@ -64,22 +72,28 @@ final class TenantHead: Sendable {
         tenant: TenantID,
         settings: IngestionSettings,
         limits: TenantLimits,
+        ledger: MemoryLedger,
         isAside: Bool = false,
         storedThrough: Int64
     ) {
         self.tenant = tenant
         self.isAside = isAside
         seed = TenantSeed(tenant)
+        memory = HeadMemory(of: tenant, in: ledger)
+        var exemplars = ExemplarRing(limit: limits.exemplars(with: RingShare()))
+        var metadata = MetadataTable(
+            maximumMetrics: settings.maximumMetadata,
+            maximumEntriesPerMetric: settings.maximumMetadataPerMetric
+        )
+        exemplars.maximumSize = MemoryMarks(limit: settings.maximumMemory).annotationSize
+        metadata.maximumSize = exemplars.maximumSize
         var layout = HeadSettings()
         layout.windowDuration = settings.blockDuration
         state = ReadWriteLock(
             State(
                 head: Head(settings: layout),
-                exemplars: ExemplarRing(limit: limits.exemplars(with: RingShare())),
-                metadata: MetadataTable(
-                    maximumMetrics: settings.maximumMetadata,
-                    maximumEntriesPerMetric: settings.maximumMetadataPerMetric
-                ),
+                exemplars: exemplars,
+                metadata: metadata,
                 schedule: FlushSchedule(
                     blockDuration: settings.blockDuration,
                     flushDelay: settings.flushDelay
@@ -88,6 +102,15 @@ final class TenantHead: Sendable {
                 storedThrough: storedThrough
             )
         )
+    }
+
+    /// Tells the ledger the size of the head, and returns it.
+    @discardableResult
+    func measure() -> Int {
+        let (size, overhead) = state.withReadLock { ($0.approximateSize, $0.head.flushOverhead) }
+        // Series with one sample grow by a third when they are cut. The remedy must not cause more refusals.
+        memory.set(max(0, size - overhead))
+        return size
     }
 
     /// Makes the head accept nothing more.

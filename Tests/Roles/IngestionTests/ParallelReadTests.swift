@@ -1,5 +1,6 @@
 import ClusterInterface
 import MetricsModel
+import Scheduling
 import TestSupport
 import Testing
 
@@ -70,12 +71,14 @@ import Testing
     @Test func `short of memory, large reads of every kind are refused and small ones are not`()
         async throws
     {
-        let shortage = IngesterError.overloaded(what: "bytes", limit: 1)
-        let fixture = Fixture { $0.refusalOfLargeReads = { shortage } }
+        let ledger = MemoryLedger(processSize: 1000)
+        ledger.note(residentSize: 850)
+        let fixture = Fixture { $0.ledger = ledger }
         let ingester = fixture.ingester
         _ = try await ingester.write(Self.batch(0..<100, at: Fixture.start))
         #expect(try await ingester.select(Self.all).count == 100)
         _ = try await ingester.write(Self.batch(100..<Self.seriesCount, at: Fixture.start))
+        let shortage = IngesterError(try #require(ledger.shortage(forLargeWorkOf: Self.all.tenant)))
         await #expect(throws: shortage) { try await ingester.select(Self.all) }
         await #expect(throws: shortage) { try await ingester.pages(Self.all) }
         await #expect(throws: shortage) { try await ingester.series(Self.all) }

@@ -2,12 +2,13 @@ internal import ClusterInterface
 internal import CoreMetrics
 internal import HeadStorage
 internal import MetricsModel
+internal import Scheduling
 internal import Synchronization
 
 extension Ingester {
     /// Bytes of memory of all heads, about.
     public var memorySize: Int {
-        (heads.unordered + (replayGate.aside?.unordered ?? [])).reduce(0) { sum, head in
+        (heads.unordered + (replayer.gate.aside?.unordered ?? [])).reduce(0) { sum, head in
             sum + head.state.withReadLock { $0.approximateSize }
         }
     }
@@ -20,20 +21,20 @@ extension Ingester {
     ///
     /// - Returns: What was flushed; nil if there was no need.
     public func watchMemory() async -> FlushReport? {
-        metrics.memoryLimit.record(budget.limit)
-        let level = budget.level(of: measureMemory())
+        metrics.memoryLimit.record(marks.limit)
+        let isHigh = measureMemory() > marks.highMark
         // A replay refers to series by their numbers, and calls `relieveReplay` when they may leave memory.
-        guard level != .normal, life.takesReads, relief.withLock({ $0.isDue(at: now()) }) else {
+        guard isHigh, life.takesReads, relief.withLock({ $0.isDue(at: now()) }) else {
             return nil
         }
         let report = await relieveMemory()
-        if measureMemory() > budget.highMark {
+        if measureMemory() > marks.highMark {
             for tenant in largestTenants { await removeEmptySeries(of: tenant) }
         }
         let left = measureMemory()
         relief.withLock { relief in
             // If a flush does not free memory, repeating it at once would only make small blocks.
-            if left > budget.highMark {
+            if left > marks.highMark {
                 relief.noteFailure(at: now())
             } else {
                 relief.noteSuccess()
@@ -42,30 +43,33 @@ extension Ingester {
         return report
     }
 
-    /// Measures memory again if writes have added much since the last time.
-    ///
-    /// ``watchMemory()`` alone would be too late: a second is long for a flood of series, and a flush takes longer.
-    func noteGrowth(by append: BatchAppend) {
-        if memory.grow(by: append.estimatedGrowth, step: budget.step) { _ = measureMemory() }
+    /// - Throws: ``IngesterError/overloaded(what:limit:)`` if the tenant may not write.
+    func checkMemory(forWriteOf tenant: TenantID, weight: Int) throws(IngesterError) {
+        guard ledger.shortage(of: tenant, weight: weight, for: .samples) != nil else { return }
+        // An estimate alone must not refuse a write.
+        if let head = heads.existing(tenant), head.memory.isEstimated { head.measure() }
+        if let shortage = ledger.shortage(of: tenant, weight: weight, for: .samples) {
+            throw IngesterError(shortage)
+        }
     }
 
-    /// Decides anew whose writes are refused.
-    ///
+    /// Why a tenant may not add series; nil if it may.
+    func refusal(ofNewSeries tenant: TenantID, weight: Int) -> IngesterError? {
+        let found = ledger.shortage(
+            of: tenant,
+            weight: weight,
+            for: .samples,
+            limit: marks.seriesMark
+        )
+        guard let found, found.refusal != .crowded else { return nil }
+        let suffix = found.refusal == .limit ? ", nine tenths of ingester.maxMemory" : ""
+        return IngesterError(found, suffix: suffix + "; its new series have to wait")
+    }
+
     /// - Returns: Bytes of all heads.
     private func measureMemory() -> Int {
-        var uses: [TenantID: MemoryShares.Use] = [:]
-        var total = 0
-        for head in heads.unordered + (replayGate.aside?.unordered ?? []) {
-            let (size, overhead) = head.state.withReadLock {
-                ($0.approximateSize, $0.head.flushOverhead)
-            }
-            let weight = max(1, limits.limits(for: head.tenant).tenantWeight)
-            // Series with one sample grow by a third when they are cut. The remedy must not cause more refusals.
-            uses[head.tenant, default: MemoryShares.Use(size: 0, weight: weight)].size +=
-                max(0, size - overhead)
-            total += size
-        }
-        memory.set(MemoryShares(uses, budget: budget))
+        let all = heads.unordered + (replayer.gate.aside?.unordered ?? [])
+        let total = all.reduce(0) { $0 + $1.measure() }
         metrics.memory.record(total)
         return total
     }
@@ -74,7 +78,7 @@ extension Ingester {
     private var largestTenants: [TenantHead] {
         let all = heads.all
         let sizes = all.map { head in head.state.withReadLock { $0.approximateSize } }
-        return budget.largest(of: sizes).map { all[$0] }
+        return marks.largest(of: sizes).map { all[$0] }
     }
 
     /// Fractions of a window that stay in memory, largest first; 0 also stores samples with timestamps in the future.
@@ -89,7 +93,7 @@ extension Ingester {
             let chosen = largestTenants
             guard !chosen.isEmpty else { break }
             let kept = share == 0 ? 0 : settings.blockDuration / share
-            let part = await flush(chosen, isUrgent: true) { state, now in
+            let part = await flusher.flush(chosen, isUrgent: true) { state, now in
                 // Cuts that wait for the store have to go first.
                 guard state.pendingCuts.isEmpty else { return nil }
                 return share == 0 ? Int64.max : now - kept
@@ -104,7 +108,7 @@ extension Ingester {
     ///
     /// The log does not record it. After a crash the samples are read and stored again, and queries merge the copies.
     public func relieveReplay() async -> FlushReport? {
-        guard budget.level(of: memorySize) != .normal else { return nil }
+        guard measureMemory() > marks.highMark else { return nil }
         return await relieveMemory()
     }
 }

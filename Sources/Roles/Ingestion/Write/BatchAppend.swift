@@ -19,8 +19,6 @@ struct BatchAppend {
     var memoryRefusal: IngesterError?
     /// Set if rows were left out for lack of memory; the client has to send the batch again.
     private(set) var failure: IngesterError?
-    /// Bytes of the keys of new series, and what such a series needs besides.
-    private var createdSize = 0
     var answer = WriteAnswer()
     private(set) var duplicates = 0
     var ticket: LogTicket?
@@ -41,11 +39,6 @@ struct BatchAppend {
         self.lateWindow = lateWindow
         self.limits = limits
         stored = NewSamples(of: batch)
-    }
-
-    /// Roughly the bytes that the head has grown by; it only decides when memory is measured.
-    var estimatedGrowth: Int {
-        createdSize + 4 * stored.count + 256 * batch.histograms.timestamps.count
     }
 
     mutating func run(on head: inout Head) {
@@ -202,7 +195,6 @@ struct BatchAppend {
             failure = memoryRefusal
         } else if let created {
             stored.noteCreated(created, row: row)
-            createdSize += range.count + 256
         } else {
             refuseSamples(ofRow: row, .invalidSeriesKey)
         }

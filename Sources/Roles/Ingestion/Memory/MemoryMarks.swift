@@ -1,15 +1,7 @@
-/// The memory limit of all heads, and what happens when it is near.
-struct MemoryBudget: Equatable {
+/// The sizes of all heads at which an ingester flushes early and refuses new series.
+struct MemoryMarks: Equatable {
     /// From this size on, writes of tenants with more than their share are refused.
     let limit: Int
-
-    enum Level: Equatable {
-        case normal
-        /// Windows are flushed before they end.
-        case high
-        /// Windows are flushed before they end, and writes are refused; see ``MemoryShares``.
-        case full
-    }
 
     /// Above this size, windows are flushed before they end.
     ///
@@ -19,19 +11,14 @@ struct MemoryBudget: Equatable {
     /// From this size on, new series of tenants with more than their share are refused.
     var seriesMark: Int { limit / 10 * 9 }
 
-    /// How far tenants with less than their share may go beyond the limit, while the others cannot be flushed.
-    var reserve: Int { limit / 4 }
+    /// The exemplars of a tenant may take so many bytes, and so may its metadata; no flush frees either.
+    var annotationSize: Int { max(limit / 8, 1 << 20) }
 
-    /// Memory is measured again when writes have added about so much.
+    /// A head is measured again when writes have added about so much to it.
     var step: Int { limit / 100 }
 
     /// A flush ends at this size, so that the next samples do not start another one.
     var target: Int { limit / 5 * 3 }
-
-    func level(of size: Int) -> Level {
-        if size >= limit { return .full }
-        return size > highMark ? .high : .normal
-    }
 
     /// The tenants to flush: the largest ones, until they have enough memory together.
     ///

@@ -2,17 +2,7 @@ import Testing
 
 @testable import Ingestion
 
-@Suite struct MemoryBudgetTests {
-    @Test(arguments: [
-        (0, MemoryBudget.Level.normal), (800, .normal), (801, .high), (999, .high), (1000, .full),
-        (5000, .full),
-    ]) func `the levels begin at four fifths of the limit and at the limit`(
-        size: Int,
-        level: MemoryBudget.Level
-    ) {
-        #expect(MemoryBudget(limit: 1000).level(of: size) == level)
-    }
-
+@Suite struct MemoryMarksTests {
     @Test(
         arguments: [
             ([], []), ([500], []), ([900], [0]), ([100, 700, 100], [1]), ([300, 300, 300], [0]),
@@ -24,7 +14,7 @@ import Testing
         chosen: [Int]
     ) {
         // The target is 600.
-        #expect(MemoryBudget(limit: 1000).largest(of: sizes) == chosen)
+        #expect(MemoryMarks(limit: 1000).largest(of: sizes) == chosen)
     }
 }
 

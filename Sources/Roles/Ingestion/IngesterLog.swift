@@ -1,0 +1,63 @@
+internal import ClusterInterface
+internal import Synchronization
+internal import Telemetry
+
+/// The log of an ingester, with what writes, flushes and the replay have to agree on about it.
+final class IngesterLog: Sendable {
+    let log: any SampleLog
+    /// Decides whether records may be appended, and whether segments may be removed.
+    let lifecycle = Mutex(MemberLife())
+    let newestCut = Mutex<UInt64>(0)
+    let checkpoints = Mutex(CheckpointSchedule())
+    /// Milliseconds since the Unix epoch.
+    private let now: @Sendable () -> Int64
+
+    init(_ log: any SampleLog, now: @escaping @Sendable () -> Int64) {
+        self.log = log
+        self.now = now
+    }
+
+    var life: MemberLife { lifecycle.withLock { $0 } }
+
+    /// Appends a record without series; such a record may be in any segment.
+    func append(_ record: [UInt8]) -> LogTicket {
+        while true {
+            guard let ticket = log.append(record, encodedFor: log.currentSegment) else { continue }
+            checkpoints.withLock { $0.noteLogged(record.count) }
+            return ticket
+        }
+    }
+
+    /// A number for a new cut, larger than all before in this log: the time, or the newest number plus one.
+    func nextCut() -> UInt64 {
+        newestCut.withLock { newest in
+            newest = max(newest + 1, UInt64(max(0, now())))
+            return newest
+        }
+    }
+
+    /// Records the number of a cut in the old log.
+    func noteCut(_ id: UInt64) { newestCut.withLock { $0 = max($0, id) } }
+
+    func wait(for ticket: LogTicket) async throws {
+        do {
+            try await traced("sync log") { _ in try await log.waitUntilDurable(ticket) }
+        } catch {
+            throw IngesterError.storageFailed(String(describing: error))
+        }
+    }
+
+    /// Appends the record of a cut twice.
+    ///
+    /// If one copy is damaged, the other still prevents that samples are stored again. Reading both copies has the same
+    /// effect as reading one.
+    ///
+    /// - Returns: nil if the record cannot be appended. While the old log is being read, the record would be in the
+    ///   wrong order, and a log that has failed accepts nothing. After a crash these samples are then read and stored
+    ///   again, which is harmless.
+    func note(_ record: [UInt8]) -> LogTicket? {
+        guard life.takesReads, log.failureReason == nil else { return nil }
+        _ = append(record)
+        return append(record)
+    }
+}

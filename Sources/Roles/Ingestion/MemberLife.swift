@@ -1,0 +1,40 @@
+/// The state of an ingester, which decides what it accepts.
+public enum MemberLife: Sendable, Equatable {
+    /// It replays its log, and accepts nothing.
+    case starting
+    /// It replays its log, and accepts writes.
+    case replaying
+    case active
+    /// It accepts reads only.
+    case readOnly
+    /// It flushes and leaves; it accepts reads only.
+    case leaving
+
+    init() { self = .starting }
+
+    /// The state in which an ingester accepts these requests.
+    public init(takesReads: Bool, takesWrites: Bool) {
+        self =
+            switch (takesReads, takesWrites) {
+            case (true, true): .active
+            case (true, false): .readOnly
+            case (false, true): .replaying
+            case (false, false): .starting
+            }
+    }
+
+    public var takesWrites: Bool { self == .active || self == .replaying }
+
+    /// During the replay an answer would lack samples, and it is not known which segments are needed.
+    public var takesReads: Bool { self != .starting && self != .replaying }
+
+    public var name: String {
+        switch self {
+        case .starting: "starting"
+        case .replaying: "replaying its log"
+        case .active: "active"
+        case .readOnly: "read only"
+        case .leaving: "leaving"
+        }
+    }
+}
