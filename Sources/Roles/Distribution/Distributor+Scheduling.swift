@@ -2,10 +2,12 @@ public import MetricsModel
 
 /// Work for long requests, which would hold up the short ones of other tenants.
 extension Distributor {
-    /// Requests with fewer bytes, as they arrive, take less time than a change of threads saves.
-    private static let smallSize = 4 << 10
+    /// A request of Prometheus has fewer bytes as it arrives, and takes some milliseconds at most.
+    private static let ordinarySize = 256 << 10
 
-    /// Runs the work for a request: where it was called if the request is small, and else on the threads that tenants share.
+    /// Runs the work for a request on the threads that tenants share.
+    ///
+    /// Only a request of ordinary size whose tenant is alone stays where it was called.
     ///
     /// - Parameter size: Bytes of the request as it arrived.
     public func inTurn<Value>(
@@ -13,10 +15,8 @@ extension Distributor {
         size: Int,
         _ work: () async throws(PushError) -> Value
     ) async throws(PushError) -> Value {
-        // Small requests make their tenant count as active, too.
-        guard let executor = executors(tenant), size > Self.smallSize else {
-            return try await work()
-        }
+        let executor = size > Self.ordinarySize ? executors(tenant) : shortWorkExecutors(tenant)
+        guard let executor else { return try await work() }
         return try await withTaskExecutorPreference(executor, operation: work)
     }
 }

@@ -2,7 +2,8 @@ public import ClusterInterface
 internal import HashRing
 public import MetricsModel
 public import RemoteWrite
-internal import Scheduling
+package import Scheduling
+internal import Synchronization
 
 /// Receives series of tenants and stores them on a quorum of ingesters; keeps no data itself.
 ///
@@ -18,11 +19,14 @@ public final class Distributor: Sendable {
     let background: BackgroundWrites
     /// Nil if HA replicas are not deduplicated.
     let tracker: HATracker?
-    /// Runs long work of a tenant, and tasks that may take longer than a request; nil for the process' default executor.
+    /// Runs long work of a tenant; nil for the process' default executor.
     let executors: @Sendable (TenantID) -> (any TaskExecutor)?
+    /// Runs writes of ordinary size, which need not change threads while their tenant is alone.
+    let shortWorkExecutors: @Sendable (TenantID) -> (any TaskExecutor)?
+    package let ledger: MemoryLedger
     private let pool: WriteScratchPool
-    private let inFlight: SharedAmount
-    private let requests: SharedAmount
+    /// Counts the requests in flight.
+    private let requests = Mutex(TenantShares())
     let rates = IngestionRates()
     let discarded: DiscardLog
     let refusals = RefusalReports()
@@ -44,13 +48,35 @@ public final class Distributor: Sendable {
     }
 
     /// - Parameter executors: Where long work of a tenant runs, so that it does not hold up other tenants.
-    public init(
+    public convenience init(
         settings: DistributorSettings,
         ring: any RingView,
         metrics: DistributionMetrics = DistributionMetrics(),
         tracker: HATracker? = nil,
         executors: @escaping @Sendable (TenantID) -> (any TaskExecutor)?
     ) {
+        self.init(
+            settings: settings,
+            ring: ring,
+            metrics: metrics,
+            tracker: tracker,
+            ledger: MemoryLedger(),
+            executors: executors,
+            shortWorkExecutors: executors
+        )
+    }
+
+    package init(
+        settings: DistributorSettings,
+        ring: any RingView,
+        metrics: DistributionMetrics = DistributionMetrics(),
+        tracker: HATracker?,
+        ledger: MemoryLedger,
+        executors: @escaping @Sendable (TenantID) -> (any TaskExecutor)?,
+        shortWorkExecutors: @escaping @Sendable (TenantID) -> (any TaskExecutor)?
+    ) {
+        self.ledger = ledger
+        self.shortWorkExecutors = shortWorkExecutors
         self.settings = settings
         self.ring = ring
         self.metrics = metrics
@@ -62,8 +88,7 @@ public final class Distributor: Sendable {
         background = BackgroundWrites(limit: settings.maximumBackgroundWrites)
         pool = WriteScratchPool(maximumSize: settings.maximumInFlightBytes / 2)
         discarded = DiscardLog(maximumSize: max(1 << 20, settings.maximumInFlightBytes / 16))
-        inFlight = SharedAmount(limit: settings.maximumInFlightBytes)
-        requests = SharedAmount(limit: settings.maximumInFlightRequests)
+        ledger.setLimit(settings.maximumInFlightBytes, for: .writes)
     }
 
     /// Sets how many distributors are running, this one included; they share the tenants' rates.
@@ -81,23 +106,34 @@ public final class Distributor: Sendable {
     ///
     /// - Parameter weight: That of the tenant.
     public func enter(_ tenant: TenantID, weight: Int = 1) throws(PushError) {
-        let refusal = requests.take(1, of: tenant, weight: weight)
-        if let refusal {
-            let error = overloaded(
-                "requests in flight (distributor.maxInflightRequests)",
-                by: requests,
-                refusal
-            )
-            count(error, of: "")
-            throw error
+        let limit = settings.maximumInFlightRequests
+        let (refusal, total) = requests.withLock { requests in
+            let refusal = requests.refusal(of: 1, to: tenant, weight: weight, limit: limit)
+            if refusal == nil { requests.add(1, to: tenant, weight: weight) }
+            return (refusal, requests.total)
         }
-        metrics.record(inFlightRequests: requests.current)
+        guard let refusal else { return metrics.record(inFlightRequests: total) }
+        var what = "requests in flight (distributor.maxInflightRequests)"
+        if case .share(let share) = refusal {
+            what +=
+                ", and this tenant has more than its share of \(share); send less at the same time"
+        }
+        let error = PushError.overloaded(
+            what: what,
+            limit: limit,
+            retryAfterSeconds: settings.retryAfterSeconds
+        )
+        count(error, of: "")
+        throw error
     }
 
     /// Ends a request that ``enter(_:weight:)`` has counted.
     public func leave(_ tenant: TenantID) {
-        requests.give(back: 1, of: tenant)
-        metrics.record(inFlightRequests: requests.current)
+        let total = requests.withLock { requests in
+            requests.add(-1, to: tenant, weight: 1)
+            return requests.total
+        }
+        metrics.record(inFlightRequests: total)
     }
 
     /// Stores decoded series.
@@ -148,7 +184,7 @@ public final class Distributor: Sendable {
     ) throws(PushError) -> PreparedWrite {
         let scratch = WriteScratch(series)
         return try counted(tenant) { () throws(PushError) in
-            let reservation = try reserve(scratch.series.capacity, of: tenant, limits)
+            let reservation = try reserve(scratch.series.capacity, of: tenant)
             let request = ReceivedRequest(DecodedRequest(scratch, from: pool), reservation)
             return try prepare(
                 request,
@@ -192,8 +228,8 @@ public final class Distributor: Sendable {
         } catch {
             throw PushError(error)
         }
-        let reservation = try reserve(body.count + size, of: tenant, limits)
-        metrics.record(inFlightBytes: inFlight.current)
+        let reservation = try reserve(body.count + size, of: tenant)
+        metrics.record(inFlightBytes: ledger.size(of: .writes))
         let request = DecodedRequest(pool.take(), from: pool)
         do throws(WriteRequestError) {
             try reader.read(body, limits: bounds, into: &request.scratch.series)
@@ -202,21 +238,22 @@ public final class Distributor: Sendable {
         }
         // Labels that a reader has assembled may be far larger than the body, and so may the tables of short series.
         let tables = request.scratch.series.rows.count * DistributorSettings.bytesPerSeries
-        let needed = max(tables, request.scratch.series.messageSize)
+        let needed =
+            max(tables, request.scratch.series.messageSize) + request.scratch.series.entrySize
         let labels = request.scratch.series.sideSize
         // Tables and message never make a request too large to be accepted while there is no other.
-        let more = labels + max(0, min(needed, inFlight.limit - body.count - labels) - size)
+        let more =
+            labels + max(0, min(needed, settings.maximumInFlightBytes - body.count - labels) - size)
         guard more > 0 else { return ReceivedRequest(request, reservation) }
-        return ReceivedRequest(request, reservation, try reserve(more, of: tenant, limits))
+        return ReceivedRequest(request, reservation, try reserve(more, of: tenant))
     }
 
     /// Reads a request of the failover buffer.
     func receive(
         _ kept: CompactSeries,
-        of tenant: TenantID,
-        _ limits: WriteLimits
+        of tenant: TenantID
     ) throws(PushError) -> ReceivedRequest {
-        let reservation = try reserve(kept.decompressedSize, of: tenant, limits)
+        let reservation = try reserve(kept.decompressedSize, of: tenant)
         let request = ReceivedRequest(DecodedRequest(pool.take(), from: pool), reservation)
         kept.read(into: &request.scratch.series)
         return request
@@ -225,22 +262,23 @@ public final class Distributor: Sendable {
     /// Counts bytes against the in-flight limit.
     func reserve(
         _ count: Int,
-        of tenant: TenantID,
-        _ limits: WriteLimits
-    ) throws(PushError) -> BytesReservation {
-        let refusal = inFlight.take(count, of: tenant, weight: limits.tenantWeight)
-        if let refusal { throw overloaded("bytes of requests in flight", by: inFlight, refusal) }
-        return BytesReservation(count, of: tenant, from: inFlight)
+        of tenant: TenantID
+    ) throws(PushError) -> MemoryClaim {
+        let claim = ledger.claim(of: tenant, for: .writes)
+        do { try claim.take(count) } catch {
+            throw overloaded("bytes of requests in flight", error)
+        }
+        return claim
     }
 
-    private func overloaded(
-        _ what: String,
-        by amount: SharedAmount,
-        _ refusal: TenantShares.Refusal
-    ) -> PushError {
+    /// The error for a write that memory does not allow now.
+    ///
+    /// - Parameter what: Names what the limit of the use counts.
+    package func overloaded(_ what: String, _ shortage: MemoryShortage) -> PushError {
         .overloaded(
-            what: what + refusal.note,
-            limit: amount.limit,
+            what: (shortage.use == nil ? "bytes of memory (process.memory)" : what) + shortage.note
+                + (shortage.refusal == .crowded ? "" : "; send less at the same time"),
+            limit: shortage.limit,
             retryAfterSeconds: settings.retryAfterSeconds
         )
     }

@@ -1,4 +1,5 @@
 internal import RemoteWrite
+internal import Scheduling
 internal import Synchronization
 
 /// Memory for one decoded request, from a pool.
@@ -29,9 +30,9 @@ final class DecodedRequest: Sendable {
 /// A decoded request in flight, with its share of the in-flight limit.
 struct ReceivedRequest: Sendable {
     let decoded: DecodedRequest
-    private let reservations: [BytesReservation]
+    private let reservations: [MemoryClaim]
 
-    init(_ decoded: DecodedRequest, _ reservations: BytesReservation...) {
+    init(_ decoded: DecodedRequest, _ reservations: MemoryClaim...) {
         self.decoded = decoded
         self.reservations = reservations
     }

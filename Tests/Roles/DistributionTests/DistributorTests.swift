@@ -213,7 +213,8 @@ import Testing
         try await eventually { cluster.ingesters[0].hasWaitingWrites }
         await #expect(
             throws: PushError.overloaded(
-                what: "bytes of requests in flight",
+                what:
+                    "bytes of requests in flight (this tenant holds 346 bytes for writes in flight); send less at the same time",
                 limit: request.bytes.count,
                 retryAfterSeconds: 5
             )

@@ -177,7 +177,7 @@ import Testing
         try distributor.enter(small)
         let error = #expect(throws: PushError.self) { try distributor.enter(flood) }
         #expect(error?.retryAfterSeconds == 5)
-        #expect(error?.description.contains("this tenant has more than its share of 4") == true)
+        #expect(error?.description.contains("this tenant has more than its share of 7") == true)
         for _ in 0..<2 { distributor.leave(flood) }
         try distributor.enter(small)
     }

@@ -171,7 +171,9 @@ import Testing
             )
         }
         let error = await #expect(throws: PushError.self) { try await cluster.push(writer) }
-        guard case .overloaded(what: "bytes of requests in flight", _, _) = error else {
+        guard case .overloaded(let what, _, _) = error,
+            what.hasPrefix("bytes of requests in flight")
+        else {
             Issue.record("\(String(describing: error))")
             return
         }

@@ -123,7 +123,7 @@ extension Distributor {
             return nil
         case .settle(let change):
             // Not structured: a client that closes its connection must not stop an election halfway.
-            return await Task(executorPreference: executors(claim.cluster.tenant)) {
+            return await Task(executorPreference: shortWorkExecutors(claim.cluster.tenant)) {
                 await self.carryOut(change, of: claim.cluster, tracker, at: now)
             }
             .value
@@ -193,7 +193,7 @@ extension Distributor {
     ) async throws(PushError) {
         let write = try counted(cluster.tenant) { () throws(PushError) in
             try prepare(
-                try receive(request.series.compacted, of: cluster.tenant, request.limits),
+                try receive(request.series.compacted, of: cluster.tenant),
                 tenant: cluster.tenant,
                 now: request.receivedAt,
                 limits: request.limits,

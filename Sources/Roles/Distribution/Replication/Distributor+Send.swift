@@ -68,7 +68,7 @@ extension Distributor {
                 // Not structured: the write to a slow replica may take longer than the request, up to the limit of
                 // background writes. And if a client closes its connection, the writes to the other replicas must go
                 // on. Each begins on this thread, because encoding a batch takes less time than waking another.
-                Task.immediate(executorPreference: executors(write.tenant)) {
+                Task.immediate(executorPreference: shortWorkExecutors(write.tenant)) {
                     await self.deliver(
                         target,
                         of: plan,

@@ -38,7 +38,7 @@ extension Distributor {
         if masks.isEmpty { masks = knownMasks(preparation) }
         try preparation.writeLabels(of: scratch, masks: masks, maximumSize: maximumSize)
         let writtenSize = scratch.series.sideSize - receivedSize
-        let reservation = writtenSize > 0 ? try reserve(writtenSize, of: tenant, limits) : nil
+        let reservation = writtenSize > 0 ? try reserve(writtenSize, of: tenant) : nil
         do throws(WireError) {
             try preparation.run(on: scratch, masks: masks) { fingerprint in
                 known.mask(of: fingerprint, tenant: seed, salt: salt)

@@ -59,13 +59,13 @@ public final class PreparedWrite: Sendable {
     let metadataCount: Int
     private let request: ReceivedRequest
     /// Memory for labels that relabelling has written.
-    private let reservation: BytesReservation?
+    private let reservation: MemoryClaim?
 
     init(
         _ preparation: WritePreparation,
         of request: ReceivedRequest,
         standing: HAStanding,
-        _ reservation: BytesReservation? = nil
+        _ reservation: MemoryClaim? = nil
     ) {
         let columns = preparation.columns
         tenant = preparation.tenant
@@ -194,19 +194,4 @@ struct WriteColumns {
     var exemplarEnds: [UInt32] = []
     var exemplars: [Exemplar] = []
     var metadata: [MetricMetadata] = []
-}
-
-/// Bytes of requests in flight that a tenant has taken; releasing the last reference gives them back.
-final class BytesReservation: Sendable {
-    private let count: Int
-    private let tenant: TenantID
-    private let owner: SharedAmount
-
-    init(_ count: Int, of tenant: TenantID, from owner: SharedAmount) {
-        self.count = count
-        self.tenant = tenant
-        self.owner = owner
-    }
-
-    deinit { owner.give(back: count, of: tenant) }
 }
