@@ -44,6 +44,8 @@ public struct BlockMerge: ~Copyable, Sendable {
     private var columns = SampleColumns()
     /// Series that were merged so far, counted once for each block that has them.
     public private(set) var passedCount = 0
+    /// Whether the last block ended with a series of which the next block has further samples.
+    package private(set) var hasDividedSeries = false
     /// The same count once all blocks are merged.
     public let seriesCount: Int
 
@@ -81,7 +83,7 @@ public struct BlockMerge: ~Copyable, Sendable {
     public var memory: Int {
         var size = open.reduce(0) { $0 + sources[$1].scan.memory }
         size += 8 * (columns.timestamps.capacity + columns.values.capacity)
-        size += 8 * columns.startTimestamps.capacity
+        size += 8 * columns.startTimestamps.capacity + columns.histograms.memorySize()
         switch builder {
         case .some(let builder): size += builder.memory
         case .none: break
@@ -106,13 +108,14 @@ public struct BlockMerge: ~Copyable, Sendable {
         } else {
             builder = try newBuilder()
         }
+        hasDividedSeries = false
         while !open.isEmpty {
             guard !needsPages else {
                 self.builder = consume builder
                 return .needsPages
             }
             try mergeNext(into: &builder)
-            if builder.seriesCount >= settings.maximumSeries
+            if hasDividedSeries || builder.seriesCount >= settings.maximumSeries
                 || builder.size >= settings.maximumBlockSize
             {
                 return .block(try builder.finish(metadata: metadata))
@@ -130,7 +133,7 @@ public struct BlockMerge: ~Copyable, Sendable {
         )
     }
 
-    /// Merges the next series, from all blocks that have it.
+    /// Merges the next series, from all blocks that have it, or from as many of them as fit into memory.
     private mutating func mergeNext(into builder: inout SortedBlockBuilder) throws {
         guard let first = lowestSource(), let series = sources[first].scan.current,
             let labels = sources[first].labels
@@ -140,9 +143,20 @@ public struct BlockMerge: ~Copyable, Sendable {
         swap(&memory, &columns)
         var merge = SampleMerge(emptying: &memory)
         var exemplars: [[Exemplar]] = []
+        var size = 0
         for number in open
         where sources[number].scan.current?.fingerprint == series.fingerprint {
-            try merge.add { try sources[number].scan.decode(into: &$0) }
+            var added: Int?
+            let room = size == 0 ? settings.maximumInputSize : settings.maximumSeriesSize - size
+            try merge.add { added = try sources[number].scan.decode(into: &$0, maximumSize: room) }
+            guard let added else {
+                guard size > 0 else {
+                    throw MergeTooLarge(subject: "the samples of one series", limit: room)
+                }
+                hasDividedSeries = true
+                break
+            }
+            size += added
             let more = sources[number].scan.exemplars
             if !more.isEmpty { exemplars.append(more) }
             try sources[number].scan.advance()

@@ -1,3 +1,6 @@
+package import ClusterInterface
+package import MetricsModel
+
 /// How blocks are merged.
 ///
 /// Plain numbers of time are milliseconds.
@@ -22,6 +25,14 @@ public struct CompactionSettings: Sendable {
     ///
     /// A block is held in memory until it is complete, and twice at its end.
     public var maximumBlockSize = 128 << 20
+    /// About how many bytes the decoded samples of a series may take in one block; more stay in several blocks.
+    package var maximumSeriesSize = Int.max
+    /// The bytes that the directories of all merged blocks may take, and so may one series of one of these blocks.
+    package var maximumInputSize = Int.max
+    /// Called with the bytes by which the memory of a merge has grown, or shrunk if they are negative.
+    package var noteMemory: @Sendable (Int, TenantID) -> Void = { _, _ in }
+    /// Sets a merge aside that has ended the process twice.
+    package var crashGuard = CrashGuard.none
     /// The zstd level for pages of merged blocks.
     ///
     /// Merged blocks are written once and kept long, so the level is higher than for flushes. Levels above 6 gain

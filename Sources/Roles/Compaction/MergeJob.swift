@@ -13,6 +13,11 @@ struct MergeJob {
     let level: Int
     let lease: Lease
 
+    /// The bytes of a directory, and those that its label names take in the merged block while it is written.
+    private static func size(of directory: BlockDirectory) -> Int {
+        directory.memorySize + 256 * directory.labelNameCount
+    }
+
     /// Merges the parents.
     ///
     /// Queries see the change only at the end, all at once.
@@ -47,7 +52,27 @@ struct MergeJob {
     func stageChildren(
         onProgress: @Sendable (Double) -> Void
     ) async throws -> (children: [BlockRecord], peakMemory: Int) {
+        // All jobs of a day have one name, because the next process may choose other blocks.
+        let day = CompactionDay(tenant: lease.tenant, containing: parents[0].range.start)
+        return try await settings.crashGuard.run(
+            "merge of day \(day.number) of tenant \(day.tenant)"
+        ) {
+            try await merge(onProgress: onProgress)
+        }
+    }
+
+    private func merge(
+        onProgress: @Sendable (Double) -> Void
+    ) async throws -> (children: [BlockRecord], peakMemory: Int) {
         let directories = try await directories()
+        let directorySize = directories.reduce(0) { $0 + Self.size(of: $1) }
+        var charged = 0
+        func charge(_ size: Int) {
+            settings.noteMemory(size - charged, lease.tenant)
+            charged = size
+        }
+        charge(directorySize)
+        defer { charge(0) }
         let merge = SharedMerge(
             BlockMerge(
                 directories,
@@ -73,8 +98,12 @@ struct MergeJob {
             }
             onProgress(progress)
             peakMemory = max(peakMemory, memory)
+            charge(directorySize + peakMemory)
             if case .end = step { break }
             guard case .block(let encoded) = step else { continue }
+            // Merging the parts of a series again would never leave fewer blocks.
+            let isFinal = merge.state.withLock { $0.hasDividedSeries }
+            let level = isFinal ? max(level, CompactionPlan.dayLevel) : level
             var child = NewBlock(encoded, of: lease.tenant, level: level)
             child.record.deletionsSeen = seen
             peakMemory = max(peakMemory, memory + 2 * child.body.count)
@@ -88,6 +117,7 @@ struct MergeJob {
 
     private func directories() async throws -> [BlockDirectory] {
         var directories: [BlockDirectory] = []
+        var size = 0
         for parent in parents {
             let bytes = try await store.read(parent, ranges: [parent.directory])
             let directory = try Self.reading(parent) { () throws(BlockFormatError) in
@@ -97,6 +127,13 @@ struct MergeJob {
                 throw CompactionError.foreignSections(
                     block: parent.id,
                     numbers: directory.foreignSections
+                )
+            }
+            size += Self.size(of: directory)
+            guard size <= settings.maximumInputSize || parents.count == 1 else {
+                throw MergeTooLarge(
+                    subject: "the names of metrics and labels",
+                    limit: settings.maximumInputSize
                 )
             }
             directories.append(directory)

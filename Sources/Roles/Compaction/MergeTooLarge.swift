@@ -1,0 +1,11 @@
+/// A merge needs more memory than the process can give it; its blocks stay as they are.
+struct MergeTooLarge: Error, CustomStringConvertible {
+    /// What is too large.
+    let subject: String
+    /// In bytes.
+    let limit: Int
+
+    var description: String {
+        "\(subject) need more than \(limit) bytes of memory; raise process.memory to merge these blocks"
+    }
+}
