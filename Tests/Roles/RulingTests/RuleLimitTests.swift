@@ -2,6 +2,7 @@ import ClusterInterface
 import Foundation
 import MetricsModel
 import RuleScripts
+import Scheduling
 import Synchronization
 import TestSupport
 import Testing
@@ -48,16 +49,19 @@ import Testing
         func evaluate(
             _ rules: [Rule],
             _ state: inout GroupState,
-            at time: Int64 = 0
+            at time: Int64 = 0,
+            memory claim: MemoryClaim? = nil
         ) async throws -> [AlertNotification] {
             let group = RuleGroup(name: "g", rules: rules)
             state.adapt(to: group)
+            var options = EvaluationOptions()
+            options.memory = claim
             return try await GroupEvaluator(
                 evaluator: self,
                 writer: memory,
                 settings: RulingSettings(),
                 clock: { 0 }
-            ).evaluate(group, of: .anonymous, &state, at: time)
+            ).evaluate(group, of: .anonymous, &state, at: time, options: options)
         }
 
         /// The errors of a first evaluation.
@@ -88,6 +92,24 @@ import Testing
         let rule = try alert(TemplateLimitTests.large + "{{ $x }}")
         #expect(try await Tenant(seriesCount: 10).errors(rule) == [""])
         #expect(try await Tenant(seriesCount: 3000).errors(rule)[0].hasPrefix(Self.tooLarge))
+    }
+
+    @Test(arguments: [true, false])
+    func `alerts and recorded series are charged to their tenant, up to its share`(
+        isAlert: Bool
+    ) async throws {
+        let rules = [isAlert ? try alert("x") : Rule(kind: .recording, name: "r", expression: "m")]
+        let ledger = MemoryLedger()
+        ledger.setLimit(30_000, for: .rules)
+        let claim = ledger.claim(of: .anonymous, for: .rules)
+        var state = GroupState()
+        try await Tenant(seriesCount: 10).evaluate(rules, &state, memory: claim)
+        let size = ledger.size(of: .rules)
+        #expect(state.rules[0].lastError == "" && size > 10 * 64)
+
+        try await Tenant(seriesCount: 1000).evaluate(rules, &state, at: 1, memory: claim)
+        #expect(state.rules[0].lastError.contains("30000 bytes for"))
+        #expect(ledger.size(of: .rules) == size && ledger.peak(of: .rules) <= 30_000)
     }
 
     @Test func `large texts are summed over a group, and ordinary rules go on`() async throws {

@@ -26,6 +26,7 @@ struct AlertDrafting: Sendable {
     private var steps = 0
     private var bytes = 0
     private var answerSize = 0
+    private var draftSize = 0
 
     /// - Parameter context: What is the same for all elements.
     init(
@@ -52,6 +53,8 @@ struct AlertDrafting: Sendable {
                 try check()
                 guard let draft = try draft(elements[drafts.count], check) else { return }
                 try room.take(LargeTexts.excess(draft.labels, draft.annotations))
+                draftSize += RuleMemory.size(ofAlert: draft.labels, draft.annotations)
+                try room.memory.cover(draftSize + answerSize)
                 drafts.append(draft)
             }
         }
@@ -145,6 +148,7 @@ struct AlertDrafting: Sendable {
 
     private mutating func keep(answerSize size: Int) throws(RuleFault) {
         answerSize += size
+        try room.memory.cover(draftSize + answerSize)
         guard answerSize > Self.maximumAnswerSize else { return }
         throw Self.fault("query more than \(Self.maximumAnswerSize) bytes")
     }

@@ -78,6 +78,7 @@ public struct AlertList: Sendable, Equatable, Codable {
             throw RuleFault(message: "exceeded limit of \(limit) with \(count) alerts")
         }
         try room.check(Self.excess(of: updated))
+        try room.memory.cover(RuleMemory.size(of: updated))
         keepUndelivered(besides: updated, at: time)
         alerts = updated.sorted { $0.labels < $1.labels }
     }

@@ -1,4 +1,5 @@
 public import MetricsModel
+internal import Scheduling
 
 /// What the ruler knows about one evaluation of a group; the defaults give an evaluation as in Prometheus.
 public struct EvaluationOptions: Sendable {
@@ -13,6 +14,8 @@ public struct EvaluationOptions: Sendable {
     /// Whether the recording of a metric may have stopped, during an outage or just after it; nil at other times.
     public var mayLackRecording: (@Sendable (ByteString) -> Bool)?
     public var hasSeveralTenants = false
+    /// Is charged for the alerts and series of the group; nil if they have no limit.
+    var memory: MemoryClaim?
 
     public init() {}
 }

@@ -1,6 +1,7 @@
 public import ClusterInterface
 public import MetricsModel
 internal import PromQL
+package import Scheduling
 internal import Telemetry
 
 /// Evaluates rule groups: queries, writes the results, and says which alerts are to be sent.
@@ -11,6 +12,10 @@ public struct GroupEvaluator: Sendable {
     let limits: LimitsTable
     /// Seconds since the Unix epoch.
     let clock: @Sendable () -> Double
+    /// The ledger that a ruler charges for the states of its groups.
+    package var ledger = MemoryLedger()
+    /// Where a ruler evaluates the groups of a tenant; nil for the default executor.
+    package var executors: @Sendable (TenantID) -> (any TaskExecutor)? = { _ in nil }
 
     public init(
         evaluator: any ExpressionEvaluator,
@@ -63,15 +68,20 @@ public struct GroupEvaluator: Sendable {
         var excess = zip(group.rules, state.rules).reduce(0) {
             $0 + LargeTexts.excess(of: $1.0, $1.1)
         }
+        var size = RuleMemory.size(of: group, state)
         for (index, rule) in group.rules.enumerated() {
             if Task.isCancelled { throw EvaluationPostponed(CancellationError()) }
             excess -= LargeTexts.excess(of: rule, state.rules[index])
+            size -= RuleMemory.size(of: rule, state.rules[index])
             let evaluation = RuleEvaluation(
                 context: self,
                 options: options,
                 rule: rule,
                 limit: Self.smaller(group.limit, limits.maxRuleEvaluationResults),
-                room: LargeTexts.Room(besides: excess),
+                room: LargeTexts.Room(
+                    besides: excess,
+                    memory: RuleMemory(options.memory, besides: size)
+                ),
                 sources: group.sourceTenants,
                 mayReadSources: limits.allowsRuleFederation,
                 tenant: tenant,
@@ -85,6 +95,8 @@ public struct GroupEvaluator: Sendable {
                 if state.rules[index].health == .failed { span?.fail(state.rules[index].lastError) }
             }
             excess += LargeTexts.excess(of: rule, state.rules[index])
+            size += RuleMemory.size(of: rule, state.rules[index])
+            options.memory?.set(size)
             // Without a result, the ruler repeats the alerts; see ``AlertReminder``.
             guard rule.kind == .alerting, !state.rules[index].isQueryFailed else { continue }
             let due = takeDueAlerts(of: &state.rules[index].alerts, at: slot, options)

@@ -13,8 +13,13 @@ enum LargeTexts {
     /// The excess that the other rules of a group leave to one of them.
     struct Room: Sendable {
         private var size: Int
+        /// Limits all bytes of the rule, and not only their excess.
+        let memory: RuleMemory
 
-        init(besides excess: Int) { size = max(0, maximumExcess - excess) }
+        init(besides excess: Int, memory: RuleMemory = RuleMemory()) {
+            size = max(0, maximumExcess - excess)
+            self.memory = memory
+        }
 
         func check(_ excess: Int) throws(RuleFault) {
             guard excess > size else { return }

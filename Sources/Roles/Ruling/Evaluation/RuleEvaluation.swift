@@ -41,7 +41,11 @@ struct RuleEvaluation {
                 at: slot
             )
             switch rule.kind {
-            case .recording: state.lastError = try await record(result.elements, &state)
+            case .recording:
+                try room.memory.cover(
+                    RuleMemory.size(ofRecorded: result.elements.lazy.map(\.labels))
+                )
+                state.lastError = try await record(result.elements, &state)
             case .alerting:
                 state.lastError = try await raise(result.elements, isFirst: isFirst, &state)
             }

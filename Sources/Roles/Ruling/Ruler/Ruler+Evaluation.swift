@@ -3,6 +3,7 @@ internal import ClusterInterface
 internal import CoreMetrics
 internal import Logging
 internal import MetricsModel
+internal import Scheduling
 internal import ServiceLifecycle
 internal import Synchronization
 internal import Telemetry
@@ -16,6 +17,13 @@ extension Ruler {
     /// The groups whose evaluation time has come, the most overdue first; each must then be given to ``evaluate(_:at:)``.
     func takeDue(at now: Int64) -> [DueGroup] {
         queue.withLock { $0.takeDue(at: now, atMost: Self.maximumConcurrent, if: mayBegin) }
+    }
+
+    /// Gives back the memory of groups that this process no longer evaluates.
+    func releaseMemoryOfEndedGroups() {
+        let keys = claims.withLock { Array($0.keys) }
+        let ended = queue.withLock { queue in keys.filter { queue.entries[$0] == nil } }
+        claims.withLock { claims in for key in ended { claims[key] = nil } }
     }
 
     /// Evaluates a group at all times that have passed since its last evaluation, as far as their samples have come.
@@ -113,6 +121,11 @@ extension Ruler {
     ) -> EvaluationOptions {
         let conditions = conditions.withLock { $0 }
         var options = EvaluationOptions()
+        options.memory = claims.withLock { claims in
+            let claim = claims[due.key] ?? evaluator.ledger.claim(of: due.key.tenant, for: .rules)
+            claims[due.key] = claim
+            return claim
+        }
         options.isMadeUp = slot != due.times.last
         // Without the store, another process may evaluate the group too.
         options.mayBeRepeated = slot <= due.interruptedAt || conditions.isStoreAway

@@ -2,6 +2,7 @@ package import ClusterInterface
 package import Logging
 internal import Machine
 package import MetricsModel
+internal import Scheduling
 internal import Synchronization
 
 /// Evaluates the rule groups that belong to this process, and keeps what their evaluations remember in the store.
@@ -23,6 +24,8 @@ package final class Ruler: Sendable {
     static let maximumConcurrent = 8
 
     let evaluator: GroupEvaluator
+    /// What the states of the groups hold in the ledger.
+    let claims = Mutex<[RuleGroupKey: MemoryClaim]>([:])
     let store: any RuleStore
     /// nil if tenants cannot be deleted.
     private let deletions: (any DeletionStore)?

@@ -51,9 +51,12 @@ package struct RulerService: Service {
                 if clock.uptime >= nextLook {
                     nextLook = clock.uptime + Self.alertInterval
                     ruler.followAlerts(at: now)
+                    ruler.releaseMemoryOfEndedGroups()
                 }
                 for due in ruler.takeDue(at: now) {
-                    tasks.addTask { await ruler.evaluate(due, at: now) }
+                    tasks.addTask(executorPreference: ruler.evaluator.executors(due.key.tenant)) {
+                        await ruler.evaluate(due, at: now)
+                    }
                 }
             }
         }

@@ -1,0 +1,46 @@
+internal import MetricsModel
+internal import Scheduling
+
+/// Charges the claim of a group for what one of its rules remembers: alerts, and the series that it has written.
+struct RuleMemory: Sendable {
+    /// nil if nothing is charged.
+    private let claim: MemoryClaim?
+    /// The bytes of the other rules of the group.
+    private let othersSize: Int
+
+    init(_ claim: MemoryClaim? = nil, besides othersSize: Int = 0) {
+        self.claim = claim
+        self.othersSize = othersSize
+    }
+
+    /// Makes sure that the rule may hold a number of bytes in place of those that it holds now.
+    func cover(_ size: Int) throws(RuleFault) {
+        do {
+            try claim?.cover(othersSize + size)
+        } catch {
+            throw RuleFault(message: "the result is too large: \(error)")
+        }
+    }
+
+    /// The bytes of an alert, with its two series and its copies in the stored state and in notifications.
+    static func size(ofAlert labels: Labels, _ annotations: TextMap) -> Int {
+        1024 + 6 * labels.key.count + 4 * annotations.size
+    }
+
+    /// The bytes of recorded series, with their copies in the stored state.
+    static func size(ofRecorded series: some Sequence<Labels>) -> Int {
+        series.reduce(0) { $0 + 64 + 2 * $1.key.count }
+    }
+
+    static func size(of rule: Rule, _ state: RuleState) -> Int {
+        rule.kind == .recording ? size(ofRecorded: state.written) : size(of: state.alerts.alerts)
+    }
+
+    static func size(of alerts: [Alert]) -> Int {
+        alerts.reduce(0) { $0 + size(ofAlert: $1.labels, $1.annotations) }
+    }
+
+    static func size(of group: RuleGroup, _ state: GroupState) -> Int {
+        zip(group.rules, state.rules).reduce(0) { $0 + size(of: $1.0, $1.1) }
+    }
+}
