@@ -33,7 +33,10 @@ final class QueryDeadline: Sendable {
 
     var wasCancelled: Bool { isCancelled.load(ordering: .relaxed) }
 
-    var isOver: Bool { now() >= end }
+    var isOver: Bool { hasExpired || now() >= end }
+
+    /// Whether the query was cancelled, or was found to be at its time limit; it reads no clock.
+    var wasToldToEnd: Bool { wasCancelled || hasExpired }
 
     /// - Throws: ``QueryError`` if the query has to end.
     func check() throws {
@@ -51,6 +54,6 @@ final class QueryDeadline: Sendable {
 
     var timeout: QueryError {
         let cause = waitedForBucket.load(ordering: .relaxed) ? ", while waiting for the bucket" : ""
-        return .timeout(Querier.timeoutText + cause)
+        return .timeout("query timed out in query execution" + cause)
     }
 }

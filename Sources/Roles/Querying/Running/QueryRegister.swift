@@ -43,7 +43,7 @@ public struct QueryCost: Sendable {
 /// The requests that a querier works on, and the last ones that have ended.
 final class QueryRegister: Sendable {
     private struct Entry {
-        let query: RunningQuery
+        let query: TenantRead
         let end: @Sendable () -> Void
     }
 
@@ -63,13 +63,16 @@ final class QueryRegister: Sendable {
 
     /// Finished requests that are remembered.
     private static let capacity = 2000
-    /// Texts that are longer than this many bytes are not remembered.
+    /// Requests whose text and origin have more bytes are not remembered.
     private static let maximumTextSize = 4096
 
     private let state = Mutex(State())
+    private let ledger: MemoryLedger
+
+    init(in ledger: MemoryLedger) { self.ledger = ledger }
 
     /// - Parameter end: Makes the query end early.
-    func add(_ query: RunningQuery, end: @escaping @Sendable () -> Void) -> Int {
+    func add(_ query: TenantRead, end: @escaping @Sendable () -> Void) -> Int {
         state.withLock { state in
             defer { state.nextID += 1 }
             state.active[state.nextID] = Entry(query: query, end: end)
@@ -81,17 +84,22 @@ final class QueryRegister: Sendable {
         state.withLock { state in
             guard let query = state.active.removeValue(forKey: id)?.query else { return nil }
             let finished = query.finished
-            guard !finished.subject.lacksQuery,
-                finished.subject.text.utf8.count <= Self.maximumTextSize
+            guard !finished.subject.lacksQuery, finished.subject.textSize <= Self.maximumTextSize
             else { return finished }
+            note(finished.subject, times: 1)
             if state.finished.count < Self.capacity {
                 state.finished.append(finished)
             } else {
+                note(state.finished[state.next].subject, times: -1)
                 state.finished[state.next] = finished
                 state.next = (state.next + 1) % Self.capacity
             }
             return finished
         }
+    }
+
+    private func note(_ subject: QuerySubject, times: Int) {
+        ledger.add(times * (512 + subject.textSize), of: subject.tenants.tenants[0], for: .history)
     }
 
     /// The oldest first.
@@ -109,54 +117,6 @@ final class QueryRegister: Sendable {
         entry.query.deadline.cancel()
         entry.end()
         return true
-    }
-
-    /// Makes room for a query that needs more than the memory of all queries has left.
-    ///
-    /// - Parameters:
-    ///   - deadline: That of the query.
-    ///   - limit: Bytes for all queries.
-    ///   - weight: That of a tenant.
-    /// - Returns: Whether the query may go on; otherwise it fails.
-    func makeRoom(
-        for deadline: QueryDeadline,
-        limit: Int,
-        weight: (TenantID) -> Int
-    ) -> Bool {
-        let (mayGoOn, end) = state.withLock { state -> (Bool, (@Sendable () -> Void)?) in
-            let holders = state.active.map { id, entry in
-                entry.query.holder(id: id, weight: weight(entry.query.scheduled.tenant))
-            }
-            let own = state.active.first { $0.value.query.deadline === deadline }?.key
-            switch MemoryShare.decide(for: own ?? 0, among: holders, limit: limit) {
-            case .refuse: return (false, nil)
-            case .refuseMore(let share):
-                deadline.refuse(MemoryShareExceeded(share: share))
-                return (false, nil)
-            case .allow: return (true, nil)
-            case .end(let id, let share):
-                // Under the lock, so that nobody ends another one for the same reason.
-                state.active[id]?.query.deadline.refuse(MemoryShareExceeded(share: share))
-                return (true, state.active[id]?.end)
-            }
-        }
-        end?()
-        return mayGoOn
-    }
-
-    /// Ends the request that holds the most memory, unless all are small.
-    func endLargest(with error: any Error) {
-        let entry = state.withLock { state in
-            let largest = state.active.values.filter(\.query.mayHoldMuchMemory)
-                .max {
-                    ($0.query.memory.current, $0.query.age) < (
-                        $1.query.memory.current, $1.query.age
-                    )
-                }
-            largest?.query.deadline.refuse(error)
-            return largest
-        }
-        entry?.end()
     }
 
     /// The texts that took the most time to compute first.
@@ -184,23 +144,14 @@ final class QueryRegister: Sendable {
     }
 }
 
-extension RunningQuery {
-    /// Requests without a query count only a part of their memory, so their time tells too.
-    fileprivate var mayHoldMuchMemory: Bool {
-        guard !deadline.wasCancelled, let queued else { return false }
-        return memory.current > 1 << 20 || !subject.hasQuery && age - queued > .milliseconds(50)
+extension QuerySubject {
+    /// The bytes of all texts that the client has chosen.
+    fileprivate var textSize: Int {
+        origin.fields.reduce(text.utf8.count) { $0 + $1.value.utf8.count }
     }
+}
 
-    fileprivate func holder(id: Int, weight: Int) -> MemoryShare.Holder {
-        MemoryShare.Holder(
-            id: id,
-            tenant: scheduled.tenant,
-            weight: weight,
-            bytes: memory.current,
-            isEnding: deadline.wasCancelled
-        )
-    }
-
+extension TenantRead {
     fileprivate func snapshot(id: Int) -> ActiveQuery {
         ActiveQuery(
             id: id,

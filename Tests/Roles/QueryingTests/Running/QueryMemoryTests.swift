@@ -1,6 +1,7 @@
 import ClusterInterface
 import MetricsModel
 import PromQL
+import Scheduling
 import Synchronization
 import TestSupport
 import Testing
@@ -34,28 +35,35 @@ import Testing
         #expect(error.limit == limit)
         #expect(error.needed > limit)
         #expect("\(QueryError.evaluation(.outOfMemory(error)))".contains("\(error.needed) bytes"))
-        try await eventually { querier.memory.current == 0 }
+        try await eventually { querier.chargedSize == 0 }
     }
 
     @Test func `a query releases all memory when it succeeds`() async throws {
-        let querier = Querier(ingesters, store) { $0.maximumQueryMemory = 1 << 20 }
+        let peak = Atomic(0)
+        let querier = Querier(ingesters, store) {
+            $0.maximumQueryMemory = 1 << 20
+            $0.onFinished = { peak.store($0.memory, ordering: .relaxed) }
+        }
         for _ in 0..<5 {
             let result = try await querier.query(request)
             #expect(!result.text.isEmpty)
-            try await eventually { querier.memory.current == 0 }
+            try await eventually { querier.chargedSize == 0 }
         }
-        #expect(querier.memory.peak > 10_000)
+        #expect(peak.load(ordering: .relaxed) > 10_000)
     }
 
     @Test func `a query releases all memory when it fails`() async throws {
-        let querier = Querier(ingesters, store)
+        let peak = Atomic(0)
+        let querier = Querier(ingesters, store) {
+            $0.onFinished = { peak.store($0.memory, ordering: .relaxed) }
+        }
         let duplicates = QueryRequest("label_replace(m_total, \"n\", \"\", \"\", \"\")", at: 0)
         await #expect(throws: QueryError.self) { _ = try await querier.query(duplicates) }
-        try await eventually { querier.memory.current == 0 }
-        #expect(querier.memory.peak > 0)
+        try await eventually { querier.chargedSize == 0 }
+        #expect(peak.load(ordering: .relaxed) > 0)
         store.fail(with: .unavailable("gone"))
         await #expect(throws: QueryError.self) { _ = try await querier.query(request) }
-        try await eventually { querier.memory.current == 0 }
+        try await eventually { querier.chargedSize == 0 }
     }
 
     @Test func `a query releases all memory when it is cancelled`() async throws {
@@ -68,28 +76,29 @@ import Testing
         )
         let task = Task { _ = try await querier.query(request) }
         try await eventually { workers.waitingCount == 1 }
-        #expect(querier.memory.current > 0)
+        #expect(querier.chargedSize > 0)
         task.cancel()
         workers.begin()
         guard case .failure(QueryError.cancelled) = await task.result else {
             Issue.record("\(await task.result)")
             return
         }
-        try await eventually { querier.memory.current == 0 }
+        try await eventually { querier.chargedSize == 0 }
     }
 
     @Test func `all queries together have a limit too`() async throws {
         let querier = Querier(ingesters, store) { $0.maximumMemory = 1 << 20 }
         do {
-            let other = MemoryAccount(name: "other", limit: .max, parent: querier.memory)
-            try other.charge((1 << 20) - 1000)
+            let other = querier.gate.ledger.claim(of: .anonymous, for: .queries)
+            defer { extendLifetime(other) }
+            try other.take((1 << 20) - 1000)
             let error = try #require(await exceeded(querier))
             #expect(error.name == "querier.maxMemory")
             #expect(error.limit == 1 << 20)
-            try await eventually { querier.memory.current == (1 << 20) - 1000 }
+            try await eventually { querier.chargedSize == (1 << 20) - 1000 }
         }
         #expect(try await !querier.query(request).text.isEmpty)
-        try await eventually { querier.memory.current == 0 }
+        try await eventually { querier.chargedSize == 0 }
     }
 
     @Test func `a tenant below its share of the memory gets it from one that has more`()
@@ -106,7 +115,7 @@ import Testing
         /// The result is much smaller than the samples.
         func ask(_ tenant: TenantID) -> QueryRequest {
             QueryRequest(
-                "rate(m_total[50s])",
+                "sum(rate(m_total[50s]))",
                 TenantSet(tenant),
                 at: 50_000,
                 to: 99_000,
@@ -137,7 +146,7 @@ import Testing
             return (querier, tasks, workers)
         }
         let (alone, single, patience) = try await start([a], limit: .max)
-        let size = alone.memory.current
+        let size = alone.activeQueries[0].memory
         patience.begin()
         try await single[0].value
 
@@ -151,7 +160,7 @@ import Testing
         }
         #expect(failures > 0)
         try await tasks[2].value
-        try await eventually { querier.memory.current == 0 }
+        try await eventually { querier.chargedSize == 0 }
     }
 
     private func exceeded(_ querier: Querier) async -> MemoryLimitExceeded? {
@@ -165,6 +174,9 @@ import Testing
 }
 
 extension Querier {
+    /// The bytes that all queries hold.
+    var chargedSize: Int { gate.ledger.size(of: .queries) }
+
     /// The number of a tenant's queries that have their samples.
     fileprivate func readyCount(of tenant: TenantID) -> Int {
         activeQueries.count { $0.samples > 0 && $0.subject.tenants.tenants == [tenant] }

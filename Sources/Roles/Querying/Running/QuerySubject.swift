@@ -1,8 +1,6 @@
 internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
-internal import Scheduling
-internal import Synchronization
 
 /// What a request to the querier asks for, as lists and logs show it.
 public struct QuerySubject: Sendable {
@@ -40,6 +38,18 @@ public struct QuerySubject: Sendable {
         (start, end, step) = (request.start, request.end, request.step)
         origin = .current
         isForRule = request.isForRule
+    }
+
+    /// The subject of a request for the series that match any of some selectors.
+    init(
+        _ kind: QueryingMetrics.Kind,
+        _ tenants: TenantSet,
+        matching selectors: [[LabelMatcher]],
+        in range: TimeRange,
+        ruleKind: QueryRule.Kind? = nil
+    ) {
+        let text = selectors.map(\.selectorText).joined(separator: " or ")
+        self.init(kind, tenants, text, in: range, ruleKind: ruleKind)
     }
 
     /// - Parameters:
@@ -82,63 +92,4 @@ public struct QueryOrigin: Sendable {
 
     /// The client that the current task works for.
     @TaskLocal public static var current = QueryOrigin()
-}
-
-/// A request that the querier works on, or that waits for the concurrency limit.
-final class RunningQuery: Sendable {
-    let subject: QuerySubject
-    let deadline: QueryDeadline
-    /// Counts the time that the query computes.
-    let scheduled: ScheduledQuery
-    let memory: MemoryAccount
-    private let asked = ContinuousClock.now
-    private let begin = Mutex<Duration?>(nil)
-    private let sampleCount = Atomic(0)
-    private let isIncomplete = Atomic(false)
-
-    init(
-        _ subject: QuerySubject,
-        _ deadline: QueryDeadline,
-        _ scheduled: ScheduledQuery,
-        _ memory: MemoryAccount
-    ) {
-        self.subject = subject
-        self.deadline = deadline
-        self.scheduled = scheduled
-        self.memory = memory
-    }
-
-    /// An account that gives its bytes back when it is released; the query may go on with another part.
-    func memoryOfPart() -> MemoryAccount {
-        MemoryAccount(name: memory.name, limit: .max, parent: memory)
-    }
-
-    /// The time since the request arrived.
-    var age: Duration { ContinuousClock.now - asked }
-
-    /// How long it waited for the concurrency limit; nil while it waits.
-    var queued: Duration? { begin.withLock { $0 } }
-
-    func start() { begin.withLock { $0 = age } }
-
-    /// About as many samples are read; 0 until that is known.
-    var samples: Int { sampleCount.load(ordering: .relaxed) }
-
-    func willRead(_ samples: Int) { sampleCount.add(samples, ordering: .relaxed) }
-
-    /// Whether an ingester did not answer, which may have samples that were not acknowledged.
-    var lacksIngester: Bool { isIncomplete.load(ordering: .relaxed) }
-
-    func noteMissingIngester() { isIncomplete.store(true, ordering: .relaxed) }
-
-    /// Lets other queries compute first if it is their turn; for threads of the scheduler.
-    ///
-    /// - Throws: As ``check()`` does.
-    @Sendable func giveWay() throws {
-        scheduled.giveWay()
-        try check()
-    }
-
-    /// - Throws: ``QueryError`` if it has to end.
-    @Sendable func check() throws { try deadline.check() }
 }

@@ -1,0 +1,257 @@
+internal import ClusterInterface
+internal import CoreMetrics
+internal import MetricsModel
+internal import PromQL
+internal import Scheduling
+internal import Telemetry
+
+/// The answer of a read, with what it may lack.
+package struct ReadAnswer<Value: Sendable>: Sendable {
+    package var value: Value
+    /// Tells of lost samples, of ingesters that did not answer, and of a store that is away.
+    package var warnings: [String]
+
+    func map<Other>(_ change: (Value) -> Other) -> ReadAnswer<Other> {
+        ReadAnswer<Other>(value: change(value), warnings: warnings)
+    }
+}
+
+/// Admits the requests to a querier: each waits for its turn, gets a ``TenantRead``, and ends at its deadline.
+final class ReadGate: Sendable {
+    let settings: QueryingSettings
+    let workers: any WorkerPool
+    let ledger: MemoryLedger
+    let register: QueryRegister
+    private let fetcher: Fetcher
+    private let evaluationWorkers: any EvaluationWorkers
+    private let executor: (any TaskExecutor)?
+    private let metrics: QueryingMetrics
+    private let queryLimiter: ConcurrencyLimiter
+    /// Limits how many queries of rules run at the same time, apart from those of clients, so that neither wait for the
+    /// others.
+    private let ruleLimiter: ConcurrencyLimiter
+    /// The same for parts of the queries of other queriers, whose own queries may wait for this one.
+    private let partLimiter: ConcurrencyLimiter
+    private let scheduler: Scheduler
+    private let deadlines: DeadlineWatch
+
+    /// Work on a response that has not taken longer goes on even if memory is short.
+    private static let shortWork = Duration.milliseconds(10)
+
+    init(
+        _ settings: QueryingSettings,
+        fetcher: Fetcher,
+        workers: any WorkerPool,
+        executor: (any TaskExecutor)?,
+        ledger: MemoryLedger,
+        use: TenantUse,
+        metrics: QueryingMetrics
+    ) {
+        self.settings = settings
+        self.fetcher = fetcher
+        self.workers = workers
+        self.executor = executor
+        self.ledger = ledger
+        self.metrics = metrics
+        evaluationWorkers = fetcher.blocks.workers
+        register = QueryRegister(in: ledger)
+        deadlines = DeadlineWatch(clock: fetcher.clock, executor: executor)
+        queryLimiter = ConcurrencyLimiter(
+            count: settings.maximumConcurrent,
+            maximumWaiting: settings.maximumWaiting,
+            limits: settings.limits,
+            use: use,
+            waiting: metrics.waiting
+        )
+        partLimiter = ConcurrencyLimiter(
+            count: settings.maximumConcurrent,
+            maximumWaiting: settings.maximumWaiting,
+            limits: settings.limits,
+            use: use
+        )
+        ruleLimiter = ConcurrencyLimiter(
+            count: max(4, 2 * evaluationWorkers.count),
+            use: use
+        )
+        scheduler = Scheduler(
+            cores: evaluationWorkers.count,
+            maximumParked: settings.maximumParked,
+            use: use
+        )
+    }
+
+    /// Runs a request under the concurrency limit, ends it at its deadline, and counts it.
+    ///
+    /// - Parameters:
+    ///   - timeout: Milliseconds; it can only shorten the time limit of the settings.
+    ///   - partial: If given, the answer may lack samples of ingesters that do not answer.
+    func run<Value: Sendable>(
+        _ subject: QuerySubject,
+        timeout: Int64? = nil,
+        partial: PartialAnswer? = nil,
+        _ body: @escaping @Sendable (TenantRead) async throws -> Value
+    ) async throws -> ReadAnswer<Value> {
+        try await traced("query") { span in
+            span?.describe(subject)
+            try checkMayRead(subject.tenants)
+            let handle = TaskHandle<ReadAnswer<Value>>()
+            let read = makeRead(subject, timeout, partial) { handle.cancel() }
+            // Those with a query have to be parsed first.
+            if !subject.hasQuery {
+                try read.applyRejections(reading: TimeRange(start: subject.start, end: subject.end))
+            }
+            let id = register.add(read) { handle.cancel() }
+            let task = start(read, body)
+            handle.set(task)
+            let watched = deadlines.add(read.deadline) { task.cancel() }
+            defer {
+                deadlines.remove(watched)
+                if let finished = register.finish(id) {
+                    span?.describe(finished)
+                    settings.onFinished(finished)
+                }
+            }
+            return try await metrics.measure(subject.measured) {
+                try await Self.result(of: task, read.deadline)
+            }
+        }
+    }
+
+    /// Runs work that reads no series in the time slices of a tenant; see ``Querier/compute(for:_:)``.
+    func compute<Value: Sendable>(
+        for tenant: TenantID,
+        isForRule: Bool,
+        _ work: @escaping @Sendable (_ check: () throws -> Void) throws -> Value
+    ) async throws -> Value {
+        let scheduled = scheduler.query(of: tenant, isForRule: isForRule, helpers: SerialWorkers())
+        let deadline = deadlines.deadline(after: .milliseconds(settings.timeout))
+        let ledger = ledger
+        return try await withTaskCancellationHandler {
+            do {
+                return try await scheduled.run(on: workers) {
+                    let began = ContinuousClock.now
+                    return try work {
+                        scheduled.giveWay()
+                        try deadline.check()
+                        if .now - began > Self.shortWork,
+                            let shortage = ledger.shortage(forLargeWorkOf: tenant)
+                        {
+                            throw Self.error(for: shortage)
+                        }
+                    }
+                }
+            } catch {
+                throw QueryError.replacingScheduling(error)
+            }
+        } onCancel: {
+            deadline.cancel()
+        }
+    }
+
+    /// The timestamp of the newest sample that clients have sent to any ingester; nil if there is none.
+    func newestSent(by tenant: TenantID) async throws -> Int64? {
+        let readers = fetcher.directory.readers(of: tenant)
+        return try await fetcher.ask(readers, within: nil) { try await $1.newestSent(by: tenant) }
+            .answer.compactMap(\.self).max()
+    }
+
+    /// - Throws: ``QueryError/limit(_:)`` if the reads of a tenant are blocked.
+    private func checkMayRead(_ tenants: TenantSet) throws(QueryError) {
+        let blocked = tenants.tenants.first { settings.limits.limits(for: $0).blockReads }
+        guard let blocked else { return }
+        throw .limit("queries of tenant \(blocked) are blocked (limits.blockReads)")
+    }
+
+    /// - Parameter cancel: Cancels the task of the request.
+    private func makeRead(
+        _ subject: QuerySubject,
+        _ timeout: Int64?,
+        _ partial: PartialAnswer?,
+        cancel: @escaping @Sendable () -> Void
+    ) -> TenantRead {
+        let limit = min(timeout ?? settings.timeout, settings.timeout)
+        // The time limit includes waiting for the concurrency limit.
+        let deadline = deadlines.deadline(after: .milliseconds(limit))
+        // Whoever asks for the data of several tenants is counted as the first of them.
+        let tenant = subject.tenants.tenants[0]
+        let claim = ledger.claim(of: tenant, for: .queries) { shortage in
+            deadline.refuse(Self.error(for: shortage))
+            cancel()
+        }
+        return TenantRead(
+            subject,
+            deadline,
+            scheduler.query(of: tenant, isForRule: subject.isForRule, helpers: evaluationWorkers),
+            claim.account(named: "querier.maxQueryMemory", limit: settings.maximumQueryMemory),
+            through: self,
+            fetcher,
+            partial: partial
+        )
+    }
+
+    /// Starts a separate task, which the deadline can cancel without cancelling the caller.
+    ///
+    /// It does not start immediately: a client that sends one small query after the other would never leave its
+    /// thread to other clients.
+    private func start<Value: Sendable>(
+        _ read: TenantRead,
+        _ body: @escaping @Sendable (TenantRead) async throws -> Value
+    ) -> Task<ReadAnswer<Value>, any Error> {
+        let (subject, tenant) = (read.subject, read.scheduled.tenant)
+        let limiter =
+            subject.measured == .part ? partLimiter : subject.isForRule ? ruleLimiter : queryLimiter
+        return Task(executorPreference: executor ?? settings.executors(tenant)) {
+            let value = try await limiter.run(for: tenant) {
+                read.start()
+                self.metrics.running.increment()
+                defer { self.metrics.running.decrement() }
+                guard self.settings.bucketAge != nil else { return try await body(read) }
+                return try await QueryDeadline.$current.withValue(read.deadline) {
+                    try await body(read)
+                }
+            }
+            let warnings = await read.takeWarnings()
+            return ReadAnswer(value: value, warnings: warnings)
+        }
+    }
+
+    private static func result<Value>(
+        of task: Task<Value, any Error>,
+        _ deadline: QueryDeadline
+    ) async throws -> Value {
+        try await withTaskCancellationHandler {
+            let result = await task.result
+            // If the query was told to end, the reason for that is the error, whatever the query returned.
+            if let refusal = deadline.refusal { throw refusal }
+            if deadline.wasCancelled || Task.isCancelled { throw QueryError.cancelled }
+            if deadline.hasExpired { throw deadline.timeout }
+            return try result.mapError(QueryError.replacingScheduling).get()
+        } onCancel: {
+            deadline.cancel()
+            task.cancel()
+        }
+    }
+
+    /// The error of a request that ends because memory is short.
+    private static func error(for shortage: MemoryShortage) -> any Error {
+        guard shortage.refusal == .limit else { return MemoryShareExceeded(shortage) }
+        return QueryError.limit(
+            "the process is short of memory (\(shortage.key)), and this is its largest request; "
+                + "\(shortage.holdings); ask for fewer series, a shorter range or a longer step"
+        )
+    }
+}
+
+extension QueryError {
+    /// An error of the scheduler or of a memory account as one of a query; any other stays as it is.
+    fileprivate static func replacingScheduling(_ error: any Error) -> any Error {
+        if let error = error as? MemoryLimitExceeded {
+            return QueryError.evaluation(.outOfMemory(error))
+        }
+        return switch error as? SchedulingError {
+        case .cancelled: QueryError.cancelled
+        case .tooManyWaiting(let limit): QueryError.tooManyWaiting(limit: limit)
+        case nil: error
+        }
+    }
+}

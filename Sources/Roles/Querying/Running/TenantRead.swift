@@ -1,0 +1,213 @@
+internal import ClusterInterface
+internal import MetricsModel
+internal import PromQL
+internal import Scheduling
+internal import Synchronization
+
+/// One request to the querier, with all rules that hold for it; nothing reads series without it.
+///
+/// It owns the tenants, the selector of their token, retention, deletions, known losses, memory and the deadline. The
+/// ``ReadGate`` makes it, and ``selections(_:in:)`` is the way to ingesters and blocks.
+final class TenantRead: Sendable {
+    let subject: QuerySubject
+    let deadline: QueryDeadline
+    /// Counts the time that the request computes.
+    let scheduled: ScheduledQuery
+    let memory: MemoryAccount
+    /// The work so far, if the client wants to see it.
+    let trace = Mutex<QueryTrace?>(nil)
+    private let gate: ReadGate
+    private let fetcher: Fetcher
+    /// The time ranges that were asked for, and of whose losses the client was not told yet.
+    private let ranges = Mutex<[TimeRange]>([])
+    private let asked = ContinuousClock.now
+    private let begin = Mutex<Duration?>(nil)
+    private let sampleCount = Atomic(0)
+    private let isIncomplete = Atomic(false)
+
+    /// - Parameter partial: If given, answers may lack samples of ingesters that do not answer.
+    init(
+        _ subject: QuerySubject,
+        _ deadline: QueryDeadline,
+        _ scheduled: ScheduledQuery,
+        _ memory: MemoryAccount,
+        through gate: ReadGate,
+        _ fetcher: Fetcher,
+        partial: PartialAnswer?
+    ) {
+        self.subject = subject
+        self.deadline = deadline
+        self.scheduled = scheduled
+        self.memory = memory
+        self.gate = gate
+        var fetcher = fetcher.allowing(partial, notes: AnswerNotes())
+        fetcher.lists = memory
+        self.fetcher = fetcher
+    }
+
+    var tenants: TenantSet { subject.tenants }
+
+    // MARK: Reading
+
+    /// What the request may read of a selector, for each tenant that matches it.
+    func selections(_ matchers: [LabelMatcher], in range: TimeRange) -> [TenantSelection] {
+        note([range])
+        return selections(matchers, in: range, fetcher)
+    }
+
+    /// The same with the samples that retention only hides so far, for requests about what is stored.
+    func storedSelections(_ matchers: [LabelMatcher], in range: TimeRange) -> [TenantSelection] {
+        var fetcher = fetcher
+        fetcher.retention = .forever
+        return selections(matchers, in: range, fetcher)
+    }
+
+    /// Reads blocks as they are stored, for requests about their size.
+    ///
+    /// - Throws: ``QueryError/badData(_:)`` if a token hides some series.
+    func blockReader() throws -> BlockReader {
+        guard tenants.visible.isEmpty else {
+            throw QueryError.badData("the size of blocks cannot be told for a part of the series")
+        }
+        return fetcher.blocks
+    }
+
+    private func selections(
+        _ matchers: [LabelMatcher],
+        in range: TimeRange,
+        _ fetcher: Fetcher
+    ) -> [TenantSelection] {
+        let (names, own) = tenants.pruned(matchers)
+        // The gate discards the result of a request that has been told to end.
+        let matchers = own.map { [deadline] in $0.interruptible { deadline.wasToldToEnd } }
+        return names.map { tenant in
+            TenantSelection(
+                SelectRequest(tenant: tenant, matchers: matchers, range: range),
+                fetcher,
+                showsTenant: tenants.isFederated,
+                deadline
+            )
+        }
+    }
+
+    /// Notes time ranges that the answer depends on, for its ``takeWarnings()``.
+    func note(_ more: [TimeRange]) {
+        ranges.withLock { ranges in
+            for range in more
+            where !ranges.contains(where: { $0.start <= range.start && range.end <= $0.end }) {
+                ranges.append(range)
+            }
+        }
+    }
+
+    /// What the answer may lack, and why; call it after the answer was fetched.
+    func takeWarnings() async -> [String] {
+        let ranges = ranges.withLock { exchange(&$0, with: []) }
+        // The querier that asks for a part adds the warnings of the whole query.
+        guard !ranges.isEmpty, subject.measured != .part else { return [] }
+        let lost = await gate.settings.losses?.warnings(for: tenants.tenants, in: ranges) ?? []
+        return (fetcher.notes?.all ?? []) + (fetcher.partial?.warnings ?? []) + lost
+    }
+
+    // MARK: Limits
+
+    /// Counts the compiled regular expressions of selectors as memory of the request.
+    func charge(_ selectors: [[LabelMatcher]]) throws(MemoryLimitExceeded) {
+        let size = selectors.joined().reduce(0) { $0 + $1.memorySize }
+        if size > 0 { try memory.charge(size) }
+    }
+
+    /// Refuses a request or slows it down, if a tenant's rules say so; there are none for other kinds of requests.
+    ///
+    /// - Parameter range: The time range of all samples; nil if it reads none.
+    func applyRejections(reading range: TimeRange?) throws {
+        guard let kind = subject.ruleKind else { return }
+        let rejections = subject.tenants.tenants
+            .map { ($0, gate.settings.limits.limits(for: $0).queryRejection) }.filter(\.1.isEnabled)
+        guard !rejections.isEmpty else { return }
+        var traits = QueryTraits()
+        traits.kind = kind
+        traits.text = subject.text
+        traits.range = range
+        traits.step = subject.step == 0 ? nil : subject.step
+        traits.now = gate.settings.now()
+        traits.userAgent = subject.origin.userAgent
+        traits.dashboard = subject.origin.dashboard
+        traits.panel = subject.origin.panel
+        for (tenant, rejection) in rejections {
+            guard let (number, rule) = rejection.rule(for: traits) else { continue }
+            switch rule.action {
+            case .slow: scheduled.slowDown()
+            case .reject:
+                throw QueryError.limit(
+                    "queries like this one are refused for tenant \(tenant) (entry \(number) of query_rejection); "
+                        + "change the query, or ask those who operate this service"
+                )
+            }
+        }
+    }
+
+    /// - Throws: ``QueryError/limit(_:)`` if a tenant may not read so much at once.
+    func checkSize(
+        seriesCount: Int,
+        sampleCount: Int
+    ) throws {
+        if let limit = tenants.smallest(\.maxFetchedSeriesPerQuery, in: gate.settings.limits),
+            seriesCount > limit
+        {
+            throw QueryError.limit(
+                "the query reads \(seriesCount) series, and max_fetched_series_per_query is \(limit); "
+                    + "select fewer series"
+            )
+        }
+        if let limit = tenants.smallest(\.maxSamplesPerQuery, in: gate.settings.limits),
+            sampleCount > limit
+        {
+            throw QueryError.limit(
+                "the query reads \(sampleCount) samples, and max_samples_per_query is \(limit); "
+                    + "select fewer series or a shorter range"
+            )
+        }
+    }
+
+    // MARK: Time
+
+    /// The time since the request arrived.
+    var age: Duration { ContinuousClock.now - asked }
+
+    /// How long it waited for the concurrency limit; nil while it waits.
+    var queued: Duration? { begin.withLock { $0 } }
+
+    func start() { begin.withLock { $0 = age } }
+
+    /// About as many samples are read; 0 until that is known.
+    var samples: Int { sampleCount.load(ordering: .relaxed) }
+
+    func willRead(_ samples: Int) { sampleCount.add(samples, ordering: .relaxed) }
+
+    /// Whether an ingester did not answer, which may have samples that were not acknowledged.
+    var lacksIngester: Bool { isIncomplete.load(ordering: .relaxed) }
+
+    func noteMissingIngester() { isIncomplete.store(true, ordering: .relaxed) }
+
+    /// Runs long work in the time slices of the tenant; it calls ``giveWay()`` often.
+    ///
+    /// - Parameter size: About as many samples are processed; small work goes before other work of the tenant.
+    func compute<Value: Sendable>(
+        size: Int = 0,
+        _ work: @escaping @Sendable () throws -> Value
+    ) async throws -> Value {
+        try await scheduled.run(on: gate.workers, size: size, work)
+    }
+
+    /// Lets other queries compute first if it is their turn; for threads of the scheduler.
+    ///
+    /// - Throws: As ``check()`` does.
+    @Sendable func giveWay() throws {
+        scheduled.giveWay()
+        try check()
+    }
+
+    /// - Throws: ``QueryError`` if it has to end.
+    @Sendable func check() throws { try deadline.check() }
+}

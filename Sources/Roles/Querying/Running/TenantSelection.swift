@@ -1,0 +1,152 @@
+internal import ClusterInterface
+internal import MetricsModel
+internal import PromQL
+
+/// The series of one tenant that match a selector, as far as a ``TenantRead`` may see them.
+///
+/// All answers leave out deleted and expired samples, and have the label of their tenant if the read is federated.
+struct TenantSelection: Sendable {
+    /// How the samples for a query are fetched.
+    struct Options {
+        var shards = SeriesShards.all
+        /// nil if the query needs all samples.
+        var summaryUse: SummaryUse?
+        /// Ends the fetch if the query turns out to be large.
+        var probe: SizeProbe?
+        var usesCatalogCache = true
+        /// Collect the warnings of this fetch apart from those of the read.
+        var notes: AnswerNotes?
+        var partial: PartialAnswer?
+    }
+
+    /// Its range begins within the tenant's retention.
+    private var request: SelectRequest
+    private let fetcher: Fetcher
+    /// Samples before this time are left out; nil keeps all.
+    private let oldest: Int64?
+    private let rename: (@Sendable (Labels) -> Labels)?
+    private let check: @Sendable () throws -> Void
+
+    init(_ request: SelectRequest, _ fetcher: Fetcher, showsTenant: Bool, _ deadline: QueryDeadline)
+    {
+        let tenant = request.tenant
+        oldest = fetcher.retention.oldestTime(of: tenant)
+        self.request = request
+        if let oldest {
+            self.request.range.start = min(max(request.range.start, oldest), request.range.end)
+        }
+        self.fetcher = fetcher
+        if showsTenant { rename = { TenantSet.labels($0, of: tenant) } } else { rename = nil }
+        check = { try deadline.check() }
+    }
+
+    var tenant: TenantID { request.tenant }
+
+    /// The same selection, whose lists need only their first entries.
+    func limited(to count: Int?) -> TenantSelection {
+        var selection = self
+        selection.request.limit = count
+        return selection
+    }
+
+    // MARK: Samples
+
+    /// - Parameter memory: Accounts for the bytes of chunks and pages.
+    func samples(_ options: Options? = nil, memory: MemoryAccount) async throws -> FetchedSeries {
+        var request = request
+        request.shards = options?.shards ?? .all
+        return try await fetcher(options)
+            .samples(request, oldest: oldest, memory: memory, rename: rename, check: check)
+    }
+
+    /// Counts the series by some labels; nil if their samples have to be read for that.
+    func groupCounts(
+        by labels: [String],
+        fewestInBlocks fewest: Int,
+        _ options: Options,
+        memory: MemoryAccount
+    ) async throws -> [GroupCount]? {
+        guard rename == nil, options.shards == .all else { return nil }
+        return try await fetcher(options)
+            .groupCounts(request, by: labels, fewestInBlocks: fewest, memory: memory, check: check)
+    }
+
+    /// Begins to read all samples, a part of about `size` bytes at a time.
+    func pass(size: Int, newSorter: () -> SeriesSorter) async throws -> SeriesPass {
+        try await fetcher.pass(
+            request,
+            size: size,
+            oldest: oldest,
+            memory: fetcher.lists,
+            rename: rename,
+            newSorter: newSorter
+        )
+    }
+
+    // MARK: Lists
+
+    func series() async throws -> [Labels] {
+        // The label of the tenant can change the order of series.
+        let found = try await fetcher.series(rename == nil ? request : limited(to: nil).request)
+        return rename.map { found.map($0) } ?? found
+    }
+
+    func labelNames() async throws -> [String] { try await fetcher.labelNames(request) }
+
+    func labelValues(_ name: String) async throws -> [String] {
+        guard rename != nil else { return try await fetcher.labelValues(name, request) }
+        guard name == TenantSet.label else {
+            return try await fetcher.labelValues(TenantSet.storedName(name), request)
+        }
+        return try await fetcher.series(limited(to: 1).request).isEmpty ? [] : [tenant.name]
+    }
+
+    func exemplars(limit: Int) async throws -> [SelectedExemplars] {
+        try await fetcher.exemplars(request, limit: limit).map {
+            SelectedExemplars(labels: rename?($0.labels) ?? $0.labels, exemplars: $0.exemplars)
+        }
+    }
+
+    /// Passes on the series with their stored labels, once for each ingester and block that has them.
+    func countedSeries(_ body: (CountedSeries) throws -> Void) async throws {
+        try await fetcher.countedSeries(request, memory: fetcher.lists, check: check, body)
+    }
+
+    /// Metadata has no labels, so the matchers have no effect on it.
+    func metadata(of metric: String?) async throws -> [ByteString: [MetricMetadata]] {
+        try await fetcher.metadata(
+            MetadataRequest(tenant: tenant, metric: metric),
+            in: request.range
+        )
+    }
+
+    // MARK: Sizes and versions
+
+    func estimate() async throws -> FetchEstimate {
+        request.range.isEmpty ? FetchEstimate() : try await fetcher.estimate(request)
+    }
+
+    /// The series in blocks, without their samples; also deleted ones.
+    func storedSeries(use: SummaryUse?, memory: MemoryAccount) async throws -> [StoredSelection] {
+        try await fetcher.blocks.find(request, use: use, memory: memory, check: check)
+    }
+
+    /// Whether ingesters have samples, also deleted ones.
+    func hasRecentSamples() async throws -> Bool {
+        try await fetcher.askIngesters(of: tenant) { [request] in try await $0.labelNames(request) }
+            .contains { !$0.isEmpty }
+    }
+
+    /// The version of the tenant's samples; nil if it is not known.
+    func version() async -> SampleVersion? { await fetcher.version(of: tenant, request.range) }
+
+    private func fetcher(_ options: Options?) -> Fetcher {
+        guard let options else { return fetcher }
+        var fetcher = fetcher.allowing(options.partial, notes: options.notes)
+        (fetcher.shards, fetcher.summaryUse, fetcher.probe) = (
+            options.shards, options.summaryUse, options.probe
+        )
+        if !options.usesCatalogCache { fetcher.catalogCache = nil }
+        return fetcher
+    }
+}
