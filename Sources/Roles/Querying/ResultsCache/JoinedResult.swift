@@ -17,6 +17,18 @@ struct JoinedResult {
     private var statistics = QueryStatistics()
     /// Floats and histograms of all series.
     private(set) var pointCount = 0
+    /// The approximate number of bytes of all series.
+    private var size = 0
+
+    /// Checks the number of points, and charges for them.
+    ///
+    /// - Parameter memory: An account for this result alone.
+    func check(maximumCount: Int, _ memory: MemoryAccount) throws {
+        guard pointCount <= maximumCount else {
+            throw QueryError.evaluation(.tooManySamples(limit: maximumCount))
+        }
+        try memory.charge(size + 256 * series.count - memory.current)
+    }
 
     /// Adds the result of a later part.
     mutating func add(_ result: QueryResult) {
@@ -57,6 +69,7 @@ struct JoinedResult {
     var hasCertainInfos: Bool { !infosDiffer && (infos.isEmpty || hasOwnInfos) }
 
     private mutating func add(_ part: [QueryResult.ResultSeries]) {
+        size += part.reduce(0) { $0 + $1.pointSize }
         guard !series.isEmpty else {
             series = part
             pointCount += part.reduce(0) { $0 + $1.pointCount }

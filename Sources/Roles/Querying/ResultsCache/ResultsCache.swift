@@ -1,6 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
+internal import Scheduling
 internal import Telemetry
 
 /// Keeps the results of range queries for pieces of time.
@@ -33,9 +34,14 @@ struct ResultsCache: Sendable {
     private let maximumSize: Int
 
     /// - Parameter size: Most bytes of all results.
-    init(size: Int) {
+    init(size: Int, in ledger: MemoryLedger? = nil) {
         maximumSize = size / 8
-        cache = ShardedCache(limit: size, shardCount: 2, metrics: CacheMetrics(cache: "results"))
+        cache = ShardedCache(
+            limit: size,
+            shardCount: 2,
+            metrics: CacheMetrics(cache: "results"),
+            in: ledger
+        )
     }
 
     /// The result for the steps of a piece that a query has.
@@ -59,7 +65,7 @@ struct ResultsCache: Sendable {
             let part = result.part(piece.steps)
             key.isPart = !piece.isWhole
             let size = 512 + key.text.string.utf8.count + 16 * key.version.blocks.count
-            cache.insert(part, size: size + part.size(inPieces: 1), for: key)
+            cache.insert(part, size: size + part.size(inPieces: 1), for: key, of: key.tenant)
         }
     }
 }
@@ -87,13 +93,15 @@ struct PartialResult: Sendable {
     /// Approximate bytes in memory.
     fileprivate func size(inPieces count: Int) -> Int {
         series.reduce(0) { size, one in
-            size + count * (200 + one.labels.key.count) + 16 * one.values.count
-                + 512 * one.histograms.values.count
+            size + count * (200 + one.labels.key.count) + one.pointSize
         }
     }
 }
 
 extension QueryResult.ResultSeries {
+    /// The approximate number of bytes of the points.
+    var pointSize: Int { SampleColumns.floatSize * values.count + histograms.memorySize() }
+
     /// The points at some steps; nil if there are none.
     fileprivate func part(_ steps: ClosedRange<Int64>) -> QueryResult.ResultSeries? {
         let floats = timestamps.indexes(in: steps)

@@ -20,7 +20,7 @@ final class SharedWork: Sendable {
 
     /// With nil for this querier.
     let team: [Peer?]
-    private let querier: Querier
+    private let stage: ShardStage
     private let peers: QuerierPeers
     private let tenant: TenantID
     /// Limits the parts that are in the memory of this querier.
@@ -30,15 +30,15 @@ final class SharedWork: Sendable {
     private let slowest = Mutex<Duration?>(nil)
 
     /// nil if no other querier can take parts.
-    init?(of querier: Querier, for tenant: TenantID, concurrentParts: Int) {
-        guard let peers = querier.settings.peers else { return nil }
+    init?(of stage: ShardStage, for tenant: TenantID, concurrentParts: Int) {
+        guard let peers = stage.settings.peers else { return nil }
         team = peers.team(for: tenant)
         guard team.count > 1 else { return nil }
-        self.querier = querier
+        self.stage = stage
         self.peers = peers
         self.tenant = tenant
         limiter = ConcurrencyLimiter(count: concurrentParts, use: TenantUse())
-        elapsed = Fetcher.stopwatch(querier.fetcher.clock)
+        elapsed = Fetcher.stopwatch(stage.clock)
     }
 
     /// Computes some steps of the query, or its aggregations over some shards.
@@ -61,12 +61,13 @@ final class SharedWork: Sendable {
             for await outcome in group {
                 switch outcome {
                 case .delivered(let result):
-                    querier.metrics.count(part: .delivered)
+                    stage.metrics.count(part: .delivered)
+                    query.read.trace.withLock { $0?.execution.remotePartCount += 1 }
                     return Result<PartResult, any Error>.success(result)
                 case .computed(let result):
                     // If the part fails here too, it is the query's fault.
                     if case .success = result, let cause {
-                        querier.metrics.count(part: .takenBack)
+                        stage.metrics.count(part: .takenBack)
                         peers.avoid(peer, for: tenant, because: cause)
                     }
                     return result
@@ -88,12 +89,12 @@ final class SharedWork: Sendable {
     ) async -> Outcome {
         var request = query.request
         request.lookbackDelta = query.plan.parameters.lookbackDelta
-        let scheduled = query.running.scheduled
+        let scheduled = query.read.scheduled
         let part = QueryPart(
             request: request,
             shards: shards,
             isSlow: scheduled.isSlow,
-            retention: querier.retentionDigest(of: request.tenants)
+            retention: stage.settings.retention.digest(of: request.tenants)
         )
         do {
             let bytes = try await timed {
@@ -110,7 +111,7 @@ final class SharedWork: Sendable {
     /// Returns when a part that begins now has taken three times as long as any other, and a second more.
     private func waitUntilLate() async -> Outcome {
         let start = elapsed()
-        while (try? await querier.fetcher.clock.sleep(for: Self.lookInterval)) != nil {
+        while (try? await stage.clock.sleep(for: Self.lookInterval)) != nil {
             guard let slowest = slowest.withLock({ $0 }) else { continue }
             if elapsed() - start > slowest * 3 + .seconds(1) { break }
         }
@@ -130,7 +131,7 @@ final class SharedWork: Sendable {
         _ shards: SeriesShards?
     ) async throws -> PartResult {
         try await limiter.run(for: tenant) {
-            try await timed { try await querier.compute(query.restarted(), shards, isOwn: true) }
+            try await timed { try await stage.fetch.compute(query.restarted(), shards) }
         }
     }
 

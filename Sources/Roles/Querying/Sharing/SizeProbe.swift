@@ -11,8 +11,17 @@ final class SizeProbe: Sendable {
     /// - Parameter limit: In samples.
     init(limit: Int) { self.limit = limit }
 
+    /// The size of some series, in the unit of the limit.
+    static func size(series: Int, samples: Int) -> Int { series * seriesWeight + samples }
+
+    /// Runs a fetch that reports to this probe; nil if the probe has ended it.
+    func whileSmall<Value>(_ fetch: () async throws -> Value) async throws -> Value? {
+        do { return try await fetch() } catch ReadAbort.tooLarge { return nil }
+    }
+
     func add(series: Int, samples: Int) throws(ReadAbort) {
-        let total = size.add(series * Self.seriesWeight + samples, ordering: .relaxed).newValue
+        let total = size.add(Self.size(series: series, samples: samples), ordering: .relaxed)
+            .newValue
         if total > limit { throw .tooLarge }
     }
 

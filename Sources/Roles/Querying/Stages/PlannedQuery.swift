@@ -5,7 +5,7 @@ struct PlannedQuery: Sendable {
     private(set) var request: QueryRequest
     private(set) var plan: QueryPlan
     /// Shared by all parts of the query.
-    let running: RunningQuery
+    let read: TenantRead
     /// When the work on this part began.
     private(set) var start: ContinuousClock.Instant
     var usesCatalogCache = true
@@ -15,10 +15,9 @@ struct PlannedQuery: Sendable {
         plan.isDivisible && isPlain
     }
 
-    /// Whether it reads series, and its answer says nothing about how they were read.
+    /// Whether it reads series, and its answer needs neither the samples of each step nor the ingesters that were missing.
     var isPlain: Bool {
-        !plan.selectors.isEmpty && !request.isTraced && !request.countsSteps
-            && !request.allowsPartial
+        !plan.selectors.isEmpty && !request.countsSteps && !request.allowsPartial
     }
 
     /// - Parameter steps: Milliseconds.

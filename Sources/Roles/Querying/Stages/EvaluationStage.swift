@@ -3,7 +3,7 @@ internal import PromQL
 internal import Scheduling
 
 /// The last stage: the plan is evaluated on the fetched series, in the time slices of its tenant.
-extension Querier {
+struct EvaluationStage: Sendable {
     /// - Parameter aggregates: What queriers have computed for all shards; nil if the sources have all series.
     func evaluate(
         _ query: PlannedQuery,
@@ -27,7 +27,7 @@ extension Querier {
             )
         }
         let end = ContinuousClock.now
-        let queued = query.running.queued ?? .zero
+        let queued = query.read.queued ?? .zero
         let sorting = result.statistics.timings.resultSort
         result.statistics.timings = QueryTimings(
             evalTotal: end - start,
@@ -66,20 +66,20 @@ extension Querier {
             @escaping @Sendable (EvaluationControl, any EvaluationWorkers) throws(EvaluationError)
             -> Value
     ) async throws -> Value {
-        let (running, control) = (query.running, Self.control(of: query, memory))
+        let (read, control) = (query.read, Self.control(of: query, memory))
         @Sendable func perform(on workers: any EvaluationWorkers) throws -> Value {
             do throws(EvaluationError) {
                 return try work(control, workers)
             } catch {
                 // The evaluator was told to stop; the query knows the reason.
-                try running.check()
+                try read.check()
                 throw QueryError.evaluation(error)
             }
         }
         // Evaluating a small answer takes less time than changing threads twice.
         if Self.isSmall(query.plan, size) { return try perform(on: SerialWorkers()) }
-        return try await running.scheduled.run(on: workers, size: max(size, running.samples)) {
-            try perform(on: running.scheduled)
+        return try await read.compute(size: max(size, read.samples)) {
+            try perform(on: read.scheduled)
         }
     }
 
@@ -90,7 +90,7 @@ extension Querier {
         var recording: EvaluationControl.Recording = []
         if query.request.countsSteps { recording.insert(.steps) }
         if query.request.isTraced { recording.insert(.nodes) }
-        let (scheduled, deadline) = (query.running.scheduled, query.running.deadline)
+        let (scheduled, deadline) = (query.read.scheduled, query.read.deadline)
         return EvaluationControl(
             memory: memory,
             recording: recording,

@@ -3,8 +3,22 @@ internal import MetricsModel
 internal import PromQL
 internal import Scheduling
 
-/// Divides a large query among queriers by its series; see `docs/decisions/large-queries.md`.
-extension Querier {
+/// Divides a large query among queriers by its series, before it is fetched; see `docs/decisions/large-queries.md`.
+struct ShardStage: Sendable {
+    let fetch: FetchStage
+    let metrics: QueryingMetrics
+    let clock: any Clock<Duration>
+
+    var settings: QueryingSettings { fetch.settings }
+
+    func run(_ query: PlannedQuery) async throws -> QueryResult {
+        let selectors = shardedSelectors(of: query)
+        guard !selectors.isEmpty else { return try await fetch.run(query) }
+        if let small = try await fetch.run(query, unlessLarge: selectors) { return small }
+        if let shared = try await splitBySeries(query, selectors) { return shared }
+        return try await fetch.run(query)
+    }
+
     /// The selectors by which a query may be divided, if it turns out to be large.
     func shardedSelectors(of query: PlannedQuery) -> Set<Int> {
         // The series of several tenants are not in the order of their fingerprints.
@@ -14,11 +28,15 @@ extension Querier {
     }
 
     /// nil if the query has to be computed here as a whole, which also tells what is wrong with it.
-    func splitBySeries(_ query: PlannedQuery, _ selectors: Set<Int>) async throws -> QueryResult? {
+    private func splitBySeries(
+        _ query: PlannedQuery,
+        _ selectors: Set<Int>
+    ) async throws -> QueryResult? {
         guard
-            let work = SharedWork(of: self, for: query.running.scheduled.tenant, concurrentParts: 2)
+            let work = SharedWork(of: self, for: query.read.scheduled.tenant, concurrentParts: 2)
         else { return nil }
-        let memory = query.running.memoryOfPart()
+        let memory = query.read.memory.part()
+        defer { extendLifetime(memory) }
         var (fetched, result) = (FetchSummary(), QueryResult?.none)
         do {
             var aggregates = PartialAggregates()
@@ -26,14 +44,14 @@ extension Querier {
                 aggregates.append(part.aggregates)
                 fetched.add(part.fetched)
             }
-            let (sources, rest) = try await fetch(query, .allBut(selectors), memory)
-            fetched.add(rest)
-            result = try await evaluate(query, sources, joining: aggregates, memory)
+            let rest = try await fetch.fetch(query, .allBut(selectors))
+            fetched.add(rest.summary)
+            result = try await fetch.evaluate(query, rest, joining: aggregates)
         } catch QueryError.evaluation, is MemoryLimitExceeded {
-            try query.running.check()
+            try query.read.check()
             return nil
         }
-        try count(fetched, of: query)
+        try fetch.count(fetched, of: query)
         result?.warnings.insert(contentsOf: fetched.warnings, at: 0)
         return result
     }

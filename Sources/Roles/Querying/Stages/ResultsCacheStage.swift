@@ -1,21 +1,35 @@
 internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
+internal import Scheduling
+internal import Synchronization
 
 /// The second stage: a range query is evaluated without the steps whose results are cached.
-extension Querier {
-    func answerFromCache(_ query: PlannedQuery) async throws -> QueryResult {
+struct ResultsCacheStage: Sendable {
+    private let split: SplitStage
+    private let resultsCache: ResultsCache
+    private let limitChanges: LimitChanges
+
+    init(_ split: SplitStage, in ledger: MemoryLedger) {
+        self.split = split
+        resultsCache = ResultsCache(size: split.shards.settings.cacheSize / 4, in: ledger)
+        limitChanges = LimitChanges(of: split.shards.settings.limits)
+    }
+
+    private var settings: QueryingSettings { split.shards.settings }
+
+    func run(_ query: PlannedQuery) async throws -> QueryResult {
         if query.isDivisible, query.request.usesKeptResults,
             let result = try await joinWithCached(query)
         {
             return result
         }
-        return try await splitByDay(query)
+        return try await split.run(query)
     }
 
     /// Uses cached results, and caches those of the other steps; nil if that is not possible for this query.
     private func joinWithCached(_ query: PlannedQuery) async throws -> QueryResult? {
-        let (request, running) = (query.request, query.running)
+        let (request, read, memory) = (query.request, query.read, query.read.memory.part())
         let changeCount = limitChanges.count
         let pieces = StepPieces.cached(start: request.start, end: request.end, step: request.step)
         guard let pieces = pieces?.pieces, let keys = try await keys(of: pieces, query)
@@ -26,11 +40,13 @@ extension Querier {
         let newKeys = zip(known, keys).map { $0 == nil ? $1 : nil }
         let missingEnd = (known.lastIndex { $0 == nil } ?? -1) + 1
         var joined = JoinedResult()
-        var number = 0
+        var (number, cachedCount) = (0, 0)
         while number < pieces.count {
-            try running.check()
+            try read.check()
             if let result = known[number] {
                 joined.add(result, within: request.start...request.end)
+                let steps = pieces[number].steps
+                cachedCount += Int((steps.upperBound - steps.lowerBound) / request.step) + 1
                 number += 1
             } else {
                 // At most two evaluations, at the start and at the end, because each may read blocks of a whole day.
@@ -40,9 +56,11 @@ extension Querier {
                 var uncached = try query.part(steps)
                 // A result must not be older than the version under which it is kept.
                 uncached.usesCatalogCache = newKeys[number..<next].allSatisfy { $0 == nil }
-                let result = try await splitByDay(uncached)
+                let result = try await split.run(uncached)
+                // The matchers of a read that has to end select nothing.
+                try read.check()
                 // A warning may say that the answer was given without the store.
-                if result.warnings.isEmpty, !running.lacksIngester,
+                if result.warnings.isEmpty, !read.lacksIngester,
                     limitChanges.count == changeCount,
                     case .matrix(let series) = result.value
                 {
@@ -63,15 +81,11 @@ extension Querier {
                 joined.add(result)
                 number = next
             }
-            try check(joined)
+            try joined.check(maximumCount: settings.maximumSamples, memory)
         }
-        return joined.hasCertainInfos ? joined.finish() : nil
-    }
-
-    func check(_ joined: JoinedResult) throws {
-        guard joined.pointCount <= settings.maximumSamples else {
-            throw QueryError.evaluation(.tooManySamples(limit: settings.maximumSamples))
-        }
+        guard joined.hasCertainInfos else { return nil }
+        read.trace.withLock { [cachedCount] in $0?.execution.cachedStepCount = cachedCount }
+        return joined.finish()
     }
 
     /// For each piece its key, if its result may be cached; nil if there is none.
@@ -90,7 +104,9 @@ extension Querier {
             return selectors.reduce(selectors[0].range) { $0.union($1.range) }
         }
         let range = ranges.reduce(ranges[0]) { $0.union($1) }
-        guard let version = await fetcher.version(of: tenant, range) else { return nil }
+        guard let version = await query.read.storedSelections([], in: range).first?.version() else {
+            return nil
+        }
         let retention = retentionView(of: query)
         let storeRevision = settings.losses?.revision() ?? 0
         let keys = zip(pieces, ranges).map { piece, range -> ResultsCache.Key? in

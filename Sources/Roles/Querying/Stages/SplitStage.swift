@@ -6,9 +6,14 @@ internal import Scheduling
 /// The third stage: a long range query is evaluated piece by piece, so that only the blocks of a few days are in memory.
 ///
 /// A piece is a day, or several if steps or windows are long.
-extension Querier {
+struct SplitStage: Sendable {
+    let shards: ShardStage
+    let cores: Int
+
+    private var settings: QueryingSettings { shards.settings }
+
     /// Pieces that are in memory at the same time: one is evaluated while others wait for the store.
-    private var concurrentPieces: Int { min(scheduler.cores, 4) }
+    private var concurrentPieces: Int { min(cores, 4) }
     /// Small pieces are evaluated together, up to so many days and bytes in memory.
     ///
     /// That saves round trips, and fewer blocks are read for two pieces. Queries of fewer days do not look at sizes.
@@ -16,17 +21,21 @@ extension Querier {
     /// The bytes that a series of a block takes beside its samples, and a generous estimate for a sample.
     private static let (seriesSize, sampleSize) = (512, 8)
 
-    func splitByDay(_ query: PlannedQuery) async throws -> QueryResult {
+    func run(_ query: PlannedQuery) async throws -> QueryResult {
         guard let (pieces, length) = try pieces(of: query) else {
-            return try await fetchAndEvaluate(query)
+            return try await shards.run(query)
         }
         var result: QueryResult
-        if let work = await sharedWork(for: pieces) {
-            result = try await join(pieces.count, atOnce: concurrentPieces * work.team.count) {
+        if let work = try await sharedWork(for: pieces) {
+            result = try await join(
+                pieces.count,
+                of: query,
+                atOnce: concurrentPieces * work.team.count
+            ) {
                 try await self.share(pieces[$0].restarted(), length: length, work)
             }
         } else {
-            let fitting = await fittingCount(of: pieces, length: length)
+            let fitting = try await fittingCount(of: pieces, length: length)
             // These limits count what one evaluation reads.
             let limits = [\TenantLimits.maxFetchedSeriesPerQuery, \.maxSamplesPerQuery]
             let isLimited = limits.contains {
@@ -34,7 +43,7 @@ extension Querier {
             }
             let count = isLimited ? 1 : fitting
             let atOnce = isLimited ? max(concurrentPieces, fitting) : concurrentPieces
-            result = try await join((pieces.count + count - 1) / count, atOnce: atOnce) {
+            result = try await join((pieces.count + count - 1) / count, of: query, atOnce: atOnce) {
                 try await self.evaluate(together: pieces[($0 * count)...].prefix(count))
             }
         }
@@ -63,26 +72,21 @@ extension Querier {
     }
 
     /// nil if the pieces stay here: if they are small, or if there are so few that each is better divided by series.
-    private func sharedWork(for pieces: [PlannedQuery]) async -> SharedWork? {
+    private func sharedWork(for pieces: [PlannedQuery]) async throws -> SharedWork? {
         guard pieces.count > 1,
             let work = SharedWork(
-                of: self,
-                for: pieces[0].running.scheduled.tenant,
+                of: shards,
+                for: pieces[0].read.scheduled.tenant,
                 concurrentParts: concurrentPieces
             )
         else {
             return nil
         }
         let isEven = pieces.count >= 2 * work.team.count
-        guard isEven || shardedSelectors(of: pieces[0]).isEmpty else { return nil }
-        let probe = SizeProbe(limit: settings.largeQuerySize / pieces.count)
-        do {
-            try await find(pieces[pieces.count - 2]) { try probe.add($0) }
-            return nil
-        } catch {
-            // The pieces themselves say what else is wrong.
-            return error is ReadAbort ? work : nil
-        }
+        guard isEven || shards.shardedSelectors(of: pieces[0]).isEmpty else { return nil }
+        guard let stored = try await storedSize(of: pieces[pieces.count - 2]) else { return nil }
+        let size = SizeProbe.size(series: stored.series, samples: stored.samples)
+        return size > settings.largeQuerySize / pieces.count ? work : nil
     }
 
     private func share(
@@ -90,61 +94,55 @@ extension Querier {
         length: Int64,
         _ work: SharedWork
     ) async throws -> QueryResult {
-        try piece.running.check()
+        try piece.read.check()
         // By its date, so that a piece meets the same cache each time.
         let date = Int(((piece.request.end - 1) / (length * StepPieces.day)).magnitude)
         let part = try await work.compute(piece, nil, on: work.team[date % work.team.count])
-        try count(part.fetched, of: piece)
+        try shards.fetch.count(part.fetched, of: piece)
         var result = part.steps ?? QueryResult(value: .matrix([]))
         result.warnings.insert(contentsOf: part.fetched.warnings, at: 0)
         return result
     }
 
     /// How many pieces may be in memory in place of one, by the labels in the blocks of one of them.
-    private func fittingCount(of pieces: [PlannedQuery], length: Int64) async -> Int {
+    private func fittingCount(of pieces: [PlannedQuery], length: Int64) async throws -> Int {
         let most = Self.together.days / Int(length)
         guard most > 1, pieces.count >= most else { return 1 }
-        var size = 1
-        do {
-            try await find(pieces[pieces.count / 2]) { found in
-                for one in found {
-                    size += one.series.count * Self.seriesSize + one.sampleCount * Self.sampleSize
-                }
-            }
-        } catch {
-            return 1
-        }
+        guard let stored = try await storedSize(of: pieces[pieces.count / 2]) else { return 1 }
+        let size = 1 + stored.series * Self.seriesSize + stored.samples * Self.sampleSize
         return max(1, min(most, pieces.count / concurrentPieces, Self.together.size / size))
     }
 
-    /// Finds the series of each selector and tenant in blocks.
-    private func find(
-        _ piece: PlannedQuery,
-        _ body: ([StoredSelection]) throws -> Void
-    ) async throws {
-        for selector in piece.plan.selectors {
-            let (tenants, matchers) = piece.request.tenants.pruned(selector.matchers)
-            for tenant in tenants {
-                let found = try await fetcher.blocks.find(
-                    SelectRequest(tenant: tenant, matchers: matchers, range: selector.range),
-                    use: selector.summaryUse,
-                    memory: piece.running.memoryOfPart(),
-                    check: piece.running.check
-                )
-                try body(found)
+    /// Counts the series and samples that a piece selects in blocks; nil if the store is away or their labels do not fit.
+    private func storedSize(of piece: PlannedQuery) async throws -> (series: Int, samples: Int)? {
+        var size = (series: 0, samples: 0)
+        do {
+            for selector in piece.plan.selectors {
+                for selection in piece.read.selections(selector.matchers, in: selector.range) {
+                    let memory = piece.read.memory.part()
+                    for one in try await selection.storedSeries(
+                        use: selector.summaryUse,
+                        memory: memory
+                    ) {
+                        size = (size.series + one.series.count, size.samples + one.sampleCount)
+                    }
+                }
             }
+        } catch QueryError.storeAway, is MemoryLimitExceeded {
+            return nil
         }
+        return size
     }
 
     /// Evaluates consecutive pieces as one, or one after the other if that fails: they may be larger than expected.
     private func evaluate(together pieces: ArraySlice<PlannedQuery>) async throws -> QueryResult {
         let (first, last) = (pieces[pieces.startIndex], pieces[pieces.endIndex - 1])
-        try first.running.check()
-        guard pieces.count > 1 else { return try await fetchAndEvaluate(first.restarted()) }
+        try first.read.check()
+        guard pieces.count > 1 else { return try await shards.run(first.restarted()) }
         do {
-            return try await fetchAndEvaluate(first.part(first.request.start...last.request.end))
+            return try await shards.run(first.part(first.request.start...last.request.end))
         } catch QueryError.evaluation, is MemoryLimitExceeded {
-            return try await join(pieces.count, atOnce: 1) {
+            return try await join(pieces.count, of: first, atOnce: 1) {
                 try await self.evaluate(together: pieces.dropFirst($0).prefix(1))
             }
         }
@@ -153,6 +151,7 @@ extension Querier {
     /// - Throws: The error of the earliest piece that fails.
     private func join(
         _ count: Int,
+        of query: PlannedQuery,
         atOnce: Int,
         _ run: @escaping @Sendable (_ piece: Int) async throws -> QueryResult
     ) async throws -> QueryResult {
@@ -170,13 +169,14 @@ extension Querier {
             }
             for piece in 0..<atOnce { begin(piece) }
             var joined = JoinedResult()
+            let memory = query.read.memory.part()
             var early: [Int: Result<QueryResult, any Error>] = [:]
             var next = 0
             while let (piece, outcome) = try await group.next() {
                 early[piece] = outcome
                 while let outcome = early.removeValue(forKey: next) {
                     joined.add(try outcome.get())
-                    try check(joined)
+                    try joined.check(maximumCount: settings.maximumSamples, memory)
                     begin(next + atOnce)
                     next += 1
                 }
