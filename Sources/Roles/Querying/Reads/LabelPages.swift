@@ -53,7 +53,7 @@ struct LabelPages {
     /// A guess of the bytes that the labels of a series take in memory.
     private static let labelSize = 512
 
-    private let reader: BlockReader
+    let reader: BlockReader
     private let size: Int
     private let memory: MemoryAccount
     private var sources: [Source]
@@ -108,7 +108,7 @@ struct LabelPages {
             let empty = sources.indices.filter { sources[$0].series.isEmpty }
             guard !empty.isEmpty else { return }
             try check()
-            let account = memory.child
+            let account = memory.part()
             let share = size / 4 / sources.count
             let demands = empty.map { sources[$0].nextPages(ofSize: share) }
             let pages = try await QueryError.translating { try await reader.open(demands, account) }

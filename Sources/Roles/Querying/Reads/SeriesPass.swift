@@ -54,6 +54,7 @@ struct SeriesPass {
             oldest: frame.oldest,
             rules: frame.rules,
             rename: frame.rename,
+            memory: memory,
             isCancelled: {
                 do { try check() } catch { return true }
                 return false

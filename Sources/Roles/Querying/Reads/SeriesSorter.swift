@@ -37,7 +37,7 @@ final class SeriesSorter: Sendable {
         newFile: @escaping @Sendable () throws -> any ScratchFile
     ) {
         self.runSize = runSize
-        self.memory = memory.child
+        self.memory = memory.part()
         self.newFile = newFile
         let packer = SeriesPacker(pieceSize: min(runSize, PackedSeries.pieceSize))
         state = Mutex(State(packer: packer))

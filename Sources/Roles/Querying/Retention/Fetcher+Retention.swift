@@ -116,14 +116,13 @@ extension Fetcher {
         of block: LocatedBlock,
         without expired: ExpiredSeries
     ) async throws -> [String] {
-        let key = LabelAnswerCache.Key(
-            tenant: request.tenant,
-            block: block.record.id,
-            question: name.map { .labelValues($0) } ?? .labelNames,
-            matchers: request.matchers.map(LabelAnswerCache.Matcher.init),
+        let key = LabelAnswerCache.Question(
+            name.map { .labelValues($0) } ?? .labelNames,
+            request,
+            of: block.record.id,
             expired: expired.digest
         )
-        if let known = keptLabels[key] { return known }
+        if let known = blocks.answers[key] { return known }
         var builder = BlockSeriesLabels()
         let answer = try await texts(name, request, of: block) { series in
             try series.filter {
@@ -131,7 +130,7 @@ extension Fetcher {
                 return !expired.contains(builder.labels(of: $0))
             }
         }
-        keptLabels.insert(answer, for: key)
+        blocks.answers.insert(answer, for: key)
         return answer
     }
 
@@ -147,7 +146,7 @@ extension Fetcher {
         // Metrics without the label need not be read.
         let labelled = try name.map { try LabelMatcher(name: $0, operation: .notEqual, value: "") }
         let matchers = request.matchers + [labelled].compactMap(\.self)
-        try await blocks.forEachSeries(of: block, matching: matchers) { series in
+        try await blocks.forEachSeries(of: block, matching: matchers, memory: lists) { series in
             for one in try await keep(series) { texts.add(builder.labels(of: one)) }
         }
         let sorted = texts.sorted

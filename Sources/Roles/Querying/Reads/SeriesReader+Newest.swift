@@ -16,7 +16,7 @@ package struct NewestSample: Sendable {
     }
 }
 
-extension Querier {
+extension SeriesReader {
     /// Reads the newest sample of each series that matches any of the selectors, sorted by name, kind and labels.
     ///
     /// Series without a recent sample are left out, those that have ended, and those without a name. Only
@@ -26,7 +26,7 @@ extension Querier {
     ///   - now: Milliseconds since the Unix epoch.
     ///   - rename: Returns the labels under which a sample is sorted and passed on. Of samples of one kind that get the
     ///     same labels, only the newest is passed on.
-    ///   - newFile: See ``readSeries(of:matching:in:newFile:_:)``, also for `take` and the errors.
+    ///   - newFile: See ``readSeries(of:matching:in:newFile:_:)``, also for `take`, the result and the errors.
     package func newestSamples(
         of tenants: TenantSet,
         matching selectors: [[LabelMatcher]],
@@ -34,10 +34,10 @@ extension Querier {
         labels rename: @escaping @Sendable (NewestSample) -> Labels = { $0.labels },
         newFile: @escaping @Sendable () throws -> any ScratchFile,
         _ take: @escaping @Sendable (NewestSample) throws -> Void
-    ) async throws {
-        guard !selectors.isEmpty else { return }
+    ) async throws -> [String] {
+        guard !selectors.isEmpty else { return [] }
         let range = TimeRange(start: now - settings.lookbackDelta, end: now + 1)
-        try await reading(.series, tenants, selectors, in: range, newFile: newFile) { read in
+        return try await reading(.series, tenants, selectors, in: range, newFile: newFile) { read in
             // A series may match several selectors.
             let sorter = self.sorter(read)
             for matchers in selectors {

@@ -1,7 +1,6 @@
 internal import ClusterInterface
-public import MetricsModel
+internal import MetricsModel
 internal import PromQL
-internal import Scheduling
 
 /// What a deletion would remove now.
 public struct DeletionPreview: Sendable, Equatable {
@@ -12,48 +11,32 @@ public struct DeletionPreview: Sendable, Equatable {
     public var lastTime: Int64?
 }
 
-extension Querier {
-    /// Counts what a deletion would remove, without removing anything.
-    ///
-    /// - Parameter selectors: A series counts once if any of them matches.
-    /// - Throws: ``QueryError``.
-    public func preview(
+extension DeletionPreview {
+    /// Counts the samples of the series that match any of the selectors.
+    init(
         of tenant: TenantID,
         matching selectors: [[LabelMatcher]],
-        in range: TimeRange
-    ) async throws -> DeletionPreview {
-        let subject = QuerySubject(
-            .series,
-            TenantSet(tenant),
-            Self.text(selectors),
-            in: range
-        )
-        return try await timed(subject) { running in
+        in range: TimeRange,
+        through gate: ReadGate
+    ) async throws {
+        let subject = QuerySubject(.series, TenantSet(tenant), matching: selectors, in: range)
+        self = try await gate.run(subject) { read in
             var preview = DeletionPreview()
             var seen: Set<Labels> = []
             // A deletion also removes what retention only hides so far.
-            var fetcher = self.fetcher
-            fetcher.retention = .forever
-            for matchers in selectors {
-                let series = try await fetcher.samples(
-                    SelectRequest(tenant: tenant, matchers: matchers, range: range),
-                    memory: running.memory,
-                    rename: nil,
-                    check: running.check
-                )
+            for selection in selectors.flatMap({ read.storedSelections($0, in: range) }) {
+                let series = try await selection.samples(memory: read.memory)
                 let known = seen
-                let part = try await running.scheduled.run(on: self.workers) {
-                    try series.count(in: range, besides: known, check: running.giveWay)
+                let part = try await read.compute {
+                    try series.count(in: range, besides: known, check: read.giveWay)
                 }
                 seen.formUnion(part.labels)
                 preview.add(part.preview)
             }
             return preview
-        }
+        }.value
     }
-}
 
-extension DeletionPreview {
     fileprivate mutating func add(_ other: DeletionPreview) {
         seriesCount += other.seriesCount
         sampleCount += other.sampleCount

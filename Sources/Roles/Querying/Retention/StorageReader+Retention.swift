@@ -30,7 +30,7 @@ package struct PendingRetention: Sendable {
     package let isRecorded: Bool
 }
 
-extension Querier {
+extension StorageReader {
     /// nil if the policy removes all that it does not keep.
     ///
     /// - Throws: ``QueryError``.
@@ -60,26 +60,36 @@ extension Querier {
         in range: TimeRange,
         at now: Int64
     ) async throws -> RetentionPreview {
-        let text = Self.text(policy.rules.map(\.matchers))
-        return try await timed(QuerySubject(.cardinality, TenantSet(tenant), text, in: range)) {
-            running in
-            try running.charge(policy.rules.map(\.matchers))
+        let subject = QuerySubject(
+            .cardinality,
+            TenantSet(tenant),
+            matching: policy.rules.map(\.matchers),
+            in: range
+        )
+        return try await gate.run(subject) {
+            read in
+            try read.charge(policy.rules.map(\.matchers))
             let cutoffs = policy.cutoffs(at: now)
-            let blocks = try await self.blocks(of: tenant, startingIn: range)
-            var tally = LossTally(cutoffs, maximumSeries: self.settings.maximumCountedSeries)
+            let blocks = try await self.blocks(of: tenant, startingIn: range, read)
+            var tally = LossTally(cutoffs, maximumSeries: gate.settings.maximumCountedSeries)
             let old = blocks.filter { $0.range.start < cutoffs.latest }
-            try await self.forEach(old, running) { block, sizes in
+            try await self.forEach(old, read) { block, sizes in
                 let pages = cutoffs.expired(at: block.record.range.start)
                     .labelPages(in: block.directory)
                 tally.begin(block, sizes)
-                try await self.fetcher.blocks.forEachSeries(of: block, matching: [], in: pages) {
-                    try await self.count($0, of: block, &tally, running)
+                try await read.blockReader().forEachSeries(
+                    of: block,
+                    matching: [],
+                    in: pages,
+                    memory: read.memory
+                ) {
+                    try await self.count($0, of: block, &tally, read)
                 }
             }
             var preview = tally.preview
             preview.storedSize = blocks.reduce(0) { $0 + $1.size }
             return preview
-        }
+        }.value
     }
 
     /// Most series whose samples are in memory at a time.
@@ -89,11 +99,11 @@ extension Querier {
         _ series: [BlockSeries],
         of block: LocatedBlock,
         _ tally: inout LossTally,
-        _ running: RunningQuery
+        _ read: TenantRead
     ) async throws {
         let (cutoffs, range, known) = (tally.cutoffs, block.record.range, tally.seriesCount)
-        let rules = try await running.scheduled.run(on: workers) {
-            try running.giveWay()
+        let rules = try await read.compute {
+            try read.giveWay()
             var builder = BlockSeriesLabels()
             return series.map { cutoffs.rule(of: builder.labels(of: $0)) }
         }
@@ -113,13 +123,13 @@ extension Querier {
                 of: step.map { series[$0] },
                 before: times,
                 block,
-                running
+                read
             )
             for (index, count) in zip(step, counts) {
                 tally.add(count, of: series[index], to: rules[index])
             }
         }
-        try running.memory.charge(40 * (tally.seriesCount - known))
+        try read.memory.charge(40 * (tally.seriesCount - known))
     }
 
     /// The number of samples that each series has before its time.
@@ -127,25 +137,25 @@ extension Querier {
         of series: [BlockSeries],
         before times: [Int64],
         _ block: LocatedBlock,
-        _ running: RunningQuery
+        _ read: TenantRead
     ) async throws -> [Int] {
-        let memory = running.memoryOfPart()
+        let memory = read.memory.part()
         defer { extendLifetime(memory) }
         let tables = BlockSelection(
             directory: block.directory,
             matchers: [],
             seed: TenantSeed(block.record.tenant)
         ).tables
-        let loaded = try await fetcher.blocks.load(
+        let loaded = try await read.blockReader().load(
             [StoredSelection(block: block, series: series, tables: tables)],
             [series],
             memory: memory,
-            check: running.check
+            check: read.check
         )[0]
-        return try await running.scheduled.run(on: workers) {
+        return try await read.compute {
             var samples = SampleColumns()
             return try times.enumerated().map { index, time in
-                try running.giveWay()
+                try read.giveWay()
                 samples.removeAll()
                 try loaded.decode(index, .all, into: &samples)
                 return samples.timestamps.count { $0 < time }

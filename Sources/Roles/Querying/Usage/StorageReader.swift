@@ -21,7 +21,10 @@ package struct MetricUsage: Sendable {
 /// Tells who has the bytes of the store.
 ///
 /// A block belongs to the time of its first sample, so ranges that follow each other count it once.
-extension Querier {
+package struct StorageReader: Sendable {
+    let gate: ReadGate
+    let metricSizes: MetricSizeCache
+
     /// Most blocks whose directories and label pages are read together.
     private static let blocksPerStep = 32
 
@@ -29,11 +32,11 @@ extension Querier {
     ///
     /// - Throws: ``QueryError``.
     package func usage(of tenants: TenantSet, in range: TimeRange) async throws -> MetricUsage {
-        try await timed(QuerySubject(.cardinality, tenants, "", in: range)) { running in
+        try await gate.run(QuerySubject(.cardinality, tenants, "", in: range)) { read in
             var usage = MetricUsage()
             var metrics: [ByteString: MetricUsage.Metric] = [:]
             for tenant in tenants.tenants {
-                let blocks = try await self.blocks(of: tenant, startingIn: range)
+                let blocks = try await self.blocks(of: tenant, startingIn: range, read)
                 usage.tenants.append(
                     StorageUsage(
                         tenant: tenant,
@@ -42,20 +45,20 @@ extension Querier {
                         size: blocks.reduce(0) { $0 + $1.size }
                     )
                 )
-                try await self.forEach(blocks, running) { block, sizes in
+                try await self.forEach(blocks, read) { block, sizes in
                     let known = metrics.count
                     for (metric, size) in zip(block.directory.metrics, sizes) {
                         let key = ByteString(metric.name)
                         metrics[key, default: .init(name: key.string)].size += size
                         metrics[key]?.sampleCount += metric.sampleCount
                     }
-                    try running.memory.charge(256 * (metrics.count - known))
+                    try read.memory.charge(256 * (metrics.count - known))
                 }
             }
             usage.metrics = metrics.sorted { ($1.value.size, $0.key) < ($0.value.size, $1.key) }
                 .map(\.value)
             return usage
-        }
+        }.value
     }
 
     /// The bytes of all tenants that have blocks, by name, from the catalog alone.
@@ -73,49 +76,49 @@ extension Querier {
 
     var retentionStore: any RetentionStore {
         get throws {
-            guard let store = settings.retentionStore else {
+            guard let store = gate.settings.retentionStore else {
                 throw QueryError.unavailable("the store of this querier does not tell that")
             }
             return store
         }
     }
 
-    func blocks(of tenant: TenantID, startingIn range: TimeRange) async throws -> [BlockRecord] {
+    func blocks(
+        of tenant: TenantID,
+        startingIn range: TimeRange,
+        _ read: TenantRead
+    ) async throws -> [BlockRecord] {
         try await QueryError.translating {
-            try await fetcher.blocks.store.blocks(of: tenant, overlapping: range)
+            try await read.blockReader().store.blocks(of: tenant, overlapping: range)
         }.filter { range.contains($0.range.start) }
     }
 
     /// Calls the body with each block of one tenant, and with the bytes of each metric of its directory.
     func forEach(
         _ records: [BlockRecord],
-        _ running: RunningQuery,
+        _ read: TenantRead,
         _ body: (LocatedBlock, [Int]) async throws -> Void
     ) async throws {
-        do {
-            for start in stride(from: 0, to: records.count, by: Self.blocksPerStep) {
-                let step = Array(records[start...].prefix(Self.blocksPerStep))
-                let request = SelectRequest(tenant: step[0].tenant, matchers: [], range: .all)
-                try await QueryError.translating {
-                    let blocks = try await fetcher.blocks.only(step).locate(request)
-                    for (block, sizes) in zip(blocks, try await sizes(of: blocks, running)) {
-                        try running.check()
-                        try await body(block, sizes)
-                    }
+        for start in stride(from: 0, to: records.count, by: Self.blocksPerStep) {
+            let step = Array(records[start...].prefix(Self.blocksPerStep))
+            let request = SelectRequest(tenant: step[0].tenant, matchers: [], range: .all)
+            try await QueryError.translating {
+                let blocks = try await read.blockReader().only(step).locate(request)
+                for (block, sizes) in zip(blocks, try await sizes(of: blocks, read)) {
+                    try read.check()
+                    try await body(block, sizes)
                 }
             }
-        } catch let error as MemoryLimitExceeded {
-            throw QueryError.evaluation(.outOfMemory(error))
         }
     }
 
-    private func sizes(of blocks: [LocatedBlock], _ running: RunningQuery) async throws -> [[Int]] {
+    private func sizes(of blocks: [LocatedBlock], _ read: TenantRead) async throws -> [[Int]] {
         var found = blocks.map { metricSizes[$0.record] }
         let missing = found.indices.filter { found[$0] == nil }
         guard !missing.isEmpty else { return found.compactMap(\.self) }
-        let plans = try await running.scheduled.run(on: workers) {
+        let plans = try await read.compute {
             try missing.map { index in
-                try running.giveWay()
+                try read.giveWay()
                 return MetricSizes(of: blocks[index])
             }
         }
@@ -123,13 +126,13 @@ extension Querier {
             PageDemand(block: blocks[$0], pages: $1.neededPages)
         }
         for span in BlockReader.spans(of: demands.map(\.size)) {
-            let memory = running.memoryOfPart()
+            let memory = read.memory.part()
             defer { extendLifetime(memory) }
-            let opened = try await fetcher.blocks.open(Array(demands[span]), memory)
+            let opened = try await read.blockReader().open(Array(demands[span]), memory)
             for (index, pages) in zip(span, opened) {
                 let block = demands[index].block
-                let sizes = try await running.scheduled.run(on: workers) {
-                    try running.giveWay()
+                let sizes = try await read.compute {
+                    try read.giveWay()
                     return try block.naming { () throws(BlockFormatError) in
                         try plans[index].sizes(pages)
                     }

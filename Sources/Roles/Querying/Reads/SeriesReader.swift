@@ -3,8 +3,15 @@ package import MetricsModel
 internal import PromQL
 internal import Scheduling
 
-/// Reads of all samples, for answers that may be larger than memory.
-extension Querier {
+/// Reads all samples of series, for answers that may be larger than memory.
+package struct SeriesReader: Sendable {
+    let gate: ReadGate
+    let admission: AdmissionStage
+    /// Limits how many reads and queries fetch series at the same time.
+    let limiter: ConcurrencyLimiter
+
+    var settings: QueryingSettings { gate.settings }
+
     typealias TakeSamples = @Sendable (Labels, SampleColumns) throws -> Void
 
     /// Reads the samples of all matching series, one series after the other in the order of their labels.
@@ -14,6 +21,7 @@ extension Querier {
     /// - Parameters:
     ///   - newFile: Creates a file for what does not fit into that memory; throws ``QueryError``, as the file does.
     ///   - take: Gets the samples within the range; called on other threads, but never twice at the same time.
+    /// - Returns: Warnings about what the samples may lack.
     /// - Throws: ``QueryError``, also if a file cannot be written, or the error of `take`.
     package func readSeries(
         of tenants: TenantSet,
@@ -21,7 +29,7 @@ extension Querier {
         in range: TimeRange,
         newFile: @escaping @Sendable () throws -> any ScratchFile,
         _ take: @escaping @Sendable (Labels, SampleColumns) throws -> Void
-    ) async throws {
+    ) async throws -> [String] {
         try await reading(.remoteRead, tenants, [matchers], in: range, newFile: newFile) { read in
             try await self.run(read, matchers, take)
         }
@@ -35,22 +43,12 @@ extension Querier {
         in range: TimeRange,
         newFile: @escaping @Sendable () throws -> any ScratchFile,
         _ body: @escaping @Sendable (SeriesRead) async throws -> Void
-    ) async throws {
-        let subject = QuerySubject(kind, tenants, Self.text(selectors), in: range)
-        try await timed(subject) { running in
-            self.recordUse(of: selectors, subject)
-            let read = SeriesRead(
-                running: running,
-                tenants: tenants,
-                range: range,
-                newFile: newFile
-            )
-            do {
-                try await body(read)
-            } catch let error as MemoryLimitExceeded {
-                throw QueryError.evaluation(.outOfMemory(error))
-            }
-        }
+    ) async throws -> [String] {
+        try await gate.run(QuerySubject(kind, tenants, matching: selectors, in: range)) { read in
+            try read.charge(selectors)
+            admission.recordUse(of: selectors, by: read)
+            try await body(SeriesRead(running: read, range: range, newFile: newFile))
+        }.warnings
     }
 
     func run(
@@ -58,14 +56,12 @@ extension Querier {
         _ matchers: [LabelMatcher],
         _ take: @escaping TakeSamples
     ) async throws {
-        let (names, matchers) = read.tenants.pruned(matchers)
         // Takes series that do not come in the order of labels.
         let sorter = sorter(read)
-        for tenant in names {
-            let pass = try await begin(
-                SelectRequest(tenant: tenant, matchers: matchers, range: read.range),
-                read
-            )
+        for selection in read.running.selections(matchers, in: read.range) {
+            let pass = try await limiter.run(for: read.running.scheduled.tenant) {
+                try await selection.pass(size: settings.readPartSize) { self.sorter(read) }
+            }
             let passes = pass.sorted
             guard read.tenants.isFederated || passes.count > 1 else {
                 return try await run(pass, .whole, read, take)
@@ -75,22 +71,6 @@ extension Querier {
         let frame = SeriesPass.Frame(tenant: read.tenants.tenants[0], range: read.range)
         let pass = SeriesPass(frame: frame, recent: try sorter.finish())
         try await run(pass, .sorted, read, take)
-    }
-
-    private func begin(_ request: SelectRequest, _ read: SeriesRead) async throws -> SeriesPass {
-        let tenant = request.tenant
-        var rename: (@Sendable (Labels) -> Labels)?
-        if read.tenants.isFederated { rename = { TenantSet.labels($0, of: tenant) } }
-        return try await fetchLimiter.run(for: read.running.scheduled.tenant) {
-            try await fetcher.pass(
-                withinRetention(request),
-                size: settings.readPartSize,
-                oldest: settings.retention.oldestTime(of: tenant),
-                memory: read.running.memory,
-                rename: rename,
-                newSorter: { sorter(read) }
-            )
-        }
     }
 
     func sorter(_ read: SeriesRead) -> SeriesSorter {
@@ -121,7 +101,7 @@ extension Querier {
         var seriesCount = 0
         while true {
             // Gives back what the series take.
-            let memory = read.running.memory.child
+            let memory = read.running.memory.part()
             guard
                 let series = try await pass.next(
                     size: settings.readPartSize,
@@ -131,18 +111,15 @@ extension Querier {
             else { return }
             if content != .sorted { read.running.willRead(series.size) }
             if content != .sources { seriesCount += series.count }
-            try checkSize(
-                seriesCount: seriesCount,
-                sampleCount: read.running.samples,
-                read.tenants
-            )
-            try await self.read(series, read, memory, take)
+            try read.running.checkSize(seriesCount: seriesCount, sampleCount: read.running.samples)
+            try await self.read(series, in: pass.stored?.reader, read, memory, take)
         }
     }
 
     /// Reads series in the order of their labels, some of them at a time.
     private func read(
         _ series: FetchedSeries,
+        in blocks: BlockReader?,
         _ read: SeriesRead,
         _ memory: MemoryAccount,
         _ take: @escaping TakeSamples
@@ -154,14 +131,17 @@ extension Querier {
         while !rest.isEmpty {
             let part = part(of: rest, series)
             rest = rest[part.endIndex...]
-            let memory = memory.child
-            let loaded = try await series.loading(
-                part.map(\.index),
-                from: fetcher.blocks,
-                memory: memory,
-                check: read.running.check
-            )
-            try await read.running.scheduled.run(on: workers, size: read.running.samples) {
+            let memory = memory.part()
+            var loaded = series
+            if let blocks {
+                loaded = try await series.loading(
+                    part.map(\.index),
+                    from: blocks,
+                    memory: memory,
+                    check: read.running.check
+                )
+            }
+            try await read.running.compute(size: read.running.samples) { [loaded] in
                 var samples = SampleColumns()
                 for place in part {
                     try read.running.giveWay()
@@ -192,16 +172,12 @@ extension Querier {
 
 /// What all steps of a read have in common.
 struct SeriesRead: Sendable {
-    let running: RunningQuery
-    let tenants: TenantSet
+    let running: TenantRead
     let range: TimeRange
     /// Creates a file for what does not fit into memory.
     let newFile: @Sendable () throws -> any ScratchFile
-}
 
-extension MemoryAccount {
-    /// An account that gives back its bytes when it is gone.
-    var child: MemoryAccount { MemoryAccount(name: name, limit: limit, parent: self) }
+    var tenants: TenantSet { running.tenants }
 }
 
 extension SampleColumns {

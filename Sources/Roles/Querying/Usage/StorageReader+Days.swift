@@ -3,7 +3,7 @@ package import MetricsModel
 internal import PromQL
 
 /// Tells readers of all samples where to look.
-extension Querier {
+extension StorageReader {
     /// One UTC day of a tenant.
     package struct Day: Sendable, Equatable {
         package let range: TimeRange
@@ -22,13 +22,16 @@ extension Querier {
     /// - Throws: ``QueryError``.
     package func days(of tenant: TenantID) async throws -> [Day] {
         let subject = QuerySubject(.metadata, TenantSet(tenant), "", in: .all)
-        return try await timed(subject) { running in
+        return try await gate.run(subject) { read in
             var counts: [Int64: Int] = [:]
             // Ingesters before blocks, so that a sample that is flushed meanwhile is found at least once.
             var open = [Self.allDays]
             while let days = open.popLast() {
-                try running.check()
-                guard try await self.hasRecentSamples(of: tenant, on: days) else { continue }
+                try read.check()
+                guard
+                    try await read.storedSelections([], in: Self.range(of: days))[0]
+                        .hasRecentSamples()
+                else { continue }
                 let middle = days.lowerBound + Int64(days.count / 2)
                 if days.count == 1 {
                     counts[middle] = 0
@@ -37,7 +40,7 @@ extension Querier {
                 }
             }
             let blocks = try await QueryError.translating {
-                try await self.fetcher.blocks.store.blocks(
+                try await read.blockReader().store.blocks(
                     of: tenant,
                     overlapping: Self.range(of: Self.allDays)
                 )
@@ -50,13 +53,7 @@ extension Querier {
             return counts.sorted { $0.key < $1.key }.map {
                 Day(range: Self.range(of: $0.key..<$0.key + 1), storedSampleCount: $0.value)
             }
-        }
-    }
-
-    private func hasRecentSamples(of tenant: TenantID, on days: Range<Int64>) async throws -> Bool {
-        let request = SelectRequest(tenant: tenant, matchers: [], range: Self.range(of: days))
-        return try await fetcher.askIngesters(of: tenant) { try await $0.labelNames(request) }
-            .contains { !$0.isEmpty }
+        }.value
     }
 
     private static func day(_ time: Int64) -> Int64 {

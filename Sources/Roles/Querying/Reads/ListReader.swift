@@ -1,0 +1,130 @@
+package import ClusterInterface
+package import MetricsModel
+internal import PromQL
+
+/// A request for a list about the series that match any of some selectors.
+package struct ListRequest: Sendable {
+    let tenants: TenantSet
+    /// Without any, all series match.
+    let selectors: [[LabelMatcher]]
+    let range: TimeRange
+    /// The number of first entries that the list needs, or nil for all; the answer may have more.
+    let limit: Int?
+    /// If given, the answer may lack samples of ingesters that do not answer.
+    let partial: PartialAnswer?
+
+    package init(
+        of tenants: TenantSet,
+        matching selectors: [[LabelMatcher]],
+        in range: TimeRange,
+        limit: Int? = nil,
+        partial: PartialAnswer? = nil
+    ) {
+        self.tenants = tenants
+        self.selectors = selectors
+        self.range = range
+        self.limit = limit
+        self.partial = partial
+    }
+}
+
+/// Answers requests for series, labels, exemplars and metadata, which need no samples; all throw ``QueryError``.
+package struct ListReader: Sendable {
+    let gate: ReadGate
+
+    /// The label sets of the series that have samples in the range, sorted.
+    package func series(_ list: ListRequest) async throws -> ReadAnswer<[Labels]> {
+        try await collect(.series, .series, list) { try await $0.series() }
+            .map { $0.count == 1 ? $0[0] : SortedUnion.labels($0) }
+    }
+
+    /// The label names, sorted.
+    package func labelNames(_ list: ListRequest) async throws -> ReadAnswer<[String]> {
+        // Whether series have a stored label with the name of the tenant's label is known only from all names.
+        let isFederated = list.tenants.isFederated
+        return try await collect(.labels, .labels, list) {
+            try await (isFederated ? $0.limited(to: nil) : $0).labelNames()
+        }.map { found in
+            let names = Self.united(found)
+            guard isFederated, !names.isEmpty else { return names }
+            // Series that have a stored label of this name show it under another name.
+            let isTaken = names.contains(TenantSet.label)
+            let added = [TenantSet.label] + (isTaken ? [TenantSet.originalLabel] : [])
+            return SortedUnion.strings([names, added])
+        }
+    }
+
+    /// The values of one label, sorted.
+    package func labelValues(
+        _ name: String,
+        _ list: ListRequest
+    ) async throws -> ReadAnswer<[String]> {
+        try await collect(.labels, .labelValues, list) { try await $0.labelValues(name) }.map(
+            Self.united
+        )
+    }
+
+    /// The exemplars, sorted by labels and then by time; without selectors, there are none.
+    package func exemplars(_ list: ListRequest) async throws -> ReadAnswer<[SelectedExemplars]> {
+        guard !list.selectors.isEmpty else { return ReadAnswer(value: [], warnings: []) }
+        let limit = gate.settings.maximumExemplars
+        let merged = try await collect(.exemplars, nil, list) {
+            try await $0.exemplars(limit: limit)
+        }
+        .map { Fetcher.merge($0.flatMap(\.self)) }
+        guard merged.value.reduce(0, { $0 + $1.exemplars.count }) <= limit else {
+            throw QueryError.tooManyExemplars(limit: limit)
+        }
+        return merged
+    }
+
+    /// See ``Querier/metadata(of:metric:in:)``.
+    func metadata(
+        of tenants: TenantSet,
+        metric: String?,
+        in range: TimeRange
+    ) async throws -> [(name: String, entries: [MetricMetadata])] {
+        try await gate.run(QuerySubject(.metadata, tenants, metric ?? "", in: range)) { read in
+            var metrics: [ByteString: [MetricMetadata]] = [:]
+            for selection in read.storedSelections([], in: range) {
+                for (name, entries) in try await selection.metadata(of: metric) {
+                    for entry in entries { metrics[name].add(entry) }
+                }
+            }
+            return metrics.sorted { $0.key < $1.key }.map {
+                (name: $0.key.string, entries: $0.value)
+            }
+        }.value
+    }
+
+    /// The union of sorted lists.
+    private static func united(_ lists: [[String]]) -> [String] {
+        lists.count == 1 ? lists[0] : SortedUnion.strings(lists)
+    }
+
+    /// Asks for one list of each tenant and selector.
+    private func collect<Element: Sendable>(
+        _ kind: QueryingMetrics.Kind,
+        _ ruleKind: QueryRule.Kind?,
+        _ list: ListRequest,
+        _ ask: @escaping @Sendable (TenantSelection) async throws -> [Element]
+    ) async throws -> ReadAnswer<[[Element]]> {
+        let subject = QuerySubject(
+            kind,
+            list.tenants,
+            matching: list.selectors,
+            in: list.range,
+            ruleKind: ruleKind
+        )
+        return try await gate.run(subject, partial: list.partial) { read in
+            try read.charge(list.selectors)
+            var found: [[Element]] = []
+            for selector in list.selectors.isEmpty ? [[]] : list.selectors {
+                for selection in read.selections(selector, in: list.range) {
+                    found.append(try await ask(selection.limited(to: list.limit)))
+                }
+            }
+            return found
+        }
+    }
+}
