@@ -1,6 +1,6 @@
 internal import ClusterInterface
 internal import MetricsModel
-internal import Synchronization
+internal import Scheduling
 
 /// Keeps for a moment what the store has said of a tenant's blocks and deletions; see `docs/decisions/catalog.md`.
 final class CatalogCache: Sendable {
@@ -21,11 +21,11 @@ final class CatalogCache: Sendable {
         let readAt: Duration
         var blocks: [BlockRecord] = []
         var deletions: [SeriesDeletion] = []
-    }
 
-    private struct State {
-        var entries: [Key: Entry] = [:]
-        var sweptAt = Duration.zero
+        /// The approximate number of bytes.
+        var size: Int {
+            deletions.reduce(512 + 256 * blocks.count) { $0 + 128 + $1.selectors.sizeInList }
+        }
     }
 
     /// Ranges are widened to multiples of this, so that queries whose time moves share an entry; in milliseconds.
@@ -33,15 +33,18 @@ final class CatalogCache: Sendable {
 
     private let lifetime: Duration
     private let elapsed: @Sendable () -> Duration
-    private let state = Mutex(State())
+    private let entries: ShardedCache<Key, Entry>
 
-    /// - Parameter lifetime: Shorter than ``ReplicaRead/flushNoticeTime``.
-    init(lifetime: Duration, clock: any Clock<Duration>) {
+    /// - Parameters:
+    ///   - lifetime: Shorter than ``ReplicaRead/flushNoticeTime``.
+    ///   - size: Most bytes of all entries together.
+    init(lifetime: Duration, size: Int, clock: any Clock<Duration>, in ledger: MemoryLedger) {
         precondition(
             lifetime < .milliseconds(ReplicaRead.flushNoticeTime),
             "cached for \(lifetime)"
         )
         self.lifetime = lifetime
+        entries = ShardedCache(limit: size, in: ledger)
         elapsed = Fetcher.stopwatch(clock)
     }
 
@@ -69,18 +72,12 @@ final class CatalogCache: Sendable {
     private func entry(_ key: Key, _ read: (inout Entry) async throws -> Void) async throws -> Entry
     {
         let now = elapsed()
-        if let entry = state.withLock({ $0.entries[key] }), now - entry.readAt < lifetime {
+        if let entry = entries[key], now - entry.readAt < lifetime {
             return entry
         }
         var entry = Entry(readAt: now)
         try await read(&entry)
-        state.withLock { [entry] state in
-            if now - state.sweptAt > lifetime {
-                state.entries = state.entries.filter { now - $0.value.readAt < lifetime }
-                state.sweptAt = now
-            }
-            state.entries[key] = entry
-        }
+        entries.insert(entry, size: entry.size, for: key, of: key.tenant)
         return entry
     }
 

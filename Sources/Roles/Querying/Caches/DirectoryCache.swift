@@ -1,6 +1,7 @@
 internal import BlockFormat
 internal import ClusterInterface
 internal import MetricsModel
+internal import Scheduling
 internal import Telemetry
 
 /// Caches directories of blocks.
@@ -17,18 +18,19 @@ struct DirectoryCache: Sendable {
     /// - Parameters:
     ///   - limit: Most bytes of all directories together.
     ///   - shardCount: Each shard may hold an equal part.
-    init(limit: Int, shardCount: Int = 4) {
+    init(limit: Int, shardCount: Int = 4, in ledger: MemoryLedger? = nil) {
         cache = ShardedCache(
             limit: limit,
             shardCount: shardCount,
-            metrics: CacheMetrics(cache: "directories")
+            metrics: CacheMetrics(cache: "directories"),
+            in: ledger
         )
     }
 
     subscript(key: Key) -> BlockDirectory? { cache[key] }
 
     func insert(_ directory: BlockDirectory, for key: Key) {
-        cache.insert(directory, size: directory.memorySize, for: key)
+        cache.insert(directory, size: directory.memorySize, for: key, of: key.tenant)
     }
 
     /// Bytes of the directories in the cache.

@@ -1,64 +1,63 @@
 internal import BlockFormat
 internal import ClusterInterface
 internal import MetricsModel
-internal import Synchronization
+internal import Scheduling
+internal import Telemetry
 
 /// Caches label names and values of blocks.
 ///
 /// Blocks never change, so an entry is never outdated.
-final class LabelAnswerCache: Sendable {
-    struct Key: Hashable, Sendable {
+struct LabelAnswerCache: Sendable {
+    /// What a block is asked.
+    struct Question: Sendable {
+        fileprivate let key: Key
+        fileprivate let matchers: [LabelMatcher]
+
+        /// - Parameter expired: The digest of the series that are left out; 0 if none are.
+        init(
+            _ kind: BlockLabelQuery.Question,
+            _ request: SelectRequest,
+            of block: BlockID,
+            expired: Int64 = 0
+        ) {
+            matchers = request.matchers
+            key = Key(
+                tenant: request.tenant,
+                block: block,
+                kind: kind,
+                matchers: matchers.map(MatcherText.init),
+                expired: expired
+            )
+        }
+    }
+
+    fileprivate struct Key: Hashable, Sendable {
         let tenant: TenantID
         let block: BlockID
-        let question: BlockLabelQuery.Question
-        let matchers: [Matcher]
-        /// The digest of the series that are left out; 0 if none are.
-        var expired: Int64 = 0
+        let kind: BlockLabelQuery.Question
+        let matchers: [MatcherText]
+        let expired: Int64
     }
 
-    /// The parts of a matcher, without its compiled expression.
-    struct Matcher: Hashable, Sendable {
-        private let name: ByteString
-        private let operation: LabelMatcher.Operation
-        private let value: ByteString
+    private let cache: ShardedCache<Key, [String]>
 
-        init(_ matcher: LabelMatcher) {
-            name = ByteString(matcher.name)
-            operation = matcher.operation
-            value = ByteString(matcher.value)
-        }
-
-        fileprivate var size: Int { name.string.utf8.count + value.string.utf8.count }
+    /// - Parameter limit: Most bytes of all answers and questions together.
+    init(limit: Int, in ledger: MemoryLedger? = nil) {
+        cache = ShardedCache(limit: limit, metrics: CacheMetrics(cache: "labels"), in: ledger)
     }
 
-    private struct State {
-        var answers: [Key: [String]] = [:]
-        /// Strings in all answers.
-        var count = 0
+    subscript(question: Question) -> [String]? { cache[question.key] }
+
+    /// Adds an answer, unless its read has ended while values were tested.
+    func insert(_ answer: [String], for question: Question) {
+        guard !question.matchers.contains(where: \.wasInterrupted) else { return }
+        var size = question.key.matchers.reduce(256 + answer.sizeInList) { $0 + $1.size }
+        if case .labelValues(let name) = question.key.kind { size += name.utf8.count }
+        cache.insert(answer, size: size, for: question.key, of: question.key.tenant)
     }
+}
 
-    /// Most strings in the cache, each of at least 64 bytes.
-    private let maximumCount: Int
-    private let state = Mutex(State())
-
-    init(maximumCount: Int = 500_000) { self.maximumCount = maximumCount }
-
-    subscript(key: Key) -> [String]? { state.withLock { $0.answers[key] } }
-
-    /// Adds an answer.
-    ///
-    /// If there is no room, all others are removed; those in use come back soon.
-    func insert(_ answer: [String], for key: Key) {
-        // Matchers count like strings of their size.
-        let count = answer.count + key.matchers.reduce(0) { $0 + 1 + $1.size / 64 }
-        guard count <= maximumCount / 16 else { return }
-        state.withLock { state in
-            if state.count + count > maximumCount {
-                state.answers.removeAll()
-                state.count = 0
-            }
-            guard state.answers.updateValue(answer, forKey: key) == nil else { return }
-            state.count += count + 1
-        }
-    }
+extension [String] {
+    /// The approximate number of bytes of the strings.
+    var sizeInList: Int { reduce(0) { $0 + 64 + $1.utf8.count } }
 }

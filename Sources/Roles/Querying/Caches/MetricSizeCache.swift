@@ -1,4 +1,5 @@
 internal import ClusterInterface
+internal import Scheduling
 internal import Telemetry
 
 /// Caches the bytes of each metric of a block; see ``MetricSizes``.
@@ -8,14 +9,14 @@ struct MetricSizeCache: Sendable {
     private let cache: ShardedCache<DirectoryCache.Key, [Int]>
 
     /// - Parameter limit: Most bytes of all entries together.
-    init(limit: Int) {
-        cache = ShardedCache(limit: limit, shardCount: 1, metrics: CacheMetrics(cache: "sizes"))
+    init(limit: Int, in ledger: MemoryLedger) {
+        cache = ShardedCache(limit: limit, metrics: CacheMetrics(cache: "sizes"), in: ledger)
     }
 
     subscript(block: BlockRecord) -> [Int]? { cache[key(block)] }
 
     func insert(_ sizes: [Int], for block: BlockRecord) {
-        cache.insert(sizes, size: 128 + 8 * sizes.count, for: key(block))
+        cache.insert(sizes, size: 128 + 8 * sizes.count, for: key(block), of: block.tenant)
     }
 
     private func key(_ block: BlockRecord) -> DirectoryCache.Key {

@@ -1,6 +1,7 @@
 internal import BlockFormat
 internal import ClusterInterface
 internal import MetricsModel
+internal import Scheduling
 internal import Telemetry
 
 /// Caches pages of blocks, checked and decompressed, and for longer what is in their labels.
@@ -22,26 +23,28 @@ struct PageCache: Sendable {
     ///   - limit: Most bytes of all pages together; 0 disables the cache. Filters get an eighth of that in addition.
     ///   - shardCount: Each shard may hold an equal part. By default there are as many shards as leave room for some
     ///     pages in each.
-    init(limit: Int, shardCount: Int? = nil) {
+    init(limit: Int, shardCount: Int? = nil, in ledger: MemoryLedger? = nil) {
         let shardCount = shardCount ?? max(1, min(16, limit / (4 << 20)))
         cache = ShardedCache(
             limit: limit,
             shardCount: shardCount,
-            metrics: CacheMetrics(cache: "pages")
+            metrics: CacheMetrics(cache: "pages"),
+            in: ledger
         )
         filters = ShardedCache(
             limit: limit / 8,
             shardCount: shardCount,
-            metrics: CacheMetrics(cache: "filters")
+            metrics: CacheMetrics(cache: "filters"),
+            in: ledger
         )
     }
 
     subscript(key: Key) -> OpenPage? { cache[key] }
 
     func insert(_ page: OpenPage, for key: Key) {
-        cache.insert(page, size: page.size, for: key)
+        cache.insert(page, size: page.size, for: key, of: key.tenant)
         guard filters[key] == nil, let filter = LabelPageFilter(page) else { return }
-        filters.insert(filter, size: filter.size, for: key)
+        filters.insert(filter, size: filter.size, for: key, of: key.tenant)
     }
 
     /// Which labels a page may have; nil if that is not known.

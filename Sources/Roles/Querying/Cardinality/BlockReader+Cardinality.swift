@@ -4,8 +4,8 @@ internal import MetricsModel
 internal import PromQL
 
 extension BlockReader {
-    /// Label pages that are open at the same time, each of at most about 2 MiB.
-    private static var pagesPerStep: Int { 32 }
+    /// The most label pages that are open at the same time, and about their bytes; one page may have 2 MiB.
+    private static var step: (count: Int, size: Int) { (32, 8 << 20) }
 
     /// Passes on the series of all blocks that have samples in the range, block by block and in pieces, so that only
     /// a few pages are in memory.
@@ -17,16 +17,23 @@ extension BlockReader {
     func countedSeries(
         _ request: SelectRequest,
         hiding rules: DeletionRules = .none,
+        memory: MemoryAccount,
         check: @Sendable () throws -> Void,
         _ body: (CountedSeries) throws -> Void
     ) async throws {
         _ = try await forEachBlock(request) { block, directory in
             let located = LocatedBlock(record: block, directory: directory)
             let range = block.range.intersection(request.range)
-            try await forEachSeries(of: located, matching: request.matchers) { matching in
+            try await forEachSeries(of: located, matching: request.matchers, memory: memory) {
+                matching in
                 try check()
                 let kept = try await undeleted(matching, of: located, in: range, rules)
-                let found = try await series(kept, of: located, inside: request.range, .unbounded())
+                let found = try await series(
+                    kept,
+                    of: located,
+                    inside: request.range,
+                    memory.part()
+                )
                 var pieces = LabelColumns.pieces(of: found).map { CountedSeries($0) }
                 guard !pieces.isEmpty else { return }
                 pieces[0].chunkCount = found.reduce(0) { $0 + $1.chunkCount }
@@ -44,6 +51,7 @@ extension BlockReader {
         of block: LocatedBlock,
         matching matchers: [LabelMatcher],
         in pages: [NeededPage]? = nil,
+        memory: MemoryAccount,
         _ body: ([BlockSeries]) async throws -> Void
     ) async throws {
         let selection = BlockSelection(
@@ -51,12 +59,15 @@ extension BlockReader {
             matchers: matchers,
             seed: TenantSeed(block.record.tenant)
         )
-        let pages = pages ?? demand(in: block, selection.neededPages(_:)).pages
-        for start in stride(from: 0, to: pages.count, by: Self.pagesPerStep) {
+        var rest = (pages ?? demand(in: block, selection.neededPages(_:)).pages)[...]
+        var count = 4
+        while !rest.isEmpty {
             try Task.checkCancellation()
-            let step = Array(pages[start...].prefix(Self.pagesPerStep))
-            let labels = try await open(step, of: block.record, block.directory, .unbounded())
+            let (step, part) = (Array(rest.prefix(count)), memory.part())
+            rest = rest.dropFirst(count)
+            let labels = try await open(step, of: block.record, block.directory, part)
             try await body(selection.series(in: labels))
+            count = min(max(1, step.count * Self.step.size / max(1, part.peak)), Self.step.count)
         }
     }
 

@@ -14,6 +14,7 @@ extension Fetcher {
         check: @escaping @Sendable () throws -> Void,
         _ body: (CountedSeries) throws -> Void
     ) async throws {
+        let known = try await deletions(request)
         let cutoffs = cutoffs(request)
         for span in cutoffs?.spans(of: request.range) ?? [request.range] {
             let part = SelectRequest(
@@ -27,24 +28,47 @@ extension Fetcher {
             let size = recent.joined().reduce(0) { $0 + $1.columns.size }
             try memory.charge(size)
             let expired = cutoffs?.expired(at: span.start)
+            let visible = try await undeleted(recent.joined(), part, known, memory.part())
             for var piece in recent.joined() {
                 try check()
-                if let expired, !expired.isEmpty { try piece.columns.remove(expired) }
+                if let expired, !expired.isEmpty {
+                    try piece.columns.remove(where: expired.contains)
+                }
+                if let visible { try piece.columns.remove { !visible.contains($0) } }
                 try body(piece)
             }
             memory.release(size)
         }
-        let rules = DeletionRules.none.hiding(cutoffs)
-        try await blocks.countedSeries(request, hiding: rules, check: check, body)
+        let (reader, rules) = try await blocksAndRules(request, known)
+        try await reader.countedSeries(request, hiding: rules, memory: memory, check: check, body)
+    }
+
+    /// The series of ingesters that have other than deleted samples in the range; nil if no deletion concerns them.
+    private func undeleted(
+        _ pieces: some Sequence<CountedSeries>,
+        _ request: SelectRequest,
+        _ known: [SeriesDeletion],
+        _ memory: MemoryAccount
+    ) async throws -> Set<Labels>? {
+        let rules = try pendingRules(request, known).hiding(nil)
+        guard rules.concern(.memory) else { return nil }
+        var all: Set<Labels> = []
+        for piece in pieces {
+            for series in 0..<piece.columns.seriesCount {
+                let labels = try SeriesCount.labels(series, of: piece.columns)
+                if all.insert(labels).inserted { try memory.charge(labels.sizeInList) }
+            }
+        }
+        return Set(try await undeleted([all.sorted()], request, rules).joined())
     }
 }
 
 extension LabelColumns {
-    fileprivate mutating func remove(_ expired: ExpiredSeries) throws {
+    fileprivate mutating func remove(where isHidden: (Labels) -> Bool) throws {
         let all = self
         (fingerprints, labelEnds, labelNumbers) = ([], [], [])
         for series in 0..<all.seriesCount
-        where !expired.contains(try SeriesCount.labels(series, of: all)) {
+        where !isHidden(try SeriesCount.labels(series, of: all)) {
             addSeries(all.fingerprints[series], all.labelNumbers[all.labels(of: series)])
         }
     }

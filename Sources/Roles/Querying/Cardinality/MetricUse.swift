@@ -1,5 +1,5 @@
 package import MetricsModel
-internal import PromQL
+internal import Scheduling
 internal import Synchronization
 
 /// When metrics were last used.
@@ -15,121 +15,127 @@ package struct MetricUses: Sendable, Equatable {
 /// Selectors that would match a metric with any name, such as `{job="api"}`, do not count: whoever counts all series needs
 /// none of them.
 final class MetricUse: Sendable {
-    private struct Key: Hashable {
-        let tenant: TenantID
-        /// A metric, or the matchers on its name.
-        let text: ByteString
+    private enum Use: Hashable {
+        case name(ByteString)
+        /// The matchers on the name of a metric.
+        case pattern([MatcherText])
 
-        init(tenant: TenantID, text: String) {
-            self.tenant = tenant
-            self.text = ByteString(text)
+        /// The approximate number of bytes of an entry.
+        var size: Int {
+            switch self {
+            case .name(let name): 128 + name.string.utf8.count
+            // Each pattern is compiled again for an answer, so there must not be many.
+            case .pattern(let matchers): matchers.reduce(8 << 10) { $0 + $1.size }
+            }
         }
     }
 
-    private struct Pattern {
-        let matchers: [LabelMatcher]
-        var time: Int64
+    private struct Uses {
+        /// Earlier uses may have been forgotten.
+        var since: Int64
+        var times: [Use: Int64] = [:]
+        var size = 0
     }
 
     private struct State {
-        /// Earlier uses may have been forgotten.
+        /// ``Uses/since`` of tenants without an entry.
         var since: Int64
-        var names: [Key: Int64] = [:]
-        var patterns: [Key: Pattern] = [:]
+        var tenants: [TenantID: Uses] = [:]
+        var size = 0
     }
 
     private let state: Mutex<State>
-    private let maximumNames: Int
-    private let maximumPatterns: Int
+    private let maximumSize: Int
+    private let ledger: MemoryLedger?
 
     /// - Parameters:
     ///   - start: When counting begins, in milliseconds since the Unix epoch.
-    ///   - maximumNames: Most metrics of all tenants that are remembered; with more, the oldest uses are forgotten.
-    ///   - maximumPatterns: The same for regular expressions.
-    init(since start: Int64, maximumNames: Int = 100_000, maximumPatterns: Int = 200) {
+    ///   - maximumSize: The bytes of all tenants; beyond it, the tenant with the most forgets its oldest uses.
+    init(since start: Int64, maximumSize: Int = 16 << 20, in ledger: MemoryLedger? = nil) {
         state = Mutex(State(since: start))
-        self.maximumNames = maximumNames
-        self.maximumPatterns = maximumPatterns
+        self.maximumSize = maximumSize
+        self.ledger = ledger
     }
 
     func record(_ selectors: [[LabelMatcher]], of tenants: [TenantID], at now: Int64) {
-        for matchers in selectors {
-            let onName = matchers.filter { $0.name == Labels.metricName }
-            let names = onName.lazy.compactMap(\.literals).first
-            if names == nil, onName.allSatisfy({ $0.matches(Self.unknownMetric) }) { continue }
-            state.withLock { state in
-                for tenant in tenants {
-                    if let names {
-                        for name in names { state.names[Key(tenant: tenant, text: name)] = now }
-                    } else {
-                        let text = onName.selectorText
-                        state.patterns[Key(tenant: tenant, text: text)] =
-                            Pattern(matchers: onName, time: now)
-                    }
+        let uses = selectors.flatMap(Self.uses(in:))
+        guard !uses.isEmpty else { return }
+        state.withLock { state in
+            for tenant in tenants {
+                var size = 0
+                for use in uses
+                where state.tenants[tenant, default: Uses(since: state.since)].times
+                    .updateValue(now, forKey: use) == nil
+                {
+                    size += use.size
                 }
-                forget(&state)
+                grow(tenant, by: size, &state)
+            }
+            while state.size > maximumSize { forgetOldest(&state) }
+        }
+    }
+
+    /// - Parameters:
+    ///   - names: Metrics that may also have been used by regular expressions.
+    ///   - check: Called often; throws if the work has to end.
+    func uses(
+        of tenants: [TenantID],
+        _ names: [String],
+        check: () throws -> Void
+    ) rethrows -> MetricUses {
+        let all = state.withLock { state in
+            tenants.map { state.tenants[$0] ?? Uses(since: state.since) }
+        }
+        var times: [ByteString: Int64] = [:]
+        for (use, time) in all.lazy.flatMap(\.times) {
+            switch use {
+            case .name(let name): times[name] = max(times[name] ?? time, time)
+            case .pattern(let texts) where !names.isEmpty:
+                // They were compiled before, so none fails.
+                let matchers = texts.compactMap { try? $0.compiled() }
+                for name in names where times[bytesOf: name] ?? .min < time {
+                    try check()
+                    if matchers.allSatisfy({ $0.matches(name) }) { times[bytesOf: name] = time }
+                }
+            case .pattern: break
             }
         }
+        return MetricUses(since: all.map(\.since).max() ?? .min, times: times)
     }
 
     /// A name that only matchers for any metric match.
     private static let unknownMetric = "a metric that does not exist"
 
-    /// - Parameter names: Metrics that may also have been used by regular expressions.
-    func uses(of tenants: [TenantID], _ names: [String]) -> MetricUses {
-        let state = state.withLock { $0 }
-        let tenants = Set(tenants)
-        var times: [ByteString: Int64] = [:]
-        for (key, time) in state.names where tenants.contains(key.tenant) {
-            times[key.text] = max(times[key.text] ?? time, time)
+    private static func uses(in selector: [LabelMatcher]) -> [Use] {
+        let onName = selector.filter { $0.name == Labels.metricName }
+        if let names = onName.lazy.compactMap(\.literals).first {
+            return names.map { .name(ByteString($0)) }
         }
-        for (key, pattern) in state.patterns where tenants.contains(key.tenant) {
-            for name in names
-            where times[bytesOf: name] ?? .min < pattern.time
-                && pattern.matchers.allSatisfy({ $0.matches(name) })
-            {
-                times[bytesOf: name] = pattern.time
-            }
-        }
-        return MetricUses(since: state.since, times: times)
+        return onName.allSatisfy { $0.matches(unknownMetric) }
+            ? [] : [.pattern(onName.map(MatcherText.init))]
     }
 
-    private func forget(_ state: inout State) {
-        let names = state.names
-        if let time = Self.border(names.count, maximumNames, { Array(names.values) }) {
-            state.names = names.filter { $0.value > time }
-            state.since = max(state.since, time)
-        }
-        let patterns = state.patterns
-        if let time = Self.border(patterns.count, maximumPatterns, { patterns.values.map(\.time) })
-        {
-            state.patterns = patterns.filter { $0.value.time > time }
-            state.since = max(state.since, time)
-        }
+    private func grow(_ tenant: TenantID, by size: Int, _ state: inout State) {
+        state.tenants[tenant]?.size += size
+        state.size += size
+        ledger?.add(size, of: tenant, for: .history)
     }
 
-    /// The time up to which uses are forgotten; nil if there is room.
-    private static func border(
-        _ count: Int,
-        _ maximum: Int,
-        _ times: () -> [Int64]
-    ) -> Int64? {
-        guard count > maximum else { return nil }
-        // A tenth more, so that this is rare.
-        return times().sorted()[count - maximum + maximum / 10]
-    }
-}
-
-extension Querier {
-    /// When queries and remote reads last asked this querier for metrics of the tenants.
-    ///
-    /// - Parameter names: Metrics that may also have been used by regular expressions.
-    package func metricUses(of tenants: TenantSet, _ names: [String]) -> MetricUses {
-        metricUse.uses(of: tenants.tenants, names)
-    }
-
-    func recordUse(of selectors: [[LabelMatcher]], _ subject: QuerySubject) {
-        guard !subject.origin.isOverview else { return }
-        metricUse.record(selectors, of: subject.tenants.tenants, at: settings.now())
+    /// Forgets the older half of the uses of the tenant with the most bytes.
+    private func forgetOldest(_ state: inout State) {
+        guard
+            let (tenant, uses) = state.tenants.max(by: {
+                ($0.value.size, $0.key) < ($1.value.size, $1.key)
+            })
+        else { return }
+        let times = uses.times.values.sorted()
+        let border = times[max(0, times.count - 1) / 2]
+        let kept = uses.times.filter { $0.value > border }
+        state.tenants[tenant] = Uses(since: max(uses.since, border), times: kept, size: uses.size)
+        grow(tenant, by: kept.keys.reduce(0) { $0 + $1.size } - uses.size, &state)
+        guard kept.isEmpty, state.tenants.count > maximumSize / 1024 else { return }
+        // Entries without uses take room too.
+        state.tenants[tenant] = nil
+        state.since = max(state.since, uses.since, border)
     }
 }

@@ -5,6 +5,7 @@ import TestSupport
 import Testing
 
 @testable import Querying
+@testable import Scheduling
 
 @Suite struct PageCacheTests {
     private let page: OpenPage

@@ -1,23 +1,26 @@
 internal import ClusterInterface
-public import MetricsModel
+package import MetricsModel
 internal import PromQL
 internal import Scheduling
 
-/// Answers how many series there are by counting them. The result is exact for any range, whether ingesters or blocks
-/// hold the samples.
-extension Querier {
+/// Answers how many series there are by counting them.
+///
+/// The result is exact for any range, whether ingesters or blocks hold the samples.
+package struct CardinalityReader: Sendable {
+    let gate: ReadGate
+
     /// Statistics of the series in a range.
     ///
     /// - Parameters:
     ///   - matchers: A series has to match all of them; none selects every series.
     ///   - limit: Most entries of each ranking.
     /// - Throws: ``QueryError``.
-    public func seriesStatistics(
+    package func seriesStatistics(
         of tenants: TenantSet,
         matching matchers: [LabelMatcher] = [],
         in range: TimeRange,
         limit: Int
-    ) async throws -> SeriesStatistics {
+    ) async throws -> ReadAnswer<SeriesStatistics> {
         try await count(tenants, matchers, range) { count in
             let names = count.tally.names
             var labelPairs = RankingSelection(limit: limit)
@@ -48,12 +51,12 @@ extension Querier {
     ///
     /// - Parameter limit: Most names in the list; totals include all names.
     /// - Throws: ``QueryError``.
-    public func labelNameCounts(
+    package func labelNameCounts(
         of tenants: TenantSet,
         matching matchers: [LabelMatcher],
         in range: TimeRange,
         limit: Int
-    ) async throws -> LabelNameCounts {
+    ) async throws -> ReadAnswer<LabelNameCounts> {
         try await count(tenants, matchers, range) { count in
             var names = RankingSelection(limit: limit)
             for label in count.tally.names { names.add(label.values.count) { label.name } }
@@ -69,13 +72,13 @@ extension Querier {
     ///
     /// - Parameter limit: Most values listed per label; counts include all values.
     /// - Throws: ``QueryError``.
-    public func labelValueCounts(
+    package func labelValueCounts(
         _ names: [String],
         of tenants: TenantSet,
         matching matchers: [LabelMatcher],
         in range: TimeRange,
         limit: Int
-    ) async throws -> LabelValueCounts {
+    ) async throws -> ReadAnswer<LabelValueCounts> {
         try await count(tenants, matchers, range) { count in
             var labels = names.distinctByBytes().map { name in
                 let label = count.tally.label(named: name)
@@ -98,11 +101,11 @@ extension Querier {
     /// Label sets of the matching series that have samples in the range, sorted.
     ///
     /// - Throws: ``QueryError``.
-    public func countedLabels(
+    package func countedLabels(
         of tenants: TenantSet,
         matching matchers: [LabelMatcher],
         in range: TimeRange
-    ) async throws -> [Labels] {
+    ) async throws -> ReadAnswer<[Labels]> {
         try await count(tenants, matchers, range, keepingLabels: true) { count in
             count.labels.sorted()
         }
@@ -115,34 +118,23 @@ extension Querier {
         _ range: TimeRange,
         keepingLabels: Bool = false,
         _ answer: @escaping @Sendable (SeriesCount) throws -> Answer
-    ) async throws -> Answer {
-        let subject = QuerySubject(.cardinality, tenants, Self.text([matchers]), in: range)
-        return try await timed(subject) { running in
-            let memory = running.memory
+    ) async throws -> ReadAnswer<Answer> {
+        try await gate.run(QuerySubject(.cardinality, tenants, matching: [matchers], in: range)) {
+            read in
+            try read.charge([matchers])
             var count = SeriesCount(
                 CardinalityTally(
-                    maximumSeries: self.settings.maximumCountedSeries,
-                    memory: memory
+                    maximumSeries: gate.settings.maximumCountedSeries,
+                    memory: read.memory
                 ),
-                memory: memory,
+                memory: read.memory,
                 keepingLabels: keepingLabels
             )
-            do {
-                let (names, left) = tenants.pruned(matchers)
-                for tenant in names {
-                    try await self.fetcher.countedSeries(
-                        self.withinRetention(
-                            SelectRequest(tenant: tenant, matchers: left, range: range)
-                        ),
-                        memory: memory,
-                        check: running.check
-                    ) { try count.add($0, of: tenants.isFederated ? tenant : nil) }
-                }
-            } catch let error as MemoryLimitExceeded {
-                throw QueryError.evaluation(.outOfMemory(error))
+            for selection in read.selections(matchers, in: range) {
+                let tenant = tenants.isFederated ? selection.tenant : nil
+                try await selection.countedSeries { try count.add($0, of: tenant) }
             }
-            let counted = count
-            return try await running.scheduled.run(on: self.workers) { try answer(counted) }
+            return try await read.compute { [count] in try answer(count) }
         }
     }
 }
