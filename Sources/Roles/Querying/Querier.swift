@@ -1,39 +1,21 @@
 public import ClusterInterface
-internal import CoreMetrics
-internal import MetricsModel
+public import MetricsModel
 public import PromQL
 internal import Scheduling
+internal import Synchronization
 
-/// Answers queries.
+/// Answers queries, and all other reads of tenants.
 ///
-/// A query passes the stages in the folder `Stages`; each calls the next for all of the query or for parts of it:
-/// admission, results cache, split by day, fetch, evaluation.
+/// Each request passes the ``ReadGate``. A query then passes the stages in the folder `Stages`; each calls the next for
+/// all of the query or for parts of it: admission, results cache, split by day, shards, fetch, evaluation.
 public final class Querier: Sendable {
     package let settings: QueryingSettings
-    let fetcher: Fetcher
-    let workers: any WorkerPool
-    let evaluationWorkers: any EvaluationWorkers
-    let executor: (any TaskExecutor)?
-    /// Memory of all queries together.
-    let memory: MemoryAccount
-    let queryLimiter: ConcurrencyLimiter
-    /// Limits how many queries of rules run at the same time, apart from those of clients, so that neither wait for the
-    /// others.
-    let ruleLimiter: ConcurrencyLimiter
-    /// The same for parts of the queries of other queriers, whose own queries may wait for this one.
-    let partLimiter: ConcurrencyLimiter
-    /// Limits how many queries fetch series at the same time; more would only make each other wait.
-    let fetchLimiter: ConcurrencyLimiter
-    /// The same for fetches that may wait for a bucket; others must not wait for them.
-    let bucketFetchLimiter: ConcurrencyLimiter
-    let scheduler: Scheduler
-    let deadlines: DeadlineWatch
-    let resultsCache: ResultsCache
-    let limitChanges: LimitChanges
-    let metricSizes: MetricSizeCache
-    let register = QueryRegister()
-    let metricUse: MetricUse
-    let metrics = QueryingMetrics()
+    let gate: ReadGate
+    let admission: AdmissionStage
+    private let stages: ResultsCacheStage
+    private let fetch: FetchStage
+    package let seriesReader: SeriesReader
+    package let storage: StorageReader
 
     /// - Parameters:
     ///   - nearby: A cache of blocks' bytes on the local disk.
@@ -54,22 +36,26 @@ public final class Querier: Sendable {
         clock: any Clock<Duration> = ContinuousClock()
     ) {
         self.settings = settings
-        self.workers = workers
-        self.evaluationWorkers = evaluationWorkers
-        self.executor = executor
-        deadlines = DeadlineWatch(clock: clock, executor: executor)
-        memory = MemoryAccount(name: "querier.maxMemory", limit: settings.maximumMemory)
-        fetcher = Fetcher(
+        let ledger = settings.ledger ?? MemoryLedger(limits: settings.limits)
+        ledger.setLimit(settings.maximumMemory, key: "querier.maxMemory", for: .queries)
+        let (use, metrics) = (settings.use ?? TenantUse(limits: settings.limits), QueryingMetrics())
+        let fetcher = Fetcher(
             directory: directory,
             blocks: BlockReader(
                 store: store,
                 nearby: nearby,
                 cacheSize: settings.cacheSize,
-                workers: evaluationWorkers
+                workers: evaluationWorkers,
+                ledger: ledger
             ),
             senders: SenderChoice(zone: settings.zone, clock: clock),
             catalogCache: settings.catalogCacheTime > .zero
-                ? CatalogCache(lifetime: settings.catalogCacheTime, clock: clock) : nil,
+                ? CatalogCache(
+                    lifetime: settings.catalogCacheTime,
+                    size: max(settings.cacheSize / 16, 1 << 20),
+                    clock: clock,
+                    in: ledger
+                ) : nil,
             deletions: deletions,
             deletionCopy: deletionCopy,
             retention: settings.retention,
@@ -78,52 +64,52 @@ public final class Querier: Sendable {
             now: { deletionCopy?.clock.wallClock ?? settings.now() },
             storeRevision: { settings.losses?.revision() ?? 0 },
             awaitStoreCheck: settings.awaitStoreCheck,
-            onGivenUp: { [metrics] in metrics.count(ingestersGivenUp: $0.count) },
-            onFetchedAgain: { [metrics] in metrics.count(seriesFetchedAgain: $0) },
-            onWithoutStore: { [metrics] in metrics.countAnswerWithoutStore() }
+            onGivenUp: { metrics.count(ingestersGivenUp: $0.count) },
+            onFetchedAgain: { metrics.count(seriesFetchedAgain: $0) },
+            onWithoutStore: { metrics.countAnswerWithoutStore() }
         )
-        metricUse = MetricUse(since: settings.now())
-        resultsCache = ResultsCache(size: settings.cacheSize / 4)
-        limitChanges = LimitChanges(of: settings.limits)
-        metricSizes = MetricSizeCache(limit: settings.cacheSize / 16)
-        let use = settings.use ?? TenantUse(limits: settings.limits)
-        queryLimiter = ConcurrencyLimiter(
-            count: settings.maximumConcurrent,
-            maximumWaiting: settings.maximumWaiting,
-            limits: settings.limits,
+        gate = ReadGate(
+            settings,
+            fetcher: fetcher,
+            workers: workers,
+            executor: executor,
+            ledger: ledger,
             use: use,
-            waiting: metrics.waiting
+            metrics: metrics
         )
-        partLimiter = ConcurrencyLimiter(
-            count: settings.maximumConcurrent,
-            maximumWaiting: settings.maximumWaiting,
-            limits: settings.limits,
-            use: use
+        let metricUse = MetricUse(
+            since: settings.now(),
+            maximumSize: max(settings.cacheSize / 16, 2 << 20),
+            in: ledger
         )
-        ruleLimiter = ConcurrencyLimiter(
-            count: max(4, 2 * evaluationWorkers.count),
-            use: use
+        admission = AdmissionStage(settings: settings, metricUse: metricUse)
+        fetch = FetchStage(settings, cores: evaluationWorkers.count, use: use)
+        let shards = ShardStage(fetch: fetch, metrics: metrics, clock: clock)
+        stages = ResultsCacheStage(
+            SplitStage(shards: shards, cores: evaluationWorkers.count),
+            in: ledger
         )
-        bucketFetchLimiter = ConcurrencyLimiter(
-            count: max(16, 2 * evaluationWorkers.count),
-            use: use
-        )
-        fetchLimiter = ConcurrencyLimiter(
-            count: max(4, 2 * evaluationWorkers.count),
-            use: use
-        )
-        scheduler = Scheduler(
-            cores: evaluationWorkers.count,
-            maximumParked: settings.maximumParked,
-            use: use
+        seriesReader = SeriesReader(gate: gate, admission: admission, limiter: fetch.limiter)
+        storage = StorageReader(
+            gate: gate,
+            metricSizes: MetricSizeCache(limit: settings.cacheSize / 16, in: ledger)
         )
     }
+
+    /// Takes the parts of other queriers.
+    package var partTaker: some QuerierClient {
+        PartTaker(gate: gate, admission: admission, fetch: fetch)
+    }
+
+    // MARK: Queries
 
     /// Runs one PromQL query.
     ///
     /// - Throws: ``QueryError``.
     public func query(_ request: QueryRequest) async throws -> QueryResult {
-        try await timed(QuerySubject(request), request.timeout) { try await self.run(request, $0) }
+        try await gate.run(QuerySubject(request), timeout: request.timeout) {
+            try await self.run(request, $0)
+        }.value
     }
 
     /// Runs one PromQL query and writes its response, whose memory counts as that of the query.
@@ -136,28 +122,103 @@ public final class Querier: Sendable {
         size: @escaping @Sendable (QueryResult) -> Int,
         write: @escaping @Sendable (QueryResult, _ check: () throws -> Void) throws -> Response
     ) async throws -> Response {
-        try await timed(QuerySubject(request), request.timeout) { running in
-            let result = try await self.run(request, running)
+        try await gate.run(QuerySubject(request), timeout: request.timeout) { read in
+            let result = try await self.run(request, read)
             let size = size(result)
-            guard size > Self.smallResponseSize else { return try write(result, running.check) }
-            try running.memory.charge(max(0, size - running.memory.current))
-            return try await running.scheduled.run(on: self.workers) {
-                try write(result) {
-                    running.scheduled.giveWay()
-                    try running.check()
-                }
-            }
-        }
+            guard size > Self.smallResponseSize else { return try write(result, read.check) }
+            try read.memory.charge(max(0, size - read.memory.current))
+            return try await read.compute { try write(result, read.giveWay) }
+        }.value
+    }
+
+    /// How a query would be evaluated and approximately how much it would read.
+    ///
+    /// No sample is read.
+    ///
+    /// - Throws: ``QueryError``.
+    public func explain(_ request: QueryRequest) async throws -> PlanTree {
+        try await gate.run(QuerySubject(request), timeout: request.timeout) { read in
+            try await Self.estimatedTree(of: try self.admission.plan(request, read), read)
+        }.value
     }
 
     /// Changing threads takes longer than writing a response of so many bytes, which is about a millisecond.
     private static let smallResponseSize = 512 << 10
 
-    private func run(_ request: QueryRequest, _ running: RunningQuery) async throws -> QueryResult {
-        let query = try admit(request, running)
-        var result = try await answerFromCache(query)
-        let read = query.plan.selectors.map(\.range)
-        result.warnings += await lossWarnings(for: request.tenants, in: read)
+    private func run(_ request: QueryRequest, _ read: TenantRead) async throws -> QueryResult {
+        let query = try admission.admit(request, read)
+        if request.isTraced { read.trace.withLock { $0 = QueryTrace(tree: query.plan.tree) } }
+        var result = try await stages.run(query)
+        if request.isTraced {
+            result.trace = read.trace.withLock { $0 }
+            // Afterwards, so that the estimate does not fill the caches for the query.
+            result.trace?.tree = try await Self.estimatedTree(of: query.plan, read)
+        }
+        result.warnings += await read.takeWarnings()
         return result
+    }
+
+    /// The plan with an estimate of what each fetch would read.
+    private static func estimatedTree(
+        of plan: QueryPlan,
+        _ read: TenantRead
+    ) async throws -> PlanTree {
+        var tree = plan.tree
+        for selector in plan.selectors {
+            var estimate = FetchEstimate()
+            for selection in read.selections(selector.matchers, in: selector.range) {
+                try read.check()
+                estimate = try await estimate + selection.estimate()
+            }
+            tree.estimates.append(estimate)
+        }
+        return tree
+    }
+
+    // MARK: Requests that run or have ended
+
+    /// The requests of all tenants that run or wait, the oldest first.
+    public var activeQueries: [ActiveQuery] { gate.register.active }
+
+    /// Ends a request, if the caller may.
+    ///
+    /// - Returns: Whether there was such a request.
+    public func cancel(_ id: Int, if isAllowed: (TenantSet) -> Bool) -> Bool {
+        gate.register.cancel(id, if: isAllowed)
+    }
+
+    /// What the last requests cost, the most expensive texts first.
+    public func costs(where isShown: (TenantSet) -> Bool) -> [QueryCost] {
+        gate.register.costs(where: isShown)
+    }
+
+    /// Runs long work on an answer, such as writing it, in the time slices of the tenant.
+    ///
+    /// - Parameter work: Calls its argument often, which lets others go first, and throws when the work has to end: after
+    ///   the time of a query, or because the caller was cancelled.
+    public func compute<Value: Sendable>(
+        for tenant: TenantID,
+        _ work: @escaping @Sendable (_ check: () throws -> Void) throws -> Value
+    ) async throws -> Value {
+        try await gate.compute(for: tenant, isForRule: false, work)
+    }
+
+    /// When queries and remote reads last asked this querier for metrics of the tenants.
+    ///
+    /// - Parameter names: Metrics that may also have been used by regular expressions.
+    package func metricUses(of tenants: TenantSet, _ names: [String]) async throws -> MetricUses {
+        try await compute(for: tenants.tenants[0]) { [admission] check in
+            try admission.metricUse.uses(of: tenants.tenants, names, check: check)
+        }
+    }
+
+    /// Warnings about lost samples for an answer that has read these time ranges.
+    public func lossWarnings(for tenants: TenantSet, in ranges: [TimeRange]) async -> [String] {
+        await settings.losses?.warnings(for: tenants.tenants, in: ranges) ?? []
+    }
+
+    /// How long the samples of all of the tenants can be queried, in milliseconds; nil for ever.
+    package func retention(of tenants: TenantSet) -> Int64? {
+        tenants.tenants.compactMap(settings.retention.duration).min()
     }
 }

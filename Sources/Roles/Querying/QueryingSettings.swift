@@ -40,8 +40,8 @@ public struct QueryingSettings: Sendable {
     public var executors: @Sendable (TenantID) -> (any TaskExecutor)? = { _ in nil }
     /// The account of the process, which ``executors`` add to as well; nil for one of the querier alone.
     package var use: TenantUse?
-    /// Whether the whole process is so short of memory that long work on a response has to end.
-    package var isMemoryShort: @Sendable () -> Bool = { false }
+    /// The ledger of the process; nil for one of the querier alone.
+    package var ledger: MemoryLedger?
     /// The limits of tenants on their queries.
     public var limits = LimitsTable()
     /// Older samples are left out of answers, even if their blocks still exist.

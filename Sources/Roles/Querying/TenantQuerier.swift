@@ -19,7 +19,7 @@ public struct TenantQuerier: ExpressionEvaluator {
         for tenant: TenantID,
         _ work: @escaping @Sendable (_ check: () throws -> Void) throws -> Value
     ) async throws -> Value {
-        try await querier.compute(for: tenant, isForRule: true, work)
+        try await querier.gate.compute(for: tenant, isForRule: true, work)
     }
 
     /// - Throws: ``QueryError``.
@@ -60,10 +60,7 @@ public struct TenantQuerier: ExpressionEvaluator {
 
     /// - Throws: ``QueryError``.
     public func newestSent(by tenant: TenantID) async throws -> Int64? {
-        let fetcher = querier.fetcher
-        let readers = fetcher.directory.readers(of: tenant)
-        return try await fetcher.ask(readers, within: nil) { try await $1.newestSent(by: tenant) }
-            .answer.compactMap(\.self).max()
+        try await querier.gate.newestSent(by: tenant)
     }
 
     private func request(

@@ -63,7 +63,7 @@ extension BlockReader {
         _ parent: MemoryAccount,
         _ check: @Sendable () throws -> Void
     ) async throws -> SeriesCounts.Part {
-        let memory = MemoryAccount(name: parent.name, limit: .max, parent: parent)
+        let memory = parent.part()
         defer { extendLifetime(memory) }
         var part = part
         while let pages = part.neededPages {

@@ -9,17 +9,18 @@ extension BlockReader {
     /// - Parameter limit: Most exemplars, including duplicates; more are an error.
     func exemplars(
         _ request: SelectRequest,
-        limit: Int
+        limit: Int,
+        hiding rules: DeletionRules = .none,
+        memory: MemoryAccount = .unbounded()
     ) async throws -> [SelectedExemplars] {
         guard !request.range.isEmpty else { return [] }
         let seed = TenantSeed(request.tenant)
-        var near = request
-        let times = BlockExemplars.times(around: request.range.start...request.range.end)
-        near.range = TimeRange(start: times.lowerBound, end: times.upperBound)
         var count = 0
-        return try await forEachBlock(near) { block, directory in
+        return try await forEachBlock(request.nearExemplars) { block, directory in
             if Task.isCancelled { throw QueryError.cancelled }
             guard directory.hasExemplars else { return [SelectedExemplars]() }
+            let pages = memory.part()
+            defer { extendLifetime(pages) }
             var selection = BlockSelection(
                 directory: directory,
                 matchers: request.matchers,
@@ -27,7 +28,7 @@ extension BlockReader {
             )
             let located = LocatedBlock(record: block, directory: directory)
             let labels = demand(in: located, selection.neededPages(_:))
-            selection.supply(try await open([labels], .unbounded())[0])
+            selection.supply(try await open([labels], pages)[0])
             var exemplars = BlockExemplars(
                 directory: directory,
                 series: selection.series,
@@ -36,7 +37,7 @@ extension BlockReader {
             while !exemplars.neededPages.isEmpty {
                 if Task.isCancelled { throw QueryError.cancelled }
                 exemplars.supply(
-                    try await open(exemplars.neededPages, of: block, directory, .unbounded())
+                    try await open(exemplars.neededPages, of: block, directory, pages)
                 )
                 guard count + exemplars.count <= limit else {
                     throw QueryError.tooManyExemplars(limit: limit)
@@ -45,9 +46,13 @@ extension BlockReader {
             count += exemplars.count
             var found: [SelectedExemplars] = []
             for series in selection.series {
-                let list = exemplars.exemplars(of: series)
-                guard !list.isEmpty else { continue }
-                found.append(SelectedExemplars(labels: series.labels, exemplars: list))
+                let all = exemplars.exemplars(of: series)
+                guard !all.isEmpty else { continue }
+                let place = DeletionRules.Place.block(seen: block.deletionsSeen)
+                let stored = SelectedExemplars(labels: series.labels, exemplars: all)
+                guard let visible = stored.visible(by: rules, in: place) else { continue }
+                try memory.charge(visible.sizeInList)
+                found.append(visible)
             }
             return found
         }.flatMap(\.self)
@@ -58,18 +63,36 @@ extension BlockReader {
     /// For each metric the newest block counts.
     func metadata(
         _ request: MetadataRequest,
-        in range: TimeRange
+        in range: TimeRange,
+        memory: MemoryAccount = .unbounded()
     ) async throws -> [MetricMetadata] {
         let select = SelectRequest(tenant: request.tenant, matchers: [], range: range)
-        let entries = try await forEachBlock(select) { block, directory in
+        var merged: [MetricMetadata] = []
+        var charged = 0
+        _ = try await forEachBlock(select) { block, directory in
             if Task.isCancelled { throw QueryError.cancelled }
-            let pages = directory.metadataPagesNeeded
-            let found = directory.metadata(
-                in: try await open(pages, of: block, directory, .unbounded())
-            )
-            guard let metric = request.metric else { return found }
-            return found.filter { $0.name.hasSameBytes(as: metric) }
+            let part = memory.part()
+            defer { extendLifetime(part) }
+            let pages = try await open(directory.metadataPagesNeeded, of: block, directory, part)
+            let found = directory.metadata(in: pages).filter { entry in
+                request.metric.map { entry.name.hasSameBytes(as: $0) } ?? true
+            }
+            merged = MetricMetadata.merge([merged, found])
+            let size = merged.reduce(0) { $0 + $1.sizeInList }
+            try memory.charge(max(0, size - charged))
+            charged = max(charged, size)
         }
-        return MetricMetadata.merge(entries)
+        return merged
+    }
+}
+
+extension SelectRequest {
+    /// The request for the blocks that may have exemplars of this one; they are stored with samples near their time.
+    var nearExemplars: SelectRequest {
+        guard !range.isEmpty else { return self }
+        var near = self
+        let times = BlockExemplars.times(around: range.start...range.end)
+        near.range = TimeRange(start: times.lowerBound, end: times.upperBound)
+        return near
     }
 }

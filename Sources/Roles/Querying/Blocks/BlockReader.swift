@@ -2,6 +2,7 @@ internal import BlockFormat
 internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
+internal import Scheduling
 
 /// Reads what a query needs from a tenant's blocks: the catalog, the directories, and only pages that match in labels
 /// and time.
@@ -13,23 +14,25 @@ struct BlockReader: Sendable {
     let nearby: (any BlockBytesCache)?
     let directories: DirectoryCache
     let pages: PageCache
-    private let answers = LabelAnswerCache()
+    let answers: LabelAnswerCache
     let workers: any EvaluationWorkers
 
     /// - Parameters:
-    ///   - cacheSize: Bytes of pages to keep in memory; directories get a quarter of that in addition.
+    ///   - cacheSize: Bytes of pages to keep in memory; directories get a quarter of that in addition, and labels an eighth.
     ///   - workers: Threads that open pages.
     init(
         store: any BlockStore,
         nearby: (any BlockBytesCache)? = nil,
         cacheSize: Int,
-        workers: any EvaluationWorkers
+        workers: any EvaluationWorkers,
+        ledger: MemoryLedger? = nil
     ) {
         self.store = store
         self.nearby = nearby
         self.workers = workers
-        directories = DirectoryCache(limit: cacheSize / 4)
-        pages = PageCache(limit: cacheSize)
+        directories = DirectoryCache(limit: cacheSize / 4, in: ledger)
+        pages = PageCache(limit: cacheSize, in: ledger)
+        answers = LabelAnswerCache(limit: max(cacheSize / 8, 1 << 20), in: ledger)
     }
 
     /// The matching series of each block, oldest block first, ready to be decoded.
@@ -140,7 +143,8 @@ struct BlockReader: Sendable {
         memory: MemoryAccount = .unbounded(),
         _ rules: ([BlockRecord]) async throws -> DeletionRules = { _ in .none }
     ) async throws -> [Labels] {
-        try await QueryError.translating {
+        if let limit = request.limit { return try await firstSeries(limit, request, memory, rules) }
+        return try await QueryError.translating {
             let selections = try await selections(request, memory: memory, check: {})
             let rules = try await rules(selections.map(\.block.record))
             var known: Set<Fingerprint> = []
@@ -159,6 +163,32 @@ struct BlockReader: Sendable {
                 }
             }
             return found
+        }
+    }
+
+    /// The first of these label sets in sorted order; only a few label pages are in memory at a time.
+    private func firstSeries(
+        _ count: Int,
+        _ request: SelectRequest,
+        _ memory: MemoryAccount,
+        _ rules: ([BlockRecord]) async throws -> DeletionRules
+    ) async throws -> [Labels] {
+        try await QueryError.translating {
+            let located = try await locate(request)
+            let rules = try await rules(located.map(\.record))
+            var (first, builder, charged) = (FirstLabels(limit: count), BlockSeriesLabels(), 0)
+            for block in located {
+                let range = block.record.range.intersection(request.range)
+                try await forEachSeries(of: block, matching: request.matchers, memory: memory) {
+                    for series in try await undeleted($0, of: block, in: range, rules) {
+                        first.add(builder.labels(of: series))
+                        guard first.size > charged else { continue }
+                        try memory.charge(first.size - charged)
+                        charged = first.size
+                    }
+                }
+            }
+            return first.finish()
         }
     }
 
@@ -215,18 +245,15 @@ struct BlockReader: Sendable {
     ) async throws -> [[String]] {
         try await QueryError.translating {
             let blocks = try await locate(request)
-            let matchers = request.matchers.map(LabelAnswerCache.Matcher.init)
-            func key(_ block: LocatedBlock) -> LabelAnswerCache.Key {
-                LabelAnswerCache.Key(
-                    tenant: block.record.tenant,
-                    block: block.record.id,
-                    question: question,
-                    matchers: matchers
-                )
+            func key(_ block: LocatedBlock) -> LabelAnswerCache.Question {
+                LabelAnswerCache.Question(question, request, of: block.record.id)
             }
-            var found = blocks.map { answers[key($0)] }
+            func limited(_ answer: [String]) -> [String] {
+                request.limit.map { Array(answer.prefix($0)) } ?? answer
+            }
+            var found = blocks.map { answers[key($0)].map(limited) }
             let missing = found.indices.filter { found[$0] == nil }
-            var queries = missing.map {
+            let queries = missing.map {
                 BlockLabelQuery(
                     question,
                     directory: blocks[$0].directory,
@@ -238,14 +265,16 @@ struct BlockReader: Sendable {
             }
             for span in Self.spans(of: demands.map(\.size)) {
                 // Gives the bytes of the pages back when they have been read.
-                let pages = MemoryAccount(name: memory.name, limit: .max, parent: memory)
+                let pages = memory.part()
                 defer { extendLifetime(pages) }
                 let opened = try await open(Array(demands[span]), pages)
                 for (index, pages) in zip(span, opened) {
                     try Task.checkCancellation()
-                    queries[index].supply(pages)
-                    let answer = queries[index].answer
-                    found[missing[index]] = answer
+                    var query = queries[index]
+                    query.supply(pages)
+                    let answer = query.answer
+                    found[missing[index]] = limited(answer)
+                    try memory.charge(found[missing[index]]?.sizeInList ?? 0)
                     answers.insert(answer, for: key(blocks[missing[index]]))
                 }
             }

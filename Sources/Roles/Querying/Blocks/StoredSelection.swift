@@ -138,15 +138,23 @@ final class StoredSelection: Sendable {
         return true
     }
 
+    /// A series with more floats may be divided among many blocks, which a short read cannot hold whole.
+    private static let manyFloats = 1 << 16
+
     /// Appends the samples of a series.
     ///
-    /// - Parameter windows: If there are any, floats outside of them may be left out.
+    /// - Parameters:
+    ///   - windows: If there are any, floats outside of them may be left out.
+    ///   - range: Samples outside of it may be left out; nil keeps all.
+    ///   - mayGrow: Is told the bytes that the columns grow by, and can cancel the call.
     /// - Throws: ``QueryError/damaged(_:)``, ``QueryError/cancelled``.
     func decode(
         _ index: Int,
         _ needed: NeededValues,
         in windows: SampleWindows? = nil,
+        within range: TimeRange? = nil,
         isCancelled: () -> Bool = { false },
+        mayGrow: (Int) -> Bool = { _ in true },
         into columns: inout SampleColumns
     ) throws {
         guard let samples else {
@@ -154,6 +162,8 @@ final class StoredSelection: Sendable {
         }
         do throws(BlockFormatError) {
             if let floats = floats[index] {
+                guard mayGrow(SampleColumns.floatSize * floats.count) else { throw .cancelled }
+                let start = columns.timestamps.count
                 try samples.decode(
                     floats,
                     needed: needed,
@@ -162,17 +172,38 @@ final class StoredSelection: Sendable {
                     into: &columns.timestamps,
                     &columns.values
                 )
+                if let range, floats.count > Self.manyFloats {
+                    let kept = columns.keepFloats(in: range, from: start)
+                    _ = mayGrow(SampleColumns.floatSize * (kept - floats.count))
+                }
                 return columns.fillStarts()
             }
             try samples.decode(
                 series[index],
                 needed: needed,
+                histogramsIn: range,
                 isCancelled: isCancelled,
+                mayGrow: mayGrow,
                 into: &columns
             )
         } catch {
             if error == .cancelled { throw QueryError.cancelled }
             throw QueryError.damaged("block \(block.id) of tenant \(block.tenant): \(error)")
         }
+    }
+}
+
+extension SampleColumns {
+    /// Removes those of the floats from an index on that are outside of a range; they have no start timestamps yet.
+    ///
+    /// - Returns: How many of them are left.
+    fileprivate mutating func keepFloats(in range: TimeRange, from start: Int) -> Int {
+        let end = start + timestamps[start...].prefix { $0 < range.end }.count
+        let first = start + timestamps[start..<end].prefix { $0 < range.start }.count
+        for outside in [end..<timestamps.count, start..<first] {
+            timestamps.removeSubrange(outside)
+            values.removeSubrange(outside)
+        }
+        return end - first
     }
 }

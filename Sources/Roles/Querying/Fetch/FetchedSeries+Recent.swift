@@ -1,6 +1,7 @@
 internal import ChunkCoding
 internal import ClusterInterface
 internal import MetricsModel
+internal import PromQL
 
 /// Reads series that ingesters have in memory.
 extension FetchedSeries {
@@ -24,6 +25,8 @@ extension FetchedSeries {
             guard chunk.minTime > newest,
                 try Self.decodeValues(of: page.view(of: chunk), into: &values, &times)
             else { return false }
+            // A longer series is read in the way that charges for it.
+            guard values.count <= Self.maximumSamplesPerChunk / 8 else { return false }
             newest = chunk.maxTime
         }
         return accept(values, times)
@@ -39,26 +42,47 @@ extension FetchedSeries {
         _ page: Int,
         _ index: Int,
         _ needed: NeededValues,
-        into merge: inout SampleMerge
+        into merge: inout SampleMerge,
+        _ size: inout DecodedSize
     ) throws {
         let page = recentItems[page]
         var cursor = try page.chunks(at: index)
+        var (newest, overlapCount, rest) = (Int64.min, 0, BalancedMerge())
         while let chunk = try page.next(&cursor) {
             guard chunk.maxTime >= range.start, chunk.minTime < range.end else { continue }
-            try merge.add { try Self.decode(page.view(of: chunk), needed, into: &$0) }
+            if chunk.minTime <= newest { overlapCount += 1 }
+            newest = max(newest, chunk.maxTime)
+            var bytes = 0
+            if overlapCount <= Self.fewOverlaps {
+                try merge.add { bytes = try Self.decode(page.view(of: chunk), needed, into: &$0) }
+            } else {
+                var samples = SampleColumns()
+                // A merge copies them.
+                bytes = try 2 * Self.decode(page.view(of: chunk), needed, into: &samples)
+                rest.add(samples)
+            }
+            try size.grow(by: bytes, in: memory)
         }
+        guard overlapCount > Self.fewOverlaps else { return }
+        let samples = rest.finish()
+        merge.add { $0.append(samples) }
     }
+
+    /// After so many chunks with late samples, the rest of a series is merged in a balanced way.
+    private static let fewOverlaps = 4
 
     /// Our chunks have far fewer samples.
     ///
     /// A chunk with more is damaged.
     private static let maximumSamplesPerChunk = 1 << 20
 
+    /// - Returns: The bytes of the decoded samples.
     private static func decode(
         _ chunk: ChunkView,
         _ needed: NeededValues,
         into columns: inout SampleColumns
-    ) throws {
+    ) throws -> Int {
+        let (floats, histograms) = (columns.timestamps.count, columns.histograms.timestamps.count)
         try naming { () throws(ChunkError) in
             try chunk.decode(
                 maximumCount: maximumSamplesPerChunk,
@@ -66,6 +90,9 @@ extension FetchedSeries {
                 into: &columns
             )
         }
+        let size = SampleColumns.floatSize * (columns.timestamps.count - floats)
+        return columns.histograms.isEmpty
+            ? size : size + columns.histograms.memorySize(from: histograms)
     }
 
     private static func decodeValues(

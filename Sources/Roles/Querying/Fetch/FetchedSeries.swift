@@ -44,6 +44,8 @@ struct FetchedSeries: SizedSource {
     private let ends: [Int]
     private let rename: (@Sendable (Labels) -> Labels)?
     private let isCancelled: @Sendable () -> Bool
+    /// Is charged for long series while they are decoded.
+    let memory: MemoryAccount
     /// See ``SizedSource``.
     let size: Int
 
@@ -59,6 +61,7 @@ struct FetchedSeries: SizedSource {
         oldest: Int64? = nil,
         rules: DeletionRules = .none,
         rename: (@Sendable (Labels) -> Labels)? = nil,
+        memory: MemoryAccount = .unbounded(),
         isCancelled: @escaping @Sendable () -> Bool = { false }
     ) {
         var parts: [Part] = []
@@ -94,6 +97,7 @@ struct FetchedSeries: SizedSource {
         self.ends = ends
         self.rename = rename
         self.isCancelled = isCancelled
+        self.memory = memory
         self.size = size
     }
 
@@ -298,13 +302,15 @@ struct FetchedSeries: SizedSource {
     ) throws {
         guard rules.isEmpty else { return try readAllowed(index, need, into: &columns, &omitted) }
         var merge = SampleMerge(emptying: &columns)
+        var size = DecodedSize()
+        defer { size.release(from: memory) }
         for number in range(of: index) {
             let part = parts[number]
             let place = Int(part.place) - stored.count
             if place >= 0 {
-                try decodeRecent(place, Int(part.index), need.values, into: &merge)
+                try decodeRecent(place, Int(part.index), need.values, into: &merge, &size)
             } else {
-                try merge.add { try decodeStored(part, need, into: &$0, &omitted) }
+                try merge.add { try decodeStored(part, need, into: &$0, &omitted, &size) }
             }
         }
         columns = merge.columns
@@ -315,17 +321,30 @@ struct FetchedSeries: SizedSource {
         _ part: Part,
         _ need: Need,
         into columns: inout SampleColumns,
-        _ omitted: inout [OmittedSamples]
+        _ omitted: inout [OmittedSamples],
+        _ size: inout DecodedSize
     ) throws {
         let (selection, index) = (stored[Int(part.place)], Int(part.index))
         if try selection.decodeSummary(index, need.fact, into: &columns, &omitted) { return }
-        try selection.decode(
-            index,
-            need.values,
-            in: need.windows,
-            isCancelled: isCancelled,
-            into: &columns
-        )
+        var refusal: MemoryLimitExceeded?
+        do {
+            try selection.decode(
+                index,
+                need.values,
+                in: need.windows,
+                within: range,
+                isCancelled: isCancelled,
+                mayGrow: { bytes in
+                    do throws(MemoryLimitExceeded) { try size.grow(by: bytes, in: memory) } catch {
+                        refusal = error
+                    }
+                    return refusal == nil
+                },
+                into: &columns
+            )
+        } catch {
+            throw refusal ?? error
+        }
     }
 
     /// Whether ingesters have samples of a series.
@@ -343,6 +362,8 @@ struct FetchedSeries: SizedSource {
         _ omitted: inout [OmittedSamples]
     ) throws {
         var merge = SampleMerge(emptying: &columns)
+        var size = DecodedSize()
+        defer { size.release(from: memory) }
         var part = SampleColumns()
         // Selectors can take milliseconds for one series.
         if isCancelled() { throw QueryError.cancelled }
@@ -354,7 +375,7 @@ struct FetchedSeries: SizedSource {
             if number >= 0 {
                 hidden = rules.hidden(of: labels, in: .memory)
                 var chunks = SampleMerge(emptying: &part)
-                try decodeRecent(number, Int(one.index), need.values, into: &chunks)
+                try decodeRecent(number, Int(one.index), need.values, into: &chunks, &size)
                 part = chunks.columns
             } else {
                 let selection = stored[Int(one.place)]
@@ -362,7 +383,7 @@ struct FetchedSeries: SizedSource {
                     of: labels,
                     in: .block(seen: selection.block.deletionsSeen)
                 )
-                try decodeStored(one, need, into: &part, &omitted)
+                try decodeStored(one, need, into: &part, &omitted, &size)
             }
             if !hidden.isEmpty {
                 part.removeAll { time in hidden.contains { $0.contains(time) } }

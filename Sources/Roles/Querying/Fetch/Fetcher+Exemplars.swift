@@ -1,23 +1,24 @@
 internal import ClusterInterface
 internal import MetricsModel
+internal import PromQL
 
 extension Fetcher {
     /// Exemplars of the matching series in the range, sorted by labels and then by time, without duplicates.
     ///
     /// - Parameter limit: Most exemplars from one ingester or from all blocks; more are an error.
     func exemplars(_ request: SelectRequest, limit: Int) async throws -> [SelectedExemplars] {
+        let near = request.nearExemplars
+        let known = try await deletions(near)
         let recent = try await askIngesters(of: request.tenant) { try await $0.exemplars(request) }
+        try lists.charge(recent.joined().reduce(0) { $0 + $1.sizeInList })
         // Replicas have the same exemplars, so the largest answer counts.
         let count = recent.map { $0.reduce(0) { $0 + $1.exemplars.count } }.max() ?? 0
         guard count <= limit else { throw QueryError.tooManyExemplars(limit: limit) }
-        let stored = try await blocks.exemplars(request, limit: limit)
-        let found = Self.merge(recent.flatMap(\.self) + stored)
-        guard let cutoffs = cutoffs(request) else { return found }
-        return found.compactMap { series in
-            let cutoff = cutoffs.time(of: series.labels)
-            let kept = series.exemplars.filter { $0.timestamp >= cutoff }
-            return kept.isEmpty ? nil : SelectedExemplars(labels: series.labels, exemplars: kept)
-        }
+        let (reader, rules) = try await blocksAndRules(near, known)
+        let stored = try await reader.exemplars(request, limit: limit, hiding: rules, memory: lists)
+        return Self.merge(
+            recent.joined().compactMap { $0.visible(by: rules, in: .memory) } + stored
+        )
     }
 
     /// Joins exemplars of the same series.
@@ -37,15 +38,33 @@ extension Fetcher {
         in range: TimeRange
     ) async throws -> [ByteString: [MetricMetadata]] {
         let recent = try await askIngesters(of: request.tenant) { try await $0.metadata(request) }
+        try lists.charge(recent.joined().reduce(0) { $0 + $1.metadata.sizeInList })
         var metrics: [ByteString: [MetricMetadata]] = [:]
         let newestFirst = recent.joined().sorted { $0.lastSeen > $1.lastSeen }
         for seen in newestFirst { metrics[bytesOf: seen.metadata.name].add(seen.metadata) }
-        for entry in try await blocks.metadata(request, in: range)
+        for entry in try await blocks.metadata(request, in: range, memory: lists)
         where metrics[bytesOf: entry.name] == nil {
             metrics[bytesOf: entry.name] = [entry]
         }
         return metrics
     }
+}
+
+extension SelectedExemplars {
+    /// About how many bytes they take in a list.
+    var sizeInList: Int { exemplars.reduce(labels.sizeInList) { $0 + $1.labels.sizeInList } }
+
+    /// The exemplars that are neither deleted nor expired; nil if there are none.
+    func visible(by rules: DeletionRules, in place: DeletionRules.Place) -> SelectedExemplars? {
+        let hidden = rules.hidden(of: labels, in: place)
+        let kept = exemplars.filter { one in !hidden.contains { $0.contains(one.timestamp) } }
+        return kept.isEmpty ? nil : SelectedExemplars(labels: labels, exemplars: kept)
+    }
+}
+
+extension MetricMetadata {
+    /// About how many bytes it takes in a list.
+    var sizeInList: Int { 192 + name.utf8.count + help.utf8.count + unit.utf8.count }
 }
 
 extension Optional where Wrapped == [MetricMetadata] {

@@ -31,8 +31,6 @@ struct Fetcher: Sendable {
     var retention = Retention.forever
     /// Knows which blocks have lost their expired series; nil if nothing does.
     var retentionStore: (any RetentionStore)?
-    /// Label names and values of blocks without their expired series.
-    let keptLabels = LabelAnswerCache()
     /// Collects notes on answers that were given without the store.
     var notes: AnswerNotes?
     /// Collects what an answer lacks; nil if an incomplete answer is an error.
@@ -120,6 +118,7 @@ struct Fetcher: Sendable {
             oldest: oldest,
             rules: rules,
             rename: rename,
+            memory: memory,
             isCancelled: {
                 do { try check() } catch { return true }
                 return false
@@ -143,11 +142,12 @@ struct Fetcher: Sendable {
 
     private func foundSeries(_ request: SelectRequest) async throws -> [Labels] {
         let known = try await deletions(request)
-        let asked = try await recentSeries(request)
+        let rules = try pendingRules(request, known)
+        // The first series of an ingester may be hidden ones.
+        let asked = try await recentSeries(rules.concern(.memory) ? request.unlimited : request)
         var recent = asked.answer
         try lists.charge(recent.map { $0.reduce(0) { $0 + $1.sizeInList } }.max() ?? 0)
-        let rules = try Self.rules(known.filter { $0.phase != .done }).hiding(cutoffs(request))
-        if rules.concern(.memory) { recent = try await undeleted(recent, request, rules) }
+        if rules.concern(.memory) { recent = try await undeleted(recent, request.unlimited, rules) }
         let stored = try await blocks(after: asked).series(request, memory: lists) {
             try await self.rules(request, known, $0)
         }
@@ -185,15 +185,32 @@ struct Fetcher: Sendable {
         _ known: [SeriesDeletion],
         _ found: [BlockRecord]
     ) async throws -> DeletionRules {
-        let inForce = known.filter { $0.phase != .done }
         guard let deletions, let newest = known.last(where: { $0.phase == .done })?.number,
             found.contains(where: { $0.deletionsSeen < newest })
-        else { return try Self.rules(inForce).hiding(cutoffs(request)) }
+        else { return try pendingRules(request, known) }
+        let inForce = known.filter { $0.phase != .done }
         let numbers = Set(inForce.map(\.number))
         let done = try await QueryError.translating {
             try await deletions.deletions(of: request.tenant, overlapping: request.range)
         }.filter { $0.number <= newest && !numbers.contains($0.number) }
         return try Self.rules(inForce + done).hiding(cutoffs(request))
+    }
+
+    /// Decides which samples of ingesters are deleted or expired.
+    func pendingRules(_ request: SelectRequest, _ known: [SeriesDeletion]) throws -> DeletionRules {
+        try Self.rules(known.filter { $0.phase != .done }).hiding(cutoffs(request))
+    }
+
+    /// A reader of the blocks of a request, and the ``rules(_:_:_:)`` for exactly these blocks.
+    func blocksAndRules(
+        _ request: SelectRequest,
+        _ known: [SeriesDeletion]
+    ) async throws -> (BlockReader, DeletionRules) {
+        let found = try await QueryError.translating {
+            try await blocks.store.blocks(of: request.tenant, overlapping: request.range)
+        }
+        let rules = try await rules(request, known, found)
+        return (blocks.only(found), rules)
     }
 
     private static func rules(_ deletions: [SeriesDeletion]) throws -> DeletionRules {
@@ -209,10 +226,14 @@ struct Fetcher: Sendable {
     private func foundLabelNames(_ request: SelectRequest) async throws -> [String] {
         if try await deletions(request).contains(where: { $0.phase != .done }) {
             // Names that only deleted series have are left out.
-            return try await foundSeries(request).flatMap { $0.pairs.map(\.name) }.distinctByBytes()
+            return try await foundSeries(request.unlimited).flatMap { $0.pairs.map(\.name) }
+                .distinctByBytes()
         }
-        if let cutoffs = cutoffs(request) { return try await labels(nil, request, cutoffs) }
+        if let cutoffs = cutoffs(request) {
+            return try await labels(nil, request.unlimited, cutoffs)
+        }
         let recent = try await recentLabels(nil, request)
+        try lists.charge(recent.answer.map(\.sizeInList).max() ?? 0)
         let stored = try await blocks(after: recent).labelNames(request, memory: lists)
         return SortedUnion.strings(recent.answer + stored)
     }
@@ -227,13 +248,25 @@ struct Fetcher: Sendable {
         _ request: SelectRequest
     ) async throws -> [String] {
         if try await deletions(request).contains(where: { $0.phase != .done }) {
-            return try await foundSeries(request).compactMap { $0.value(of: name) }
+            return try await foundSeries(request.unlimited).compactMap { $0.value(of: name) }
                 .distinctByBytes()
         }
-        if let cutoffs = cutoffs(request) { return try await labels(name, request, cutoffs) }
+        if let cutoffs = cutoffs(request) {
+            return try await labels(name, request.unlimited, cutoffs)
+        }
         let recent = try await recentLabels(name, request)
+        try lists.charge(recent.answer.map(\.sizeInList).max() ?? 0)
         let stored = try await blocks(after: recent).labelValues(name, request, memory: lists)
         return SortedUnion.strings(recent.answer + stored)
+    }
+}
+
+extension SelectRequest {
+    /// The request for all entries of its list.
+    fileprivate var unlimited: SelectRequest {
+        var request = self
+        request.limit = nil
+        return request
     }
 }
 

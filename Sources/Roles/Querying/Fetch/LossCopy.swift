@@ -109,10 +109,3 @@ extension DataLoss {
             + "\(CalendarDate.text(milliseconds: range.end)) may be missing, because \(cause.text)"
     }
 }
-
-extension Querier {
-    /// Warnings about lost samples for an answer that has read these time ranges.
-    public func lossWarnings(for tenants: TenantSet, in ranges: [TimeRange]) async -> [String] {
-        await settings.losses?.warnings(for: tenants.tenants, in: ranges) ?? []
-    }
-}

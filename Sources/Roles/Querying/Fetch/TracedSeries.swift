@@ -5,26 +5,12 @@ internal import Synchronization
 /// The series of one selector; records what is read of them.
 final class TracedSeries: SizedSource {
     private let base: any SizedSource
-    /// Accounts for the fetched bytes as long as the series are in memory.
-    private let account: MemoryAccount
-    /// How long the fetch took.
-    private let time: Duration
-    private let samplesRead = Atomic(0)
+    private let readCount = Atomic(0)
 
-    init(_ base: any SizedSource, account: MemoryAccount, time: Duration) {
-        self.base = base
-        self.account = account
-        self.time = time
-    }
+    init(_ base: any SizedSource) { self.base = base }
 
-    var work: QueryTrace.FetchWork {
-        QueryTrace.FetchWork(
-            seriesCount: base.count,
-            samplesRead: samplesRead.load(ordering: .relaxed),
-            size: account.peak,
-            time: time
-        )
-    }
+    /// The number of samples that were decoded so far.
+    var samplesRead: Int { readCount.load(ordering: .relaxed) }
 
     var count: Int { base.count }
 
@@ -52,12 +38,12 @@ final class TracedSeries: SizedSource {
 
     func read(_ index: Int, needed: NeededValues, into columns: inout SampleColumns) throws {
         try base.read(index, needed: needed, into: &columns)
-        samplesRead.wrappingAdd(columns.count, ordering: .relaxed)
+        readCount.wrappingAdd(columns.count, ordering: .relaxed)
     }
 
     func read(_ index: Int, in windows: SampleWindows, into columns: inout SampleColumns) throws {
         try base.read(index, in: windows, into: &columns)
-        samplesRead.wrappingAdd(columns.count, ordering: .relaxed)
+        readCount.wrappingAdd(columns.count, ordering: .relaxed)
     }
 
     var hasSummaries: Bool { base.hasSummaries }
@@ -70,7 +56,7 @@ final class TracedSeries: SizedSource {
         omitted: inout [OmittedSamples]
     ) throws {
         try base.read(index, summarizing: fact, in: windows, into: &columns, omitted: &omitted)
-        samplesRead.wrappingAdd(columns.count, ordering: .relaxed)
+        readCount.wrappingAdd(columns.count, ordering: .relaxed)
     }
 
     func readValues(
@@ -82,7 +68,7 @@ final class TracedSeries: SizedSource {
         guard try base.readValues(index, into: &values, &times, accept: accept) else {
             return false
         }
-        samplesRead.wrappingAdd(values.count, ordering: .relaxed)
+        readCount.wrappingAdd(values.count, ordering: .relaxed)
         return true
     }
 }

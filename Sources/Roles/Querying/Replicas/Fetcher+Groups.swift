@@ -23,7 +23,8 @@ extension Fetcher {
             }
             // After the ingesters, so that a sample that is flushed meanwhile is found at least once.
             guard let found = asked.answer else { return nil }
-            if let count = try await blocks(after: asked).seriesCount(request) {
+            let count = try await blocks(after: asked).seriesCount(request)
+            if let count {
                 guard count >= fewest, try await blocks.canCount(request, atLeast: fewest),
                     let all = try await storedGroups(request, by: labels, known, memory, check)
                 else { return nil }
@@ -31,8 +32,8 @@ extension Fetcher {
             } else {
                 groups = found
             }
-        } catch {
-            // It fails again in the usual way, which knows what to do about it.
+        } catch QueryError.unavailable, QueryError.storeAway, is StoreError {
+            // Only samples can be answered without the store, or in part.
             return nil
         }
         try memory.charge(groups.reduce(0) { $0 + $1.labels.key.count + Self.groupSize })
@@ -47,7 +48,7 @@ extension Fetcher {
         _ parent: MemoryAccount,
         _ check: @escaping @Sendable () throws -> Void
     ) async throws -> [GroupCount]? {
-        let memory = MemoryAccount(name: parent.name, limit: .max, parent: parent)
+        let memory = parent.part()
         defer { extendLifetime(memory) }
         let read = ReplicaRead(request, .newestSamples(by: labels))
         let asked = try await withReaders(of: request.tenant) { readers in
@@ -74,7 +75,12 @@ extension Fetcher {
         _ memory: MemoryAccount
     ) async throws -> Asked<[GroupCount]?> {
         if readers.members.count == 1, readers.missing.isEmpty,
-            let groups = try await readers.members[0].client.groupCounts(request, by: labels)
+            let groups = try await ask(
+                readers,
+                within: nil,
+                { try await $1.groupCounts(request, by: labels) }
+            )
+            .answer.first.flatMap(\.self)
         {
             return Asked(answer: groups, isWhole: true)
         }

@@ -4,25 +4,17 @@ internal import PromQL
 
 /// The samples that ingesters have.
 extension Fetcher {
-    /// The series of an ingester in this process, or the merged series of others.
+    /// The merged series of all ingesters.
     func recent(
         _ request: SelectRequest,
         _ memory: MemoryAccount
     ) async throws -> Asked<SeriesPages> {
         try await withReaders(of: request.tenant) { readers -> Asked<SeriesPages> in
-            if readers.members.count == 1, request.shards == .all {
-                let asked = try await ask(readers, within: request.range) {
-                    try await $1.pages(request)
-                }
-                if let pages = asked.answer.first ?? SeriesPages() {
-                    try memory.charge(pages.size)
-                    return Asked(answer: pages, isWhole: asked.isWhole)
-                }
-            }
-            if let asked = try await compare(ReplicaRead.Content.samples, request, readers, memory)
-            {
-                return asked
-            }
+            let asked =
+                readers.members.count == 1
+                ? try await readAlone(request, readers, memory)
+                : try await compare(ReplicaRead.Content.samples, request, readers, memory)
+            if let asked { return asked }
             return try await merge(request, memory, readers, into: nil)
         }
     }
@@ -30,7 +22,8 @@ extension Fetcher {
     /// Lists of label sets, which may have some in common.
     func recentSeries(_ request: SelectRequest) async throws -> Asked<[[Labels]]> {
         try await withReaders(of: request.tenant) { readers in
-            if readers.members.count > 1,
+            // Each ingester sends other first series, so their digests say nothing.
+            if readers.members.count > 1, request.limit == nil,
                 let asked = try await compare(
                     ReplicaRead.Content.labelSets,
                     request,

@@ -26,6 +26,31 @@ extension Fetcher {
         return asked
     }
 
+    /// The series of the only ingester; nil if it does not know the read.
+    ///
+    /// - Parameter memory: Accounts for the result.
+    func readAlone(
+        _ request: SelectRequest,
+        _ readers: ReadSet,
+        _ memory: MemoryAccount
+    ) async throws -> Asked<SeriesPages>? {
+        let asked = try await withReads(of: request.tenant, memory) { reads in
+            do {
+                let asked = try await ask(readers, within: request.range) {
+                    try await reads.read(ReplicaRead(alone: request), from: $1).series
+                }
+                try reads.check()
+                return asked.map { $0.first ?? SeriesPages() }
+            } catch {
+                // The reason why the read was ended comes before the failure of the ingester that follows from it.
+                try reads.check()
+                throw error
+            }
+        }
+        if let asked { try memory.charge(asked.answer.size) }
+        return asked
+    }
+
     /// The pieces of each ingester that answers; nil if one does not know the read.
     func readAll(
         _ read: ReplicaRead,

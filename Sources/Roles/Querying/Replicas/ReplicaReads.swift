@@ -49,7 +49,7 @@ final class ReplicaReads: Sendable {
     init(of tenant: TenantID, memory: MemoryAccount, probe: SizeProbe?, clock: any Clock<Duration>)
     {
         seed = TenantSeed(tenant)
-        self.memory = MemoryAccount(name: memory.name, limit: .max, parent: memory)
+        self.memory = memory.part()
         self.probe = probe
         elapsed = Fetcher.stopwatch(clock)
     }
@@ -99,8 +99,10 @@ final class ReplicaReads: Sendable {
             try probe?.expect(growthBy: Double(total) / Double(max(1, done)))
             state.withLock { $0.heardAt = elapsed() }
         }
-        guard case .series(_, let series) = piece, !series.isEmpty else { return SeriesPages() }
-        for index in 0..<series.count { try series.check(index, seed: seed) }
+        guard case .series(let digests, let series) = piece, !series.isEmpty else {
+            return SeriesPages()
+        }
+        for index in 0..<series.count where !digests.isLocal { try series.check(index, seed: seed) }
         let pages = SeriesPages([series])
         try probe?.add(series: series.count, samples: pages.floatCount + pages.histogramCount)
         state.withLock { $0.heardAt = elapsed() }

@@ -1,0 +1,29 @@
+internal import PromQL
+
+/// Charges for the samples of one series while they are decoded; a few stored bytes can stand for megabytes.
+///
+/// It holds no reference to the account, because all threads of a query would change its reference count.
+struct DecodedSize {
+    /// Smaller series are not charged, because a thread decodes only one at a time.
+    private static let step = 256 << 10
+
+    private var size = 0
+    private var charged = 0
+
+    @inline(__always)
+    mutating func grow(
+        by bytes: Int,
+        in memory: @autoclosure () -> MemoryAccount
+    ) throws(MemoryLimitExceeded) {
+        size += bytes
+        guard size - charged > Self.step else { return }
+        try memory().charge(size - charged)
+        charged = size
+    }
+
+    /// Gives the bytes back; whoever keeps the samples charges for them from now on.
+    @inline(__always)
+    func release(from memory: @autoclosure () -> MemoryAccount) {
+        if charged > 0 { memory().release(charged) }
+    }
+}
