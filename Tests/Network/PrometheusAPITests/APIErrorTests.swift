@@ -3,10 +3,11 @@ import Hummingbird
 import HummingbirdCore
 import MetricsModel
 import PromQL
-import Querying
 import Testing
 
 @testable import PrometheusAPI
+@testable import Querying
+@testable import Scheduling
 
 @Suite struct APIErrorTests {
     private struct Unknown: Error, CustomStringConvertible {
@@ -49,10 +50,19 @@ import Testing
             "too many outstanding requests: 2 queries wait already"
         ),
         (
-            MemoryShareExceeded(share: 7), 429, "too_many_requests",
-            "the memory for queries is used up (querier.maxMemory), and those of this tenant have more than its "
-                + "share of 7 bytes; ask for fewer series, a shorter range or a longer step, or for less at the "
-                + "same time"
+            MemoryShareExceeded(
+                MemoryShortage(
+                    use: .queries,
+                    key: "querier.maxMemory",
+                    limit: 9,
+                    needed: 10,
+                    refusal: .share(7),
+                    sizes: [.queries: 6]
+                )
+            ), 429, "too_many_requests",
+            "the 9 bytes for queries are used up (querier.maxMemory), and this tenant has more than its share of 7 "
+                + "bytes (this tenant holds 6 bytes for queries); ask for fewer series, a shorter range or a longer "
+                + "step, or for less at the same time"
         ),
         (QueryError.unavailable("away"), 503, "unavailable", "away"),
         (QueryError.storeAway("away"), 503, "unavailable", "away"),

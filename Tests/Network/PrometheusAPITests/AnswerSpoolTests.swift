@@ -41,7 +41,7 @@ import Testing
         [], [10], [1 << 20], [1 << 20, 1], [700_000, 700_000, 700_000], [3_000_000],
     ])
     func `all bytes come back in small parts, with what is inserted`(sizes: [Int]) async throws {
-        var spool = AnswerSpool(in: ["/nonexistent", "/tmp"])
+        var spool = AnswerSpool(in: ["/nonexistent", "/tmp"], RequestMemory())
         for (number, size) in sizes.enumerated() {
             try spool.append(Self.bytes(size, seed: UInt64(number)))
         }
@@ -61,7 +61,7 @@ import Testing
     }
 
     @Test func `without a directory, long answers are an error`() throws {
-        var spool = AnswerSpool(in: ["/nonexistent"])
+        var spool = AnswerSpool(in: ["/nonexistent"], RequestMemory())
         try spool.append(Self.bytes(100))
         #expect(throws: SpoolFile.Failure.self) {
             try spool.append([UInt8](repeating: 0, count: AnswerSpool.memorySize))

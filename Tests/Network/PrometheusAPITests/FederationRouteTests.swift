@@ -1,3 +1,5 @@
+import ClusterInterface
+import EmbeddedStorage
 import Foundation
 import HTTPTypes
 import HummingbirdTesting
@@ -6,6 +8,7 @@ import NIOCore
 import PromQL
 import Querying
 import RemoteWrite
+import StorageSchema
 import TestSupport
 import Testing
 
@@ -38,6 +41,23 @@ import Testing
                 try check(answer)
             }
         }
+    }
+
+    @Test func `a header tells of lost samples`() async throws {
+        let folder = FileManager.default.temporaryDirectory
+            .appending(path: "engram-api-\(UUID().uuidString)")
+        defer { try? FileManager.default.removeItem(at: folder) }
+        let store = try EmbeddedStore(path: folder.appending(path: "engram.db").path)
+        try await store.migrate()
+        try await store.record(DataLoss(tenant: .anonymous, range: .all, cause: .logsLost))
+        let losses = LossCopy(store: store, maximumAge: 0, revision: { 0 }, uptime: { 0 })
+        let parts = TestNode().parts { $0.losses = losses }
+        try await Client.serve(parts.routes) { client async throws in
+            let answer = try await client.get("/federate?match[]=up")
+            let warnings = answer.headers.filter { $0.name.canonicalName == "x-engram-warning" }
+            #expect(answer.status == 200 && warnings.map { $0.value.contains("lost") } == [true])
+        }
+        await store.close()
     }
 
     @Test func `the newest samples are exposed as text, with their times`() async throws {

@@ -11,7 +11,7 @@ public struct CatalogAPI: Sendable {
     private let catalog: any BlockCatalog
     /// Milliseconds since the Unix epoch.
     private let now: @Sendable () -> Int64
-    private let spoolDirectories: [String]
+    let spoolDirectories: [String]
 
     /// Most days of one request.
     static let maximumDays: Int64 = 400
@@ -54,16 +54,7 @@ public struct CatalogAPI: Sendable {
                     200:
                         "`data` lists the days; numbers of series are between `at_least` and `at_most`"
                 ]
-            ) {
-                let json = try await days($1, try await QueryParameterReader($0, $1, now: now()))
-                var response = Response(status: .ok, headers: [.contentType: "application/json"])
-                response.body = AnswerSpool.body(
-                    json.bytes,
-                    in: spoolDirectories,
-                    to: $1.connection
-                )
-                return response
-            }
+            ) { .json(try await days($1, try await QueryParameterReader($0, $1, now: now()))) }
         ]
     }
 

@@ -80,10 +80,8 @@ package struct OverridesAPI: Sendable {
         _ request: Request,
         _ context: APIContext
     ) async throws -> Response {
-        let body: ByteBuffer
-        do {
-            body = try await request.body.collect(upTo: Self.maximumBodySize)
-        } catch is NIOTooManyBytesError {
+        guard let body = try await context.memory.body(of: request, limit: Self.maximumBodySize)
+        else {
             throw APIError(
                 .badData,
                 "the limits have more than \(Self.maximumBodySize) bytes",

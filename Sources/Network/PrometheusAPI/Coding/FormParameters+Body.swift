@@ -1,6 +1,7 @@
 internal import HTTPTypes
 internal import Hummingbird
 internal import NIOCore
+internal import Scheduling
 
 extension FormParameters {
     /// The parameters of a form in the body, then those of the URL.
@@ -9,22 +10,37 @@ extension FormParameters {
     init(of request: Request, _ context: APIContext) async throws {
         self.init(declared: context.declaredParameters)
         if request.method == .post || request.method == .put {
-            let body = try await Self.body(of: request, limit: context.maxUploadSize)
+            let body = try await Self.body(of: request, context)
             if body.readableBytes > 0 { try add(body, request.headers) }
         }
-        if let query = request.uri.query { add(urlEncoded: query) }
+        guard let query = request.uri.query else { return }
+        try Self.checkCount(in: query.utf8)
+        // A long URL is held like a body, as text and as decoded values.
+        if query.utf8.count > 16 << 10 {
+            try context.memory.take(2 * query.utf8.count, for: .requests)
+        }
+        add(urlEncoded: query)
     }
 
-    private static func body(of request: Request, limit: Int) async throws -> ByteBuffer {
-        do {
-            return try await request.body.collect(upTo: limit)
-        } catch is NIOTooManyBytesError {
+    /// The maximum number of parameters; each takes far more memory than text.
+    private static let maximumCount = 100_000
+
+    private static func body(of request: Request, _ context: APIContext) async throws -> ByteBuffer
+    {
+        let limit = context.maxUploadSize
+        guard let body = try await context.memory.body(of: request, limit: limit) else {
             throw APIError(
                 .badData,
                 "the form has more than \(limit) bytes",
                 status: .contentTooLarge
             )
         }
+        return body
+    }
+
+    private static func checkCount(in text: some Sequence<UInt8>) throws(APIError) {
+        guard text.count(where: { $0 == UInt8(ascii: "&") }) >= maximumCount else { return }
+        throw APIError(.badData, "the request has more than \(maximumCount) parameters")
     }
 
     /// Without a type, the body is read as an URL-encoded form.
@@ -34,7 +50,9 @@ extension FormParameters {
         }
         let type = ParameterizedValue(headers[.contentType] ?? Self.urlEncoded)
         switch type.value {
-        case Self.urlEncoded: add(urlEncoded: String(buffer: body))
+        case Self.urlEncoded:
+            try Self.checkCount(in: body.readableBytesView)
+            add(urlEncoded: String(buffer: body))
         case Self.multipart:
             guard let boundary = type.parameters["boundary"], !boundary.isEmpty,
                 let fields = MultipartForm.fields(of: body.readableBytesView, boundary: boundary)

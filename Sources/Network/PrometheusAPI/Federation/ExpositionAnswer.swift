@@ -40,12 +40,12 @@ final class ExpositionAnswer: Sendable {
     init(
         _ format: ExpositionFormat,
         isCompressed: Bool,
-        in directories: [String],
+        spool: AnswerSpool,
         checkSize: @escaping @Sendable (Int) throws -> Void
     ) throws {
         var state = State(
             writer: ExpositionText(format),
-            spool: AnswerSpool(in: directories)
+            spool: spool
         )
         if format.kind == .messages { state.writer = ExpositionMessages() }
         if isCompressed { state.gzip = try GzipStream() }

@@ -42,29 +42,32 @@ extension QueryAPI {
             let answer = try ExpositionAnswer(
                 format,
                 isCompressed: isCompressed,
-                in: spoolDirectories
+                spool: AnswerSpool(in: spoolDirectories, context.memory)
             ) {
                 try checkSize($0, tenants)
             }
-            try await querier.newestSamples(
+            let warnings = try await querier.seriesReader.newestSamples(
                 of: tenants,
                 matching: try parameters.selectors(),
                 at: parameters.now,
                 labels: { format.labels(of: $0) },
-                newFile: { [spoolDirectories] in try ReadSpool(in: spoolDirectories) },
+                newFile: { [spoolDirectories] in try ReadSpool(in: spoolDirectories, context.memory)
+                },
                 answer.add
             )
+            var response: Response
             switch try answer.finish() {
             case .short(let bytes):
                 let text = AnswerText(bytes: bytes, type: format.contentType)
-                return try await compressed(text, request, context)
+                response = try await compressed(text, request, context)
             case .long(let spool):
-                var response = Response(status: .ok, headers: [.contentType: format.contentType])
+                response = Response(status: .ok, headers: [.contentType: format.contentType])
                 response.headers[.vary] = "Accept-Encoding"
                 if isCompressed { response.headers[.contentEncoding] = ContentCoding.gzip.rawValue }
                 response.body = spool.body(to: context.connection)
-                return response
             }
+            response.addHeaders(forWarnings: warnings)
+            return response
         }
     }
 }

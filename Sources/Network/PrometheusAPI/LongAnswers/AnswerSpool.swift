@@ -1,6 +1,7 @@
 internal import Foundation
 internal import Hummingbird
 internal import NIOCore
+internal import Scheduling
 
 /// Bytes of a long answer: the last ones in memory, and all before them in a file.
 ///
@@ -12,13 +13,20 @@ struct AnswerSpool: Sendable {
     private static let partSize = 256 << 10
 
     private let directories: [String]
+    private let memory: RequestMemory
+    /// Holds the bytes in memory, and a part that is on its way to the client.
+    private let claim: MemoryClaim
     private var file: SpoolFile?
     /// Bytes in the file.
     private var stored = 0
     private var last = ByteBuffer()
 
     /// - Parameter directories: Where the file can be, the best one first.
-    init(in directories: [String]) { self.directories = directories }
+    init(in directories: [String], _ memory: RequestMemory) {
+        self.directories = directories
+        self.memory = memory
+        claim = memory.ledger.claim(of: memory.tenant, for: .responses)
+    }
 
     /// The given directory, and then the one of the system for temporary files.
     static func directories(_ preferred: String?) -> [String] {
@@ -26,49 +34,50 @@ struct AnswerSpool: Sendable {
     }
 
     /// A body that does not stay in memory if it is long, unless no file can be written.
+    ///
+    /// - Throws: ``MemoryShortage`` if too many responses of the tenant wait for their clients.
     static func body(
         _ bytes: ByteBuffer,
         in directories: [String],
-        to connection: (any Channel)?
-    ) -> ResponseBody {
-        var spool = AnswerSpool(in: directories)
-        guard bytes.readableBytes > memorySize, (try? spool.append(bytes)) != nil else {
-            return ResponseBody(byteBuffer: bytes)
+        _ context: APIContext
+    ) throws -> ResponseBody {
+        var spool = AnswerSpool(in: directories, context.memory)
+        if bytes.readableBytes > memorySize {
+            do {
+                try spool.append(bytes)
+                return spool.body(to: context.connection)
+            } catch is SpoolFile.Failure {
+                spool = AnswerSpool(in: directories, context.memory)
+            }
         }
-        return spool.body(to: connection)
+        try spool.claim.take(bytes.storageCapacity)
+        spool.last = bytes
+        return spool.body(to: context.connection)
     }
 
     var count: Int { stored + last.readableBytes }
 
-    /// - Throws: ``SpoolFile/Failure``.
+    /// - Throws: ``SpoolFile/Failure``, ``MemoryShortage``.
     mutating func append(_ bytes: ByteBuffer) throws {
         try bytes.withUnsafeReadableBytes { try append($0) }
     }
 
-    /// - Throws: ``SpoolFile/Failure``.
+    /// - Throws: ``SpoolFile/Failure``, ``MemoryShortage``.
     mutating func append(_ bytes: [UInt8]) throws { try bytes.withUnsafeBytes { try append($0) } }
 
     private mutating func append(_ bytes: UnsafeRawBufferPointer) throws {
         guard last.readableBytes + bytes.count > Self.memorySize else {
+            try claim.cover(last.readableBytes + bytes.count + (file == nil ? 0 : Self.partSize))
             last.writeBytes(bytes)
             return
         }
-        let file = try self.file ?? SpoolFile(in: directories)
+        try claim.cover(Self.partSize)
+        let file = try self.file ?? SpoolFile(in: directories, claim: memory.spoolClaim)
         self.file = file
         try last.withUnsafeReadableBytes { try file.append($0) }
         try file.append(bytes)
         stored += last.readableBytes + bytes.count
         last = ByteBuffer()
-    }
-
-    /// Bytes from an offset on, as many as one write to the client should have.
-    private func part(of range: Range<Int>) throws -> ByteBuffer {
-        guard range.lowerBound < stored, let file else {
-            let start = last.readerIndex + range.lowerBound - stored
-            return last.getSlice(at: start, length: range.count) ?? ByteBuffer()
-        }
-        let end = min(range.upperBound, stored, range.lowerBound + Self.partSize)
-        return try file.read(range.lowerBound..<end)
     }
 
     /// A body of these bytes, with others before some of them.
@@ -80,7 +89,8 @@ struct AnswerSpool: Sendable {
         inserting insertions: [(offset: Int, bytes: [UInt8])] = [],
         to connection: (any Channel)?
     ) -> ResponseBody {
-        let (spool, count) = (self, count)
+        memory.isResponseSpooled = true
+        let (spool, count) = (Contents(file: file, stored: stored, last: last, claim: claim), count)
         let length = insertions.reduce(count) { $0 + $1.bytes.count }
         return ResponseBody(contentLength: length) { writer in
             var offset = 0
@@ -95,6 +105,25 @@ struct AnswerSpool: Sendable {
                 if !bytes.isEmpty { try await writer.write(ByteBuffer(bytes: bytes)) }
             }
             try await writer.finish(nil)
+        }
+    }
+
+    /// What stays until the client has read the body; the memory of its request does not.
+    private struct Contents {
+        let file: SpoolFile?
+        let stored: Int
+        let last: ByteBuffer
+        let claim: MemoryClaim
+
+        /// Bytes from an offset on, as many as one write to the client should have.
+        func part(of range: Range<Int>) throws -> ByteBuffer {
+            guard range.lowerBound < stored, let file else {
+                let start = last.readerIndex + range.lowerBound - stored
+                // A writer takes any part at once, so a large one would leave the claim before the client has it.
+                return last.getSlice(at: start, length: min(range.count, 64 << 10)) ?? ByteBuffer()
+            }
+            let end = min(range.upperBound, stored, range.lowerBound + AnswerSpool.partSize)
+            return try file.read(range.lowerBound..<end)
         }
     }
 }

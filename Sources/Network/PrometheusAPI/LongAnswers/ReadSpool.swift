@@ -8,9 +8,9 @@ final class ReadSpool: ScratchFile {
     private let size = Mutex(0)
 
     /// - Parameter directories: Where the file can be, the best one first.
-    init(in directories: [String]) throws(QueryError) {
+    init(in directories: [String], _ memory: RequestMemory) throws(QueryError) {
         do throws(SpoolFile.Failure) {
-            file = try SpoolFile(in: directories)
+            file = try SpoolFile(in: directories, claim: memory.spoolClaim)
         } catch {
             throw Self.error(error)
         }
@@ -20,7 +20,7 @@ final class ReadSpool: ScratchFile {
         try size.withLock { size in
             do {
                 try bytes.withUnsafeBytes { try file.append($0) }
-            } catch {
+            } catch let error as SpoolFile.Failure {
                 throw Self.error(error)
             }
             defer { size += bytes.count }

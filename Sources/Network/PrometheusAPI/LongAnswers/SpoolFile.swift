@@ -1,5 +1,7 @@
 internal import Glibc
 internal import NIOCore
+internal import Scheduling
+internal import Synchronization
 
 /// A file without a name, which disappears with this object or the process.
 final class SpoolFile: Sendable {
@@ -11,9 +13,14 @@ final class SpoolFile: Sendable {
     }
 
     private let descriptor: Int32
+    private let claim: MemoryClaim
+    private let size = Atomic(0)
 
-    /// - Parameter directories: The first one that takes a file is used.
-    init(in directories: [String]) throws(Failure) {
+    /// - Parameters:
+    ///   - directories: The first one that takes a file is used.
+    ///   - claim: Is charged for the bytes of the file.
+    init(in directories: [String], claim: MemoryClaim) throws(Failure) {
+        self.claim = claim
         for directory in directories {
             var template = Array("\(directory)/engram-answer-XXXXXX".utf8CString)
             let descriptor = mkstemp(&template)
@@ -26,9 +33,15 @@ final class SpoolFile: Sendable {
         throw Failure(code: errno)
     }
 
-    deinit { close(descriptor) }
+    deinit {
+        close(descriptor)
+        claim.add(-size.load(ordering: .relaxed))
+    }
 
-    func append(_ bytes: UnsafeRawBufferPointer) throws(Failure) {
+    /// - Throws: ``Failure``, ``MemoryShortage``.
+    func append(_ bytes: UnsafeRawBufferPointer) throws {
+        try claim.take(bytes.count)
+        size.add(bytes.count, ordering: .relaxed)
         var rest = bytes
         while !rest.isEmpty {
             let written = write(descriptor, rest.baseAddress, rest.count)

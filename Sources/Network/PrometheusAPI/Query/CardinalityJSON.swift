@@ -4,7 +4,11 @@ internal import Querying
 /// Writes counts of series and labels in the shapes of Prometheus and Mimir.
 enum CardinalityJSON {
     /// Prometheus' `status/tsdb`, and the range that was counted; times in milliseconds.
-    static func answer(_ statistics: SeriesStatistics, countedIn range: TimeRange) -> JSONBuffer {
+    static func answer(
+        _ answer: ReadAnswer<SeriesStatistics>,
+        countedIn range: TimeRange
+    ) -> JSONBuffer {
+        let statistics = answer.value
         var json = JSONBuffer()
         json.raw("{\"status\":\"success\",\"data\":{\"headStats\":{\"numSeries\":")
         json.integer(Int64(statistics.seriesCount))
@@ -30,12 +34,15 @@ enum CardinalityJSON {
         json.integer(range.start)
         json.raw(",\"end\":")
         json.integer(range.end == .max ? .max : range.end - 1)
-        json.raw("}}}")
+        json.raw("}}")
+        ResultJSON.notes("warnings", answer.warnings, &json)
+        json.raw("}")
         return json
     }
 
     /// Mimir's `cardinality/label_names`.
-    static func answer(_ counts: LabelNameCounts) -> JSONBuffer {
+    static func answer(_ answer: ReadAnswer<LabelNameCounts>) -> JSONBuffer {
+        let counts = answer.value
         var json = JSONBuffer()
         json.raw("{\"label_values_count_total\":")
         json.integer(Int64(counts.valueCount))
@@ -49,12 +56,14 @@ enum CardinalityJSON {
             json.integer(Int64(entry.count))
             json.raw("}")
         }
+        ResultJSON.notes("warnings", answer.warnings, &json)
         json.raw("}")
         return json
     }
 
     /// Mimir's `cardinality/label_values`.
-    static func answer(_ counts: LabelValueCounts) -> JSONBuffer {
+    static func answer(_ answer: ReadAnswer<LabelValueCounts>) -> JSONBuffer {
+        let counts = answer.value
         var json = JSONBuffer()
         json.raw("{\"series_count_total\":")
         json.integer(Int64(counts.seriesCount))
@@ -76,6 +85,7 @@ enum CardinalityJSON {
             }
             json.raw("}")
         }
+        ResultJSON.notes("warnings", answer.warnings, &json)
         json.raw("}")
         return json
     }

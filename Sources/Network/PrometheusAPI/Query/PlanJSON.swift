@@ -20,6 +20,12 @@ enum PlanJSON {
         node(tree.root, trace, &json)
         json.raw(",\"fetches\":")
         json.list(tree.fetches.indices) { fetch($1, of: tree, trace, &$0) }
+        if let execution = trace?.execution {
+            json.raw(
+                json: ",\"execution\":{\"evaluations\":\(execution.evaluationCount),"
+                    + "\"cachedSteps\":\(execution.cachedStepCount),\"remoteParts\":\(execution.remotePartCount)}"
+            )
+        }
         json.raw("}")
     }
 
@@ -121,6 +127,7 @@ enum PlanJSON {
         range(tree.fetches[index].range, &json)
         if index < tree.estimates.count { estimate(tree.estimates[index], &json) }
         if let trace, index < trace.fetches.count { actual(trace.fetches[index], &json) }
+        if trace?.execution.countedFetches.contains(index) == true { json.raw(",\"counted\":true") }
         json.raw("}")
     }
 

@@ -84,7 +84,7 @@ extension QueryAPI {
     ) async throws -> JSONBuffer {
         let range = try parameters.countedRange(span: Self.countedSpan)
         let limit = try parameters.count("limit", in: 1...Self.maximumListed, default: 10)
-        let statistics = try await querier.seriesStatistics(
+        let statistics = try await querier.cardinality.seriesStatistics(
             of: try context.tenants,
             matching: try parameters.selector() ?? [],
             in: range,
@@ -97,7 +97,7 @@ extension QueryAPI {
         _ context: APIContext,
         _ parameters: QueryParameterReader
     ) async throws -> JSONBuffer {
-        let counts = try await querier.labelNameCounts(
+        let counts = try await querier.cardinality.labelNameCounts(
             of: try context.tenants,
             matching: try parameters.selector() ?? [],
             in: try countedRange(parameters),
@@ -114,7 +114,7 @@ extension QueryAPI {
         guard !names.isEmpty, names.allSatisfy({ !$0.isEmpty }) else {
             throw APIError.badParameter("label_names[]", "name at least one label")
         }
-        let counts = try await querier.labelValueCounts(
+        let counts = try await querier.cardinality.labelValueCounts(
             names,
             of: try context.tenants,
             matching: try parameters.selector() ?? [],
@@ -129,7 +129,7 @@ extension QueryAPI {
         _ parameters: QueryParameterReader
     ) async throws -> JSONBuffer {
         let names = parameters.all("metric_names[]")
-        let uses = querier.metricUses(of: try context.tenants, names)
+        let uses = try await querier.metricUses(of: try context.tenants, names)
         var json = JSONBuffer()
         json.raw("{\"status\":\"success\",\"data\":{\"since\":")
         json.timestamp(uses.since)
@@ -152,14 +152,15 @@ extension QueryAPI {
         guard let selector = try parameters.selector() else {
             throw APIError.badParameter("selector", "it is required, such as {job=\"api\"}")
         }
-        let found = try await querier.countedLabels(
+        let found = try await querier.cardinality.countedLabels(
             of: try context.tenants,
             matching: selector,
             in: try parameters.countedRange(span: Self.activeSpan)
         )
         return ListJSON.write(
-            found,
+            found.value,
             limit: try parameters.limit(),
+            warnings: found.warnings,
             size: { $0.key.count + 2 },
             element: { $0.labels($1) }
         )
@@ -219,10 +220,6 @@ extension QueryParameterReader {
     fileprivate func selector() throws -> [LabelMatcher]? {
         guard let text = text("selector") else { return nil }
         guard text.contains(where: { $0 != "{" && $0 != "}" && $0 != " " }) else { return [] }
-        do {
-            return try Parser.parseSelector(text).matchers
-        } catch {
-            throw APIError.badParameter("selector", String(describing: error))
-        }
+        return try selector(text, of: "selector").matchers
     }
 }

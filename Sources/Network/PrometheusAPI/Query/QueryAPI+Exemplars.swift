@@ -23,17 +23,18 @@ extension QueryAPI {
         // As in Prometheus, there is no list without a selector.
         if !selectors.isEmpty {
             let range = TimeRange(start: start, end: end == .max ? .max : end + 1)
-            let found = try await querier.exemplars(of: tenants, matching: selectors, in: range)
+            let found = try await querier.lists.exemplars(
+                ListRequest(of: tenants, matching: selectors, in: range)
+            )
             json.raw(",\"data\":")
-            json.list(found) { json, series in
+            json.list(found.value) { json, series in
                 json.raw("{\"seriesLabels\":")
                 json.labels(series.labels)
                 json.raw(",\"exemplars\":")
                 json.list(series.exemplars) { Self.write($1, to: &$0) }
                 json.raw("}")
             }
-            let warnings = await querier.lossWarnings(for: tenants, in: [range])
-            ResultJSON.notes("warnings", warnings, &json)
+            ResultJSON.notes("warnings", found.warnings, &json)
         }
         json.raw("}")
         return json

@@ -42,7 +42,7 @@ extension QueryAPI {
     ) async throws -> JSONBuffer {
         let tenant = try context.tenant
         let policy = limits.limits(for: tenant).retentionPolicy
-        let pending = try await querier.pendingChange(to: policy, of: tenant)
+        let pending = try await querier.storage.pendingChange(to: policy, of: tenant)
         return .success(
             Self.json(policy).appending([
                 "retention_change_delay": RetentionText.text(ofPeriod: policy.changeDelay),
@@ -63,7 +63,7 @@ extension QueryAPI {
         } catch {
             throw APIError.badParameter(error.name, error.reason)
         }
-        let preview = try await querier.preview(
+        let preview = try await querier.storage.preview(
             policy,
             of: tenant,
             in: try parameters.range(),

@@ -37,8 +37,12 @@ extension QueryAPI {
     ) throws -> Expression {
         let language = features(for: context.requestedTenants).language
         do {
-            return try Parser.parse(parameters.text("query") ?? "", features: language)
-        } catch {
+            return try Parser.parse(
+                parameters.text("query") ?? "",
+                features: language,
+                control: context.memory.parserControl
+            )
+        } catch let error as ParseError {
             throw APIError(QueryError.parse(error))
         }
     }

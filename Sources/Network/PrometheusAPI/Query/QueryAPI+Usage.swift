@@ -47,7 +47,10 @@ extension QueryAPI {
         _ parameters: QueryParameterReader
     ) async throws -> JSONBuffer {
         let limit = try parameters.count("limit", in: 0...Self.maximumListed, default: 20)
-        let usage = try await querier.usage(of: try context.tenants, in: try parameters.range())
+        let usage = try await querier.storage.usage(
+            of: try context.tenants,
+            in: try parameters.range()
+        )
         let metrics = usage.metrics.prefix(limit).map { metric -> JSON in
             ["metric_name": metric.name, "bytes": metric.size, "samples": metric.sampleCount]
         }
@@ -64,7 +67,7 @@ extension QueryAPI {
         _ parameters: QueryParameterReader
     ) async throws -> JSONBuffer {
         let most = CatalogAPI.maximumTenants
-        let tenants = try await querier.usage(
+        let tenants = try await querier.storage.usage(
             in: try parameters.range(),
             after: try parameters.text("after").map { try TenantID($0) },
             limit: try parameters.count("limit", in: 1...most, default: most)

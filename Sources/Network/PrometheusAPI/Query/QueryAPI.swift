@@ -5,6 +5,7 @@ internal import MetricsModel
 internal import NIOCore
 internal import PromQL
 public import Querying
+internal import Scheduling
 
 /// The query part of Prometheus' HTTP API, under the prefixes of Prometheus, Cortex and Mimir.
 public struct QueryAPI: Sendable {
@@ -85,7 +86,7 @@ public struct QueryAPI: Sendable {
             try await QueryOrigin.$current.withValue(QueryOrigin(request)) { try await respond() }
         }
         guard let client = context.client else { return try await named() }
-        return try await client.whilePresent(named)
+        return try await client.whilePresent(on: context.executor, named)
     }
 
     /// The answer in the coding that the client prefers.
@@ -94,25 +95,25 @@ public struct QueryAPI: Sendable {
         _ request: Request,
         _ context: APIContext
     ) async throws -> Response {
-        let (bytes, connection) = (text.bytes, context.connection)
+        let bytes = text.bytes
         let tenants = context.requestedTenants ?? TenantSet(.anonymous)
         try checkSize(bytes.readableBytes, tenants)
+        // The read has given its memory back, and the text stays until it is compressed and spooled.
+        if bytes.readableBytes > AnswerSpool.memorySize {
+            try context.memory.take(bytes.readableBytes, for: .queries)
+        }
         var response = Response(status: .ok, headers: [.contentType: text.type])
         // Caches have to store each coding separately.
         response.headers[.vary] = "Accept-Encoding"
         guard bytes.readableBytes >= ContentCoding.threshold,
             let coding = ContentCoding.preferred(in: request.headers[values: .acceptEncoding])
         else {
-            response.body = AnswerSpool.body(bytes, in: spoolDirectories, to: connection)
+            response.body = ResponseBody(byteBuffer: bytes)
             return response
         }
         response.headers[.contentEncoding] = coding.rawValue
         response.body = try await querier.compute(for: tenants.tenants[0]) {
-            AnswerSpool.body(
-                try coding.compress(bytes, check: $0),
-                in: spoolDirectories,
-                to: connection
-            )
+            ResponseBody(byteBuffer: try coding.compress(bytes, check: $0))
         }
         return response
     }
@@ -197,18 +198,11 @@ public struct QueryAPI: Sendable {
         guard !selectors.isEmpty else {
             throw APIError(.badData, "no match[] parameter provided")
         }
-        let partial = try parameters.partialAnswer()
-        let found = try await querier.series(
-            of: try context.tenants,
-            matching: selectors,
-            in: try range(parameters, context),
-            partial: partial
-        )
-        let limit = try parameters.limit()
+        let found = try await querier.lists.series(try list(selectors, context, parameters))
         return ListJSON.write(
-            found,
-            limit: limit,
-            warnings: try await warnings(partial, context, parameters),
+            found.value,
+            limit: try parameters.limit(),
+            warnings: found.warnings,
             size: { $0.key.count + 2 },
             element: { $0.labels($1) }
         )
@@ -218,15 +212,10 @@ public struct QueryAPI: Sendable {
         _ context: APIContext,
         _ parameters: QueryParameterReader
     ) async throws -> JSONBuffer {
-        let partial = try parameters.partialAnswer()
-        let found = try await querier.labelNames(
-            of: try context.tenants,
-            matching: try parameters.selectors(),
-            in: try range(parameters, context),
-            partial: partial
+        let found = try await querier.lists.labelNames(
+            try list(try parameters.selectors(), context, parameters)
         )
-        let warnings = try await warnings(partial, context, parameters)
-        return ListJSON.write(found, limit: try parameters.limit(), warnings: warnings)
+        return ListJSON.write(found.value, limit: try parameters.limit(), warnings: found.warnings)
     }
 
     @Sendable func labelValues(
@@ -238,27 +227,27 @@ public struct QueryAPI: Sendable {
         guard let name = EscapedLabelName.unescape(escaped), !name.isEmpty else {
             throw APIError(.badData, "invalid label name: \"\(escaped)\"")
         }
-        let partial = try parameters.partialAnswer()
-        let found = try await querier.labelValues(
+        let found = try await querier.lists.labelValues(
             name,
-            of: try context.tenants,
-            matching: try parameters.selectors(),
-            in: try range(parameters, context),
-            partial: partial
+            try list(try parameters.selectors(), context, parameters)
         )
-        let warnings = try await warnings(partial, context, parameters)
-        return ListJSON.write(found, limit: try parameters.limit(), warnings: warnings)
+        return ListJSON.write(found.value, limit: try parameters.limit(), warnings: found.warnings)
     }
 
-    /// What a list of series or labels may lack.
-    private func warnings(
-        _ partial: PartialAnswer?,
+    private func list(
+        _ selectors: [[LabelMatcher]],
         _ context: APIContext,
         _ parameters: QueryParameterReader
-    ) async throws -> [String] {
-        let read = try range(parameters, context)
-        let lost = await querier.lossWarnings(for: try context.tenants, in: [read])
-        return (partial?.warnings ?? []) + lost
+    ) throws -> ListRequest {
+        let limit = try parameters.limit()
+        return ListRequest(
+            of: try context.tenants,
+            matching: selectors,
+            in: try range(parameters, context),
+            // One more entry tells whether the list was cut off.
+            limit: (1..<Int.max).contains(limit) ? limit + 1 : nil,
+            partial: try parameters.partialAnswer()
+        )
     }
 }
 

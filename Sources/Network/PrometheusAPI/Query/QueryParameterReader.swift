@@ -6,13 +6,26 @@ internal import Querying
 /// Reads and checks the parameters of one query request.
 struct QueryParameterReader {
     private let form: FormParameters
+    private let memory: RequestMemory
     /// Milliseconds since the Unix epoch, read once for the request.
     let now: Int64
 
     /// Reads the parameters of the URL and of a form in the body.
     init(_ request: Request, _ context: APIContext, now: Int64) async throws {
         form = try await FormParameters(of: request, context)
+        memory = context.memory
         self.now = now
+    }
+
+    /// Parses a selector, and charges the request for it.
+    ///
+    /// - Parameter name: The parameter that has the text.
+    func selector(_ text: String, of name: String) throws -> VectorSelector {
+        do {
+            return try Parser.parseSelector(text, control: memory.parserControl)
+        } catch let error as ParseError {
+            throw APIError.badParameter(name, String(describing: error))
+        }
     }
 
     func text(_ name: String) -> String? { form.first(name) }
@@ -102,12 +115,8 @@ struct QueryParameterReader {
 
     /// The selectors of `match[]` as canonical text, which has no line breaks.
     func selectorTexts() throws -> [String] {
-        try form.all("match[]").map { text in
-            do {
-                return Expression.vectorSelector(try Parser.parseSelector(text)).description
-            } catch {
-                throw APIError.badParameter("match[]", String(describing: error))
-            }
+        try form.all("match[]").map {
+            Expression.vectorSelector(try selector($0, of: "match[]")).description
         }
     }
 
@@ -115,19 +124,15 @@ struct QueryParameterReader {
     func selectors() throws -> [[LabelMatcher]] {
         var programSize = 0
         return try form.all("match[]").map { text in
-            do {
-                let matchers = try Parser.parseSelector(text).matchers
-                programSize = matchers.reduce(programSize) { $0 + $1.programSize }
-                guard programSize <= Parser.maximumProgramSize else {
-                    throw APIError.badParameter("match[]", Parser.programsTooLarge)
-                }
-                guard !matchers.allSatisfy(\.matchesEmpty) else {
-                    throw APIError(.badData, "match[] must contain at least one non-empty matcher")
-                }
-                return matchers
-            } catch let error as ParseError {
-                throw APIError.badParameter("match[]", String(describing: error))
+            let matchers = try selector(text, of: "match[]").matchers
+            programSize = matchers.reduce(programSize) { $0 + $1.programSize }
+            guard programSize <= Parser.maximumProgramSize else {
+                throw APIError.badParameter("match[]", Parser.programsTooLarge)
             }
+            guard !matchers.allSatisfy(\.matchesEmpty) else {
+                throw APIError(.badData, "match[] must contain at least one non-empty matcher")
+            }
+            return matchers
         }
     }
 }

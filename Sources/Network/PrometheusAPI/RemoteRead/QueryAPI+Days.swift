@@ -29,7 +29,7 @@ extension QueryAPI {
         var range = try parameters.range()
         let kept = limits.retentionPolicy.longestPeriod
         if kept > 0 { range.start = max(range.start, parameters.now - kept) }
-        let days = try await querier.days(of: tenant)
+        let days = try await querier.storage.days(of: tenant)
         var warnings = await querier.lossWarnings(for: TenantSet(tenant), in: [range])
         if limits.maxQueryLookbackMilliseconds > 0 {
             let oldest = parameters.now - limits.maxQueryLookbackMilliseconds

@@ -6,6 +6,7 @@ internal import NIOCore
 internal import PromQL
 internal import Querying
 internal import RemoteWrite
+internal import Scheduling
 
 extension QueryAPI {
     var remoteReadRoutes: [Route] {
@@ -36,7 +37,7 @@ extension QueryAPI {
         _ request: Request,
         _ context: APIContext
     ) async throws -> Response {
-        let body = try await Self.body(of: request)
+        let body = try await Self.body(of: request, context)
         let read: ReadRequest
         do throws(ReadRequestError) {
             read = try body.withUnsafeReadableBytes { bytes throws(ReadRequestError) in
@@ -49,43 +50,55 @@ extension QueryAPI {
             throw APIError(.badData, "no accepted response type is SAMPLES or STREAMED_XOR_CHUNKS")
         }
         let tenants = try context.tenants
+        // The read of each query charges for its own expressions, while those of the others wait.
+        let waiting = read.queries.dropFirst().flatMap(\.matchers)
+        try context.memory.take(waiting.reduce(0) { $0 + $1.memorySize }, for: .queries)
         let keepsStarts = FormParameters(urlOf: request, context).first("start_timestamps") == "1"
         return try await whilePresent(request, context) {
-            let answer = RemoteReadAnswer(form, keepsStarts: keepsStarts, in: spoolDirectories) {
+            let spool = AnswerSpool(in: spoolDirectories, context.memory)
+            let answer = RemoteReadAnswer(form, keepsStarts: keepsStarts, spool: spool) {
                 try checkSize($0, tenants)
             }
+            var warnings: [String] = []
             for query in read.queries {
-                try await run(query, tenants, answer)
+                warnings += try await run(query, tenants, answer, context.memory).filter {
+                    !warnings.contains($0)
+                }
                 try answer.endQuery()
             }
-            return try answer.response(to: context.connection)
+            var response = try answer.response(to: context.connection)
+            response.addHeaders(forWarnings: warnings)
+            return response
         }
     }
 
-    private static func body(of request: Request) async throws -> ByteBuffer {
-        do {
-            return try await request.body.collect(upTo: ReadRequest.maximumSize)
-        } catch is NIOTooManyBytesError {
+    private static func body(of request: Request, _ context: APIContext) async throws -> ByteBuffer
+    {
+        guard let body = try await context.memory.body(of: request, limit: ReadRequest.maximumSize)
+        else {
             throw APIError(
                 .badData,
                 "the request has more than \(ReadRequest.maximumSize) bytes",
                 status: .contentTooLarge
             )
         }
+        return body
     }
 
+    /// - Returns: Warnings about what the samples may lack.
     private func run(
         _ query: ReadRequest.Query,
         _ tenants: TenantSet,
-        _ answer: RemoteReadAnswer
-    ) async throws {
-        guard query.end >= query.start else { return }
+        _ answer: RemoteReadAnswer,
+        _ memory: RequestMemory
+    ) async throws -> [String] {
+        guard query.end >= query.start else { return [] }
         try checkLength(query.start, query.end, tenants)
-        try await querier.readSeries(
+        return try await querier.seriesReader.readSeries(
             of: tenants,
             matching: query.matchers,
             in: TimeRange(start: query.start, end: query.end == .max ? .max : query.end + 1),
-            newFile: { [spoolDirectories] in try ReadSpool(in: spoolDirectories) },
+            newFile: { [spoolDirectories] in try ReadSpool(in: spoolDirectories, memory) },
             answer.add
         )
     }

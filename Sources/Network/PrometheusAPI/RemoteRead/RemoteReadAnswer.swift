@@ -42,13 +42,13 @@ final class RemoteReadAnswer: Sendable {
     init(
         _ form: ReadRequest.Form,
         keepsStarts: Bool = false,
-        in directories: [String],
+        spool: AnswerSpool,
         checkSize: @escaping @Sendable (Int) throws -> Void
     ) {
         self.form = form
         self.keepsStarts = keepsStarts
         self.checkSize = checkSize
-        state = Mutex(State(spool: AnswerSpool(in: directories)))
+        state = Mutex(State(spool: spool))
     }
 
     /// Adds the next series of the current query.

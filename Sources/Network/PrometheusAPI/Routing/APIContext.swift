@@ -18,7 +18,13 @@ package struct APIContext: RequestContext {
     /// The parameters that the route declares; nil outside of a route.
     var declaredParameters: [Route.Parameter]?
 
+    /// Charges for the request; ``ResourceMiddleware`` sets this and the next property.
+    var memory = APIContext.noMemory
+    /// Where the tasks of the request run; nil for the default executor.
+    var executor: (any TaskExecutor)?
     private let channel: any Channel
+
+    private static let noMemory = RequestMemory()
 
     package init(source: ApplicationRequestContextSource) {
         coreContext = CoreRequestContextStorage(source: source)

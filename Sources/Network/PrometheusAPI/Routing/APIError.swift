@@ -8,6 +8,7 @@ internal import MetricsModel
 internal import NIOHTTP1
 internal import PromQL
 internal import Querying
+internal import Scheduling
 
 /// An error as clients see it: type, text and status.
 ///
@@ -60,6 +61,8 @@ struct APIError: Error {
         case let error as QueryError: self.init(query: error)
         case let error as MemoryShareExceeded:
             self.init(.tooManyRequests, error.description)
+        case let error as MemoryShortage: self.init(shortage: error)
+        case let error as EvaluationError: self.init(evaluation: error)
         case let error as OverridesError: self.init(overrides: error)
         case let error as StoreError: self.init(store: error)
         case let error as ObjectStoreError:
@@ -105,6 +108,15 @@ struct APIError: Error {
         case .timedOut: self.init(.timeout, error.message)
         case .cancelled: self.init(.canceled, error.message)
         }
+    }
+
+    private init(shortage: MemoryShortage) {
+        // Sending a query again helps only if it competes with other requests.
+        let isHopeless = shortage.use == .queries && shortage.refusal == .limit
+        self.init(
+            isHopeless ? .execution : .tooManyRequests,
+            "\(shortage); ask for less, or for less at the same time"
+        )
     }
 
     /// A request that is not HTTP, or larger than the server takes.

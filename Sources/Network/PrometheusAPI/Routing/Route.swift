@@ -120,6 +120,9 @@ struct Route: Sendable {
         self.handler = handler
     }
 
+    /// Whether it stores samples, through the ``WriteEndpoint``.
+    var isWrite: Bool { scope == .write }
+
     /// A URL that shows what the route answers; nil if its usual method is not GET.
     var example: String? {
         guard methods.first == .get, var url = paths.first else { return nil }

@@ -115,6 +115,11 @@ extension HTTPServer.Parts {
             RouteSection("Ring", on: [.distributor, .ingester, .querier], ring?.routes),
             RouteSection("Ingester", on: [.ingester], ingester?.routes),
             RouteSection("Compactor", on: [.querier], compactor?.routes),
+            RouteSection(
+                "Memory",
+                on: [.distributor, .ingester, .querier],
+                MemoryAPI(ledger: resources.ledger).routes
+            ),
             RouteSection("Process", on: [.distributor, .ingester, .querier], operations.routes),
         ].filter { !$0.routes.isEmpty }
     }

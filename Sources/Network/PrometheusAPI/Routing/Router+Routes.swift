@@ -14,6 +14,7 @@ extension Router where Context == APIContext {
     ///   - allowsFederation: Whether a request may read the data of several tenants.
     ///   - hasTLS: Whether connections have TLS.
     ///   - tracer: Samples the requests of tenants; nil if tracing is off.
+    ///   - spoolDirectories: Where long responses are while clients read them, the best directory first.
     ///   - logger: Gets a line for each change that an operator makes.
     convenience init(
         _ routes: [Route],
@@ -24,6 +25,8 @@ extension Router where Context == APIContext {
         allowsFederation: Bool = true,
         hasTLS: Bool = false,
         tracer: ProcessTracer? = nil,
+        resources: TenantResources = TenantResources(),
+        spoolDirectories: [String] = AnswerSpool.directories(nil),
         logger: Logger
     ) {
         self.init(context: APIContext.self, options: .autoGenerateHeadEndpoints)
@@ -54,6 +57,13 @@ extension Router where Context == APIContext {
             if let tracer, route.access.isForTenants {
                 group.add(middleware: TraceMiddleware(tracer: tracer, route: route))
             }
+            group.add(
+                middleware: ResourceMiddleware(
+                    resources: resources,
+                    spoolDirectories: spoolDirectories,
+                    route: route
+                )
+            )
             for path in route.servedPaths {
                 for method in route.methods {
                     group.on(RouterPath(path), method: method, use: route.handler)

@@ -239,7 +239,7 @@ public struct RuleConfigurationAPI: Sendable {
     @Sendable private func write(_ call: Call) async throws -> Response {
         let namespace = try call.name("namespace")
         return try await put(
-            try Self.document(try await Self.body(of: call.request)),
+            try Self.document(try await Self.body(of: call)),
             in: namespace,
             call
         )
@@ -375,20 +375,20 @@ public struct RuleConfigurationAPI: Sendable {
         .text(text, contentType: "application/yaml")
     }
 
-    private static func body(of request: Request) async throws -> String {
-        do {
-            let body = try await request.body.collect(upTo: maximumBodySize)
-            guard let text = String(validating: body.readableBytesView, as: UTF8.self),
-                !text.utf8.contains(0)
-            else { throw APIError(.badData, "the rule group is not UTF-8 text") }
-            return text
-        } catch is NIOTooManyBytesError {
+    private static func body(of call: Call) async throws -> String {
+        guard
+            let body = try await call.context.memory.body(of: call.request, limit: maximumBodySize)
+        else {
             throw APIError(
                 .badData,
                 "the rule group has more than \(maximumBodySize) bytes",
                 status: .contentTooLarge
             )
         }
+        guard let text = String(validating: body.readableBytesView, as: UTF8.self),
+            !text.utf8.contains(0)
+        else { throw APIError(.badData, "the rule group is not UTF-8 text") }
+        return text
     }
 
     private static func document(_ yaml: String) throws -> RuleGroupDocument {

@@ -38,7 +38,7 @@ struct RuleFilter {
     /// The last group of the page before.
     private let previous: (ByteString, ByteString)?
 
-    init(_ form: FormParameters) throws {
+    init(_ form: FormParameters, control: EvaluationControl = .unbounded) throws {
         switch form.first("type") {
         case nil: kind = nil
         case "alert": kind = .alerting
@@ -53,8 +53,8 @@ struct RuleFilter {
         selectors = try form.all("match[]").map { text in
             let matchers: [LabelMatcher]
             do {
-                matchers = try Parser.parseSelector(text).matchers
-            } catch {
+                matchers = try Parser.parseSelector(text, control: control).matchers
+            } catch let error as ParseError {
                 throw APIError.badParameter("match[]", "\(error)")
             }
             programSize = matchers.reduce(programSize) { $0 + $1.programSize }

@@ -50,7 +50,10 @@ public struct RulesAPI: Sendable {
     }
 
     @Sendable func groups(_ request: Request, _ context: APIContext) async throws -> Response {
-        let filter = try RuleFilter(FormParameters(urlOf: request, context))
+        let filter = try RuleFilter(
+            FormParameters(urlOf: request, context),
+            control: context.memory.parserControl
+        )
         let page = filter.page(of: try await source(try context.tenant))
         var json = JSONBuffer()
         json.raw("{\"status\":\"success\",\"data\":{\"groups\":")

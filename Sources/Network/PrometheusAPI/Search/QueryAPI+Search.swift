@@ -6,7 +6,9 @@ internal import Querying
 /// Searches for names and values, for editors that complete queries.
 extension QueryAPI {
     private typealias Search =
-        @Sendable (SearchRequest, TenantSet, QueryParameterReader) async throws -> [String]
+        @Sendable (SearchRequest, TenantSet, QueryParameterReader) async throws -> ReadAnswer<
+            [String]
+        >
 
     var searchRoutes: [Route] {
         [
@@ -20,10 +22,8 @@ extension QueryAPI {
                 try await values(of: Labels.metricName, request, tenants)
             },
             search("label_names", "Searches for names of labels.") { request, tenants, _ in
-                try await querier.labelNames(
-                    of: tenants,
-                    matching: request.selectors,
-                    in: request.range
+                try await querier.lists.labelNames(
+                    ListRequest(of: tenants, matching: request.selectors, in: request.range)
                 )
             },
             search(
@@ -43,12 +43,10 @@ extension QueryAPI {
         of label: String,
         _ request: SearchRequest,
         _ tenants: TenantSet
-    ) async throws -> [String] {
-        try await querier.labelValues(
+    ) async throws -> ReadAnswer<[String]> {
+        try await querier.lists.labelValues(
             label,
-            of: tenants,
-            matching: request.selectors,
-            in: request.range
+            ListRequest(of: tenants, matching: request.selectors, in: request.range)
         )
     }
 
@@ -82,7 +80,7 @@ extension QueryAPI {
                 }
                 let texts = try await find(request, tenants, parameters)
                 let found = try await querier.compute(for: tenants.tenants[0]) {
-                    try request.results(in: texts, check: $0)
+                    try request.results(in: texts.value, check: $0)
                 }
                 let shown = found.prefix(request.limit)
                 var metadata: [ByteString: MetricMetadata] = [:]
@@ -94,7 +92,8 @@ extension QueryAPI {
                     of: request,
                     key: name == "label_values" ? "value" : "name",
                     metadata: metadata,
-                    hasMore: found.count > shown.count
+                    hasMore: found.count > shown.count,
+                    warnings: texts.warnings
                 )
             }
         }
@@ -117,7 +116,8 @@ private enum SearchJSON {
         of request: SearchRequest,
         key: StaticString,
         metadata: [ByteString: MetricMetadata],
-        hasMore: Bool
+        hasMore: Bool,
+        warnings: [String]
     ) -> AnswerText {
         var json = JSONBuffer()
         var rest = results
@@ -141,6 +141,7 @@ private enum SearchJSON {
         } while !rest.isEmpty
         json.raw("{\"status\":\"success\",\"has_more\":")
         json.boolean(hasMore)
+        ResultJSON.notes("warnings", warnings, &json)
         json.raw("}\n")
         return AnswerText(bytes: json.bytes, type: "application/x-ndjson; charset=utf-8")
     }

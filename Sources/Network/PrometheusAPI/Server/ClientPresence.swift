@@ -34,10 +34,11 @@ final class ClientPresence: Sendable {
     ///
     /// - Throws: The error of the body, or `CancellationError` if the client went away first.
     func whilePresent<Value: Sendable>(
+        on executor: (any TaskExecutor)? = nil,
         _ body: @escaping @Sendable () async throws -> Value
     ) async throws -> Value {
         // One task for each request: a task group would need a second one that waits for the departure.
-        let task = Task.immediate { try await body() }
+        let task = Task.immediate(executorPreference: executor) { try await body() }
         let id = onDeparture { task.cancel() }
         defer { forget(id) }
         return try await withTaskCancellationHandler {

@@ -32,6 +32,7 @@ public final class HTTPServer: Service {
         package var tracer: ProcessTracer?
         /// Further clients wait until a connection closes; nil for no limit.
         package var connectionLimit: ConnectionLimit?
+        package var resources = TenantResources()
 
         public init(operations: OperationsAPI) { self.operations = operations }
     }
@@ -126,6 +127,9 @@ public final class HTTPServer: Service {
                 allowsFederation: allowsFederation,
                 hasTLS: protect != nil,
                 tracer: parts.tracer,
+                resources: parts.resources,
+                spoolDirectories: parts.query?.spoolDirectories ?? parts.catalog?.spoolDirectories
+                    ?? AnswerSpool.directories(nil),
                 logger: logger
             ),
             server: .negotiating(protect: protect, http1: Self.connections, isStopping: isStopping),

@@ -53,7 +53,6 @@ extension PushAPI {
         ]
     }
 
-    private static let warning = HTTPField.Name("X-Engram-Warning")
     /// Some clients fail without it.
     ///
     /// Version 1.8 is the one that has the paths of both 1 and 2.
@@ -77,7 +76,7 @@ extension PushAPI {
             outcome.message.map {
                 Self.influxResponse(to: WriteFailure(.badRequest, "partial write: " + $0))
             } ?? Response(status: .noContent)
-        if let name = Self.warning { response.headers[name] = format.skippedStrings?.note }
+        if let note = format.skippedStrings?.note { response.addHeaders(forWarnings: [note]) }
         return response
     }
 

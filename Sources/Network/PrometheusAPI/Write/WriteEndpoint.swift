@@ -14,13 +14,9 @@ internal import Telemetry
 public struct WriteEndpoint: Sendable {
     private let distributor: Distributor
     let limits: LimitsTable
-    /// Compressed bytes of all requests that are being received; beyond its limit, requests are answered 503.
-    private let receiving: SharedAmount
     /// Milliseconds since the Unix epoch.
     let now: @Sendable () -> Int64
 
-    /// The `Retry-After` of these answers.
-    private static let retryAfterSeconds = 5
     /// Most bytes of a body for which memory is reserved at once.
     private static let usualBodySize = 1 << 20
 
@@ -29,9 +25,8 @@ public struct WriteEndpoint: Sendable {
         self.distributor = distributor
         self.limits = limits
         let settings = distributor.settings
-        receiving = SharedAmount(
-            limit: max(settings.maximumInFlightBytes / 4, settings.maximumRequestSize)
-        )
+        let limit = max(settings.maximumInFlightBytes / 4, settings.maximumRequestSize)
+        distributor.ledger.setLimit(limit, for: .incomingWrites)
         self.now = now
     }
 
@@ -49,8 +44,9 @@ public struct WriteEndpoint: Sendable {
         let limits = limits.limits(for: tenant)
         try distributor.enter(tenant, weight: limits.tenantWeight)
         defer { distributor.leave(tenant) }
-        let share = ReceivedBytes(receiving, of: tenant, weight: limits.tenantWeight)
-        defer { share.giveBack() }
+        // However many clients stop in the middle of a body, they take no more memory than the limit.
+        let share = distributor.ledger.claim(of: tenant, for: .incomingWrites)
+        defer { extendLifetime(share) }
         let body = try await traced("receive") { span in
             let body = try await self.body(of: request, from: tenant, share)
             span?.set("http.request.body.size", body.readableBytes)
@@ -81,7 +77,7 @@ public struct WriteEndpoint: Sendable {
     private func body(
         of request: Request,
         from tenant: TenantID,
-        _ share: ReceivedBytes
+        _ share: MemoryClaim
     ) async throws -> ByteBuffer {
         do {
             return try await body(of: request, share)
@@ -93,7 +89,7 @@ public struct WriteEndpoint: Sendable {
 
     private func body(
         of request: Request,
-        _ share: ReceivedBytes
+        _ share: MemoryClaim
     ) async throws -> ByteBuffer {
         let size = request.headers[.contentLength].flatMap { Int($0) } ?? 0
         guard size <= maximumBodySize else { throw bodyTooLarge }
@@ -102,12 +98,10 @@ public struct WriteEndpoint: Sendable {
             guard body.readableBytes + part.readableBytes <= maximumBodySize else {
                 throw bodyTooLarge
             }
-            if let refusal = share.grow(by: part.readableBytes) {
-                throw PushError.overloaded(
-                    what: "bytes of requests being received" + refusal.note,
-                    limit: receiving.limit,
-                    retryAfterSeconds: Self.retryAfterSeconds
-                )
+            do {
+                try share.take(part.readableBytes)
+            } catch {
+                throw distributor.overloaded("bytes of requests being received", error)
             }
             if body.readableBytes == 0, part.readableBytes == size {
                 body = part

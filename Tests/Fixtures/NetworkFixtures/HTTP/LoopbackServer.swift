@@ -198,11 +198,6 @@ struct SlowIngester: IngesterClient, IngesterDirectory {
         return []
     }
 
-    func pages(_ request: SelectRequest) async throws -> SeriesPages? {
-        await hold(request)
-        return SeriesPages()
-    }
-
     func series(_ request: SelectRequest) async throws -> [Labels] {
         await hold(request)
         return []

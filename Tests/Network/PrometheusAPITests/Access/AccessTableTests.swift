@@ -80,6 +80,7 @@ import Testing
         admin  GET    /purger/delete_tenant_status
         admin  GET    /api/v1/tenants
         admin  GET    /api/v1/tenants/bytes
+        admin  GET    /api/v1/tenants/memory
         admin  POST   /api/v1/user-overrides
         admin  DELETE /api/v1/user-overrides
         admin  GET    /api/v1/user-overrides/history

@@ -31,6 +31,7 @@ struct Client: Sendable {
         corsOrigins: [String] = [],
         ignoredTenants: IgnoredTenants? = nil,
         allowsFederation: Bool = true,
+        resources: TenantResources = TenantResources(),
         logger: Logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() },
         _ body: @Sendable @escaping (Client) async throws -> Void
     ) async throws {
@@ -40,6 +41,7 @@ struct Client: Sendable {
             corsOrigins: corsOrigins,
             ignoredTenants: ignoredTenants,
             allowsFederation: allowsFederation,
+            resources: resources,
             logger: logger
         )
         guard !isLive else { return try await serve(router, body) }

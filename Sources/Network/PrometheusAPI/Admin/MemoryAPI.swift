@@ -1,0 +1,43 @@
+internal import HTTPTypes
+internal import Hummingbird
+internal import JSONCoding
+internal import MetricsModel
+internal import Scheduling
+
+/// Tells who holds the memory of a process.
+struct MemoryAPI: Sendable {
+    let ledger: MemoryLedger
+
+    var routes: [Route] {
+        [
+            Route(
+                [.get],
+                ["/api/v1/tenants/memory"],
+                for: .operators,
+                "Lists the tenants that hold memory in this process, the largest first.",
+                answers: [
+                    200:
+                        "`data` lists each `tenant` with its `bytes` in memory, and those of each of its `uses`"
+                ]
+            ) { _, _ in .json(.success(.array(tenants))) }
+        ]
+    }
+
+    private var tenants: [JSON] {
+        let all = ledger.sizes.map { tenant, sizes in
+            (
+                tenant: tenant, sizes: sizes,
+                total: sizes.reduce(0) { $0 + ($1.key == .spool ? 0 : $1.value) }
+            )
+        }
+        return all.sorted { ($1.total, $0.tenant) < ($0.total, $1.tenant) }.map { one in
+            let uses = MemoryUse.allCases.compactMap { use in
+                one.sizes[use].flatMap { $0 > 0 ? (use.name, $0) : nil }
+            }
+            return [
+                "tenant": one.tenant.name, "bytes": one.total,
+                "uses": JSON(members: uses.map { ($0, $1) }),
+            ]
+        }
+    }
+}

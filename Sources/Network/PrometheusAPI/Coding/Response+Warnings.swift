@@ -1,0 +1,13 @@
+internal import HTTPTypes
+internal import Hummingbird
+
+extension Response {
+    private static let warning = HTTPField.Name("X-Engram-Warning")
+
+    /// Adds a header for each warning, for formats that have no place for one.
+    mutating func addHeaders(forWarnings warnings: [String]) {
+        guard let name = Self.warning else { return }
+        // The type replaces bytes that a header must not have.
+        for text in warnings { headers.append(HTTPField(name: name, value: text)) }
+    }
+}

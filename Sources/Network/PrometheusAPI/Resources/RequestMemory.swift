@@ -1,0 +1,69 @@
+internal import Hummingbird
+internal import MetricsModel
+internal import NIOCore
+internal import PromQL
+internal import Scheduling
+internal import Synchronization
+
+/// Charges the tenant of a request for what the request holds, until its handler has returned.
+final class RequestMemory: Sendable {
+    /// A body is there as it was received, as text and as decoded values.
+    private static let copiesOfBody = 3
+
+    let tenant: TenantID
+    let ledger: MemoryLedger
+    private let claims = Mutex<[MemoryUse: MemoryClaim]>([:])
+    private let parsed = Mutex<MemoryAccount?>(nil)
+    private let hasSpool = Atomic(false)
+
+    init(of tenant: TenantID = .anonymous, in ledger: MemoryLedger = MemoryLedger()) {
+        self.tenant = tenant
+        self.ledger = ledger
+    }
+
+    /// Takes bytes before they are allocated.
+    func take(_ bytes: Int, for use: MemoryUse) throws(MemoryShortage) {
+        try claim(for: use).take(bytes)
+    }
+
+    /// Receives a body; however many clients stop in the middle of theirs, they hold no more than the limit.
+    ///
+    /// - Returns: nil if the body has more bytes than `limit`.
+    func body(of request: Request, limit: Int) async throws -> ByteBuffer? {
+        var body = ByteBuffer()
+        for try await part in request.body {
+            guard body.readableBytes + part.readableBytes <= limit else { return nil }
+            try take(Self.copiesOfBody * part.readableBytes, for: .requests)
+            if body.readableBytes == 0 { body = part } else { body.writeImmutableBuffer(part) }
+        }
+        return body
+    }
+
+    /// Charges for queries and selectors while they are parsed, and stops the parser when the client has gone.
+    var parserControl: EvaluationControl {
+        let memory = parsed.withLock { parsed in
+            let account =
+                parsed ?? claim(for: .queries).account(named: "querier.maxMemory", limit: .max)
+            parsed = account
+            return account
+        }
+        return EvaluationControl(memory: memory, isCancelled: { Task.isCancelled })
+    }
+
+    /// The claim of all files of the request; it lasts as long as any of them.
+    var spoolClaim: MemoryClaim { claim(for: .spool) }
+
+    /// Whether the body of the response is an ``AnswerSpool``, which is charged by itself.
+    var isResponseSpooled: Bool {
+        get { hasSpool.load(ordering: .relaxed) }
+        set { hasSpool.store(newValue, ordering: .relaxed) }
+    }
+
+    private func claim(for use: MemoryUse) -> MemoryClaim {
+        claims.withLock { claims in
+            let claim = claims[use] ?? ledger.claim(of: tenant, for: use)
+            claims[use] = claim
+            return claim
+        }
+    }
+}

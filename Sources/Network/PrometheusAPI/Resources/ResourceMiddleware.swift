@@ -1,0 +1,57 @@
+internal import HTTPTypes
+internal import Hummingbird
+internal import MetricsModel
+internal import NIOCore
+internal import Querying
+internal import Scheduling
+
+/// Runs the handler of every route on the threads of its tenant, and charges the tenant for its request and response.
+///
+/// So no route has to think of either. It follows the ``CallerMiddleware``.
+struct ResourceMiddleware: RouterMiddleware {
+    let resources: TenantResources
+    /// Where long responses are while clients read them, the best directory first.
+    let spoolDirectories: [String]
+    let route: Route
+
+    /// Shorter responses fit into the buffer of a socket.
+    private static let longResponseSize = 64 << 10
+
+    func handle(
+        _ request: Request,
+        context: APIContext,
+        next: (Request, APIContext) async throws -> Response
+    ) async throws -> Response {
+        var context = context
+        // Whoever asks for the data of several tenants is counted as the first of them.
+        let tenant = context.requestedTenants?.tenants[0] ?? .anonymous
+        context.memory = RequestMemory(of: tenant, in: resources.ledger)
+        // Probes and operators must not wait for any tenant. A write changes threads once its body has arrived.
+        if route.access.isForTenants, !route.isWrite {
+            context.executor = resources.executors(tenant)
+        }
+        return try await withTaskExecutorPreference(context.executor) {
+            var response = try await next(request, context)
+            // The long responses of other routes are files of the web interface, which all clients share.
+            if route.access != .anyone, !context.memory.isResponseSpooled,
+                response.body.contentLength ?? 0 > Self.longResponseSize
+            {
+                let collector = BodyCollector()
+                try await response.body.write(collector)
+                response.body = try AnswerSpool.body(collector.bytes, in: spoolDirectories, context)
+            }
+            return response
+        }
+    }
+}
+
+/// Takes the bytes out of a body.
+private final class BodyCollector: ResponseBodyWriter {
+    private(set) var bytes = ByteBuffer()
+
+    func write(_ buffer: ByteBuffer) {
+        if bytes.readableBytes == 0 { bytes = buffer } else { bytes.writeImmutableBuffer(buffer) }
+    }
+
+    func finish(_ trailingHeaders: HTTPFields?) {}
+}

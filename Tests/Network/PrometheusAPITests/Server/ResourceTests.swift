@@ -1,0 +1,76 @@
+import ClusterInterface
+import HTTPTypes
+import Hummingbird
+import MetricsModel
+import NIOCore
+import Querying
+import Testing
+
+@testable import PrometheusAPI
+@testable import Scheduling
+
+/// What every route gets without asking for it.
+@Suite struct ResourceTests {
+    private let ledger = MemoryLedger()
+
+    /// Serves a route that knows nothing of memory: it answers with as many bytes as its form has, or as `size` says.
+    private func serve(_ body: @Sendable @escaping (Client) async throws -> Void) async throws {
+        let route = Route([.post], ["/r"], for: .tenant, "Answers.", answers: [:]) {
+            request,
+            context in
+            let form = try await context.memory.body(of: request, limit: .max)
+            let size = request.uri.queryParameters["size"].flatMap { Int($0) }
+            let bytes = ByteBuffer(repeating: 120, count: size ?? form?.readableBytes ?? 0)
+            return Response(status: .ok, body: ResponseBody(byteBuffer: bytes))
+        }
+        try await Client.serve(
+            [route] + MemoryAPI(ledger: ledger).routes,
+            resources: TenantResources(ledger: ledger),
+            body
+        )
+    }
+
+    @Test func `a body, a response and its file are charged until the client has read them`()
+        async throws
+    {
+        try await serve { client async throws in
+            let form = String(repeating: "x", count: 100_000)
+            #expect(try await client.post("/r", form).body == form)
+            #expect(ledger.peak(of: .requests) >= 100_000 && ledger.peak(of: .responses) >= 100_000)
+            #expect(ledger.peak(of: .spool) == 0)
+            #expect(try await client.post("/r?size=3000000").body.utf8.count == 3_000_000)
+            #expect(ledger.peak(of: .spool) >= 3_000_000)
+        }
+        #expect(ledger.size(of: nil) == 0 && ledger.size(of: .spool) == 0)
+    }
+
+    @Test(arguments: [(MemoryUse.requests, ""), (.responses, ""), (.spool, "?size=3000000")])
+    func `a tenant that holds all of a use is refused, and is told why`(
+        use: MemoryUse,
+        query: String
+    ) async throws {
+        ledger.setLimit(4_000_000, for: use)
+        let held = ledger.claim(of: .anonymous, for: use)
+        try held.take(3_990_000)
+        try await serve { client async throws in
+            let answer = try await client.post("/r" + query, String(repeating: "x", count: 100_000))
+            #expect(answer.status == 429, "\(answer.body)")
+            #expect(answer.body.contains("this tenant holds 3990000 bytes for \(use.text)"))
+        }
+        extendLifetime(held)
+    }
+
+    @Test func `operators see who holds the memory, the largest tenant first`() async throws {
+        ledger.add(5, of: .anonymous, for: .caches)
+        ledger.add(7, of: try TenantID("b"), for: .rules)
+        ledger.add(9, of: try TenantID("b"), for: .spool)
+        try await serve { client async throws in
+            #expect(
+                try await client.get("/api/v1/tenants/memory").body == """
+                    {"status":"success","data":[{"tenant":"b","bytes":7,"uses":{"rules":7,"spool":9}},\
+                    {"tenant":"anonymous","bytes":5,"uses":{"caches":5}}]}
+                    """
+            )
+        }
+    }
+}
