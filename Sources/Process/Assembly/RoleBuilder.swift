@@ -3,16 +3,17 @@ internal import ClusterMembership
 internal import Compaction
 internal import HashRing
 package import Logging
-package import Machine
+internal import Machine
 package import MetricsModel
 internal import Querying
-internal import Scheduling
+package import Scheduling
 package import ServiceLifecycle
 package import StorageSchema
+internal import Synchronization
 
 /// Makes the roles of a process and their background work from the settings; it knows no HTTP.
 ///
-/// The roles share its threads, and one account of how long each tenant has computed.
+/// The roles share its threads, one account of how long each tenant has computed, and one of what it holds in memory.
 package struct RoleBuilder: Sendable {
     package let settings: RoleSettings
     package let store: any RoleStore
@@ -20,8 +21,10 @@ package struct RoleBuilder: Sendable {
     package let environment: ProcessEnvironment
     /// Says where the requests of a tenant run.
     package let executors: ProcessThreads.Executors
-    /// Has no effect unless the owner of the process starts it.
-    package let memory: MemoryMonitor
+    /// Says where writes of ordinary size run.
+    let shortWorkExecutors: ProcessThreads.Executors
+    /// Knows the resident memory only if the owner of the process tells it.
+    package let ledger: MemoryLedger
     let retention: @Sendable (TenantID) -> RetentionPolicy?
     /// Whether compaction may apply the retention now; queries always do.
     package var appliesRetention: @Sendable () -> Bool = { true }
@@ -63,9 +66,12 @@ package struct RoleBuilder: Sendable {
         self.limits = limits
         self.retention = retention
         self.logger = logger
-        memory = MemoryMonitor(limit: settings.resources.memory)
+        ledger = settings.makeLedger(limits: limits)
         use = TenantUse(limits: limits)
-        executors = environment.threads.startForTenants(cores: settings.resources.cores, use: use)
+        (executors, shortWorkExecutors) = environment.threads.startForTenants(
+            cores: settings.resources.cores,
+            use: use
+        )
     }
 
     package var clock: any ProcessClock { environment.clock }
@@ -113,10 +119,31 @@ package struct RoleBuilder: Sendable {
         ]
     }
 
+    /// Reads what was running when the last process ended.
+    func crashGuard(file: String) -> CrashGuard {
+        let isFailing = Atomic(false)
+        return CrashGuard(text: environment.disk.text(of: file), now: now) {
+            [disk = environment.disk, logger] in
+            do {
+                try disk.setText($0, of: file)
+                isFailing.store(false, ordering: .relaxed)
+            } catch {
+                guard !isFailing.exchange(true, ordering: .relaxed) else { return }
+                logger.warning(
+                    "work that ends the process cannot be set aside",
+                    metadata: ["error": "\(error)"]
+                )
+            }
+        }
+    }
+
     /// - Parameter directory: Finds the ingesters that may have samples.
     package func compaction(_ directory: any IngesterDirectory) -> CompactionService {
-        CompactionService(
-            settings.compactor,
+        var compaction = settings.compactor
+        compaction.crashGuard = crashGuard(file: "running-merges")
+        compaction.noteMemory = { [ledger] in ledger.add($0, of: $1, for: .blocks) }
+        return CompactionService(
+            compaction,
             store: store,
             environment: environment,
             retention: Retention(

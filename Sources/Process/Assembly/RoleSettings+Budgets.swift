@@ -1,9 +1,11 @@
+internal import ClusterInterface
 internal import Compaction
 internal import Distribution
 internal import Ingestion
 internal import Machine
 internal import Querying
 internal import RemoteWrite
+internal import Scheduling
 
 extension RoleSettings {
     /// The roles that share the memory of a process.
@@ -19,13 +21,13 @@ extension RoleSettings {
 
     /// Lowers the budgets of memory to parts of ``resources``; `docs/limits.md#memory-of-a-process` has the table.
     ///
-    /// The budgets of all roles add up to more than there is, because they are rarely used at once. If they are,
-    /// `MemoryMonitor` ends queries.
+    /// The budgets of all roles add up to more than there is, because they are rarely used at once. The ledger
+    /// limits their sum.
     package mutating func fitBudgets(to roles: Roles) {
-        let usable = max(resources.memory - Self.fixedSize, resources.memory / 2)
         let isShared = roles == .all
         ingestion.maximumMemory = isShared ? max(usable / 3, usable / 2 - 128 << 20) : usable / 2
         ingestion.maximumBlockMemory = usable / 8
+        ingestion.maximumSeriesSize = usable / 16
 
         // A request takes about three times its size until its last replica has answered.
         let inFlight = usable / (roles == .distributor ? 6 : 12)
@@ -33,6 +35,7 @@ extension RoleSettings {
         lower(\.distributor.maximumRequestSize, to: inFlight / 4)
         lower(\.distributor.requestLimits.maximumBodySize, to: inFlight / 2)
         lower(\.distributor.requestLimits.maximumKeyBytes, to: inFlight / 2)
+        lower(\.distributor.requestLimits.maximumHistogramSize, to: inFlight)
         // With its bytes, such a request fits the limit on its own.
         let series = inFlight / 2 / DistributorSettings.bytesPerSeries
         lower(\.distributor.requestLimits.maximumSeries, to: series)
@@ -47,7 +50,27 @@ extension RoleSettings {
         lower(\.querying.cacheSize, to: queries / 6)
         lower(\.compactor.maximumBlockSize, to: queries / 12)
         lower(\.compactor.maximumSeries, to: queries / 1024)
+        lower(\.compactor.maximumSeriesSize, to: usable / 16)
+        lower(\.compactor.maximumInputSize, to: usable / 3)
     }
+
+    /// The ledger of a process, with the limits of the uses that have no setting; each role adds its own.
+    func makeLedger(limits: LimitsTable) -> MemoryLedger {
+        let budget = usable / 5 * 4
+        let ledger = MemoryLedger(processSize: resources.memory, budget: budget, limits: limits)
+        ledger.setLimit(usable / 8, for: .requests)
+        ledger.setLimit(usable / 12, for: .responses)
+        ledger.setLimit(usable / 6, for: .rules)
+        ledger.setLimit(
+            min(resources.memory, .max / 4) * 4,
+            key: "four times process.memory",
+            for: .spool
+        )
+        return ledger
+    }
+
+    /// The bytes that are divided into budgets.
+    private var usable: Int { max(resources.memory - Self.fixedSize, resources.memory / 2) }
 
     /// Bytes for each queue of writes: those that wait for the log, and those of one stream.
     package var writeQueueSize: Int { min(64 << 20, resources.memory / 16) }

@@ -40,13 +40,14 @@ package struct RuleSetup: Sendable {
         hasDistributor: (@Sendable () async throws -> Bool)? = nil
     ) -> (ruler: Ruler, services: [any Service]) {
         let (builder, clock) = (server.roles, server.roles.clock)
-        let evaluator = GroupEvaluator(
+        var evaluator = GroupEvaluator(
             evaluator: TenantQuerier(querier: querier, limits: builder.limits),
             writer: wrapWriter(writer),
             settings: settings,
             limits: builder.limits,
             clock: builder.environment.seconds
         )
+        (evaluator.ledger, evaluator.executors) = (builder.ledger, builder.executors)
         let ruler = Ruler(
             evaluator: evaluator,
             store: builder.store,

@@ -23,6 +23,7 @@ extension ServiceProcess {
         let sources = telemetry.operations(configuration, limits: limits, readiness: readiness)
         var parts = HTTPServer.Parts(operations: OperationsAPI(title: title, sources: sources))
         parts.tracer = telemetry.tracer
+        parts.resources = TenantResources(ledger: builder.ledger, executors: builder.executors)
         return parts
     }
 

@@ -11,6 +11,7 @@ internal import Machine
 internal import PostgresStorage
 internal import PrometheusAPI
 internal import Querying
+internal import Scheduling
 internal import ServerAssembly
 internal import ServiceLifecycle
 internal import Settings
@@ -86,7 +87,11 @@ struct ServiceProcess {
         if configuration.executable != .distributor {
             telemetry.registry.addCollector(ProcessMetrics.disk(of: settings.roles.directory))
         }
-        try builder.memory.start()
+        telemetry.registry.addCollector(builder.ledger.collectMetrics)
+        try ResidentMemory.watch(limit: settings.roles.resources.memory) {
+            [ledger = builder.ledger] in
+            ledger.note(residentSize: $0)
+        }
         let shared = try await sharedServices()
         let code =
             switch configuration.executable {

@@ -216,9 +216,11 @@ import Testing
     @Test func `a trim keeps the exemplars that are in no block yet`() async throws {
         try await withNode { node in
             let before = try await node.traces()
-            try await node.ingester.trimLog(of: .anonymous)
+            try await node.ingester.flusher.trimmer.trim(.anonymous)
             try await node.group.restart(0)
-            #expect(node.ingester.trims[.anonymous] != nil && before.exemplars.count == 4)
+            #expect(
+                node.ingester.log.earlierTrims[.anonymous] != nil && before.exemplars.count == 4
+            )
             #expect(try await node.traces() == before)
         }
     }
@@ -233,7 +235,8 @@ import Testing
             for _ in 0..<2 {
                 node.group.advance(by: 86_400_000)
                 #expect(
-                    await ingester.flush([head], isUrgent: true) { _, _ in .max }.failures.isEmpty
+                    await ingester.flusher.flush([head], isUrgent: true) { _, _ in .max }.failures
+                        .isEmpty
                 )
             }
             try #require(ingester.heads.existing(other) == nil)
@@ -241,7 +244,7 @@ import Testing
             ingester.setDeletionsSeen(deletion.number - 1)
             try await ingester.removeMissedDeletions()
             try await node.group.restart(0)
-            #expect(Array(node.ingester.trims.keys) == [other])
+            #expect(Array(node.ingester.log.earlierTrims.keys) == [other])
         }
     }
 

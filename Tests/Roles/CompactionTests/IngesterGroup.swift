@@ -20,12 +20,20 @@ final class IngesterGroup: IngesterDirectory {
         var now: Int64
     }
 
+    private let settings: IngestionSettings
     private let folder: String
     private let store: EmbeddedStore
     private let state: Mutex<State>
 
     /// - Parameter now: Milliseconds since the Unix epoch; see ``advance(by:)``.
-    init(count: Int, in folder: String, store: EmbeddedStore, now: Int64) async throws {
+    init(
+        count: Int,
+        in folder: String,
+        store: EmbeddedStore,
+        now: Int64,
+        settings: IngestionSettings = IngestionSettings()
+    ) async throws {
+        self.settings = settings
         self.folder = folder
         self.store = store
         state = Mutex(State(now: now))
@@ -98,7 +106,7 @@ final class IngesterGroup: IngesterDirectory {
     private func start(_ number: Int) async throws -> Member {
         let log = try FileLog(directory: "\(folder)/wal-\(number)")
         let first = log.currentSegment
-        var settings = IngestionSettings()
+        var settings = settings
         // Small, so that restarts use checkpoints.
         settings.minimumLogPerCheckpoint = 500
         let ingester = Ingester(

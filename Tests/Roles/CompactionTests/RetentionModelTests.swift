@@ -178,7 +178,12 @@ import Testing
         _ policy: RetentionPolicy,
         _ world: RetentionFixture
     ) async throws {
-        let preview = try await querier.preview(policy, of: .anonymous, in: .all, at: world.now)
+        let preview = try await querier.storage.preview(
+            policy,
+            of: .anonymous,
+            in: .all,
+            at: world.now
+        )
         var losses = preview.losses.map { _ in [0, 0] }
         for (labels, times) in try await world.storedTimes() {
             let rule =

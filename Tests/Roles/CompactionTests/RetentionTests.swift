@@ -43,7 +43,7 @@ import Testing
             #expect(world.state.withLock { $0.events } == [.pending(until: until)])
             world.advance(hours: 23)
             try await world.compact()
-            let pending = try await querier.pendingChange(to: Self.short, of: .anonymous)
+            let pending = try await querier.storage.pendingChange(to: Self.short, of: .anonymous)
             #expect(pending?.earlier.map(\.until) == [until] && pending?.isRecorded == true)
 
             world.set(.days(others: 0))
@@ -97,11 +97,12 @@ import Testing
         try await withWorld { world in
             world.set(.days([(#"{pod="a"}"#, 4)], others: 0))
             let range = TimeRange(start: DayFixture.day, end: DayFixture.day + 3 * Self.day)
-            let request = SelectRequest(tenant: .anonymous, matchers: [], range: range)
+            let subject = QuerySubject(.series, TenantSet(.anonymous), "", in: range)
             for isRemoved in [false, true] {
                 try await world.compact()
-                let series = try await world.querier().fetcher
-                    .samples(request, memory: .unbounded(), rename: nil, check: {})
+                let series = try await world.querier().gate.run(subject) {
+                    try await $0.selections([], in: range)[0].samples(memory: $0.memory)
+                }.value
                 #expect(series.rules.isEmpty == isRemoved)
                 world.advance(hours: 24)
             }
@@ -129,7 +130,7 @@ import Testing
                         parse: RetentionPolicy.parse,
                         storeSamples: { _ in }
                     )
-                    _ = try await StoreFixture(store: store)
+                    _ = try await StoreFixture(store: store, folder: "")
                         .compactor(now: now, deletions: support) { $0.grace = .seconds(60) }
                         .runPass()
                 }
@@ -226,7 +227,7 @@ import Testing
             for labels in [Self.pod, Self.sum] { try await group.write(labels, [(time, 1)]) }
             let (querier, tenants) = (world.querier(group), TenantSet(.anonymous))
             let found = Mutex<[Labels: [Int64]]>([:])
-            try await querier.readSeries(
+            _ = try await querier.seriesReader.readSeries(
                 of: tenants,
                 matching: [],
                 in: .all,

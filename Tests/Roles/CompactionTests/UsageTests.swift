@@ -69,7 +69,7 @@ import Testing
                 store: store,
                 workers: InlineWorkers()
             )
-            let usage = try await querier.usage(of: TenantSet(.anonymous), in: .all)
+            let usage = try await querier.storage.usage(of: TenantSet(.anonymous), in: .all)
             #expect(usage.metrics.reduce(0) { $0 + $1.size } == block.record.size)
             #expect(usage.metrics.prefix(3).map(\.name) == ["a_noise", "e_noise", "c_small"])
             for metric in usage.metrics {
@@ -91,7 +91,10 @@ import Testing
             for block in fixture.blocks { try await place.store.publish(block) }
             let cut = DayFixture.day + 4 * DayFixture.hour + 1
             for range in [TimeRange(start: .min, end: cut), TimeRange(start: cut, end: .max)] {
-                let usage = try await place.querier().usage(of: TenantSet(.anonymous), in: range)
+                let usage = try await place.querier().storage.usage(
+                    of: TenantSet(.anonymous),
+                    in: range
+                )
                 let blocks = fixture.blocks.map(\.record).filter { range.contains($0.range.start) }
                 #expect(usage.metrics.count == 7 && usage.metrics.allSatisfy { $0.size > 0 })
                 #expect(

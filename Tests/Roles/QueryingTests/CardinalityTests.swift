@@ -1,6 +1,7 @@
 import ClusterInterface
 import MetricsModel
 import PromQL
+import Scheduling
 import TestSupport
 import Testing
 
@@ -240,7 +241,7 @@ import Testing
             Issue.record("\(String(describing: error))")
             return
         }
-        try await eventually { querier.memory.current == 0 }
+        try await eventually { querier.chargedSize == 0 }
     }
 
     @Test func `a ranking has the first entries whatever the order of counting`() {

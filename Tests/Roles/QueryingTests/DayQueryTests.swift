@@ -3,6 +3,7 @@ import ClusterInterface
 import Foundation
 import MetricsModel
 import PromQL
+import Scheduling
 import TestSupport
 import Testing
 
@@ -63,18 +64,46 @@ import Testing
         }
     }
 
+    @Test func `a traced query is divided like any other, and its trace has all days`() async throws
+    {
+        var traced = request("sum(m_total)")
+        traced.isTraced = true
+        let result = try await querier(cores: 1).query(traced)
+        let plain = try await querier(cores: 1).query(request("sum(m_total)"))
+        let trace = try #require(result.trace)
+        #expect(result.text == plain.text)
+        #expect(trace.execution.evaluationCount == Int(Self.dayCount))
+        #expect(trace.fetches.map(\.seriesCount) == [8])
+        #expect(trace.fetches.map(\.samplesRead) == [plain.statistics.samplesRead])
+    }
+
+    @Test(arguments: ["avg(m_total)", "sum(rate(m_total[5m]))", "m_total", "vector(1)"])
+    func `the steps of a subquery are charged before they are allocated`(inner: String) async throws
+    {
+        var settings = QueryingSettings()
+        settings.maximumQueryMemory = 32 << 20
+        let querier = querier(cores: 1, settings)
+        let error = await #expect(throws: (any Error).self) {
+            try await querier.query(
+                QueryRequest("max_over_time(\(inner)[1y:1s])", at: 12 * Self.day)
+            )
+        }
+        #expect(error.map { "\($0)" }?.contains("querier.maxQueryMemory") == true)
+        #expect(querier.gate.ledger.peak(of: .queries) <= 33 << 20)
+    }
+
     @Test func `days that are done do not count as memory of the query`() async throws {
         let (short, long) = (querier(cores: 1), querier(cores: 1))
         _ = try await short.query(request("sum(m_total)", days: 2))
         _ = try await long.query(request("sum(m_total)"))
-        #expect(long.memory.peak < 3 * short.memory.peak)
+        #expect(long.gate.ledger.peak(of: .queries) < 3 * short.gate.ledger.peak(of: .queries))
     }
 
     @Test func `a day that cannot be read fails the query`() async throws {
         store.damage(byte: 3000)
         let querier = querier(cores: 4)
         await #expect(throws: QueryError.self) { _ = try await querier.query(request("m_total")) }
-        try await eventually { querier.memory.current == 0 }
+        try await eventually { querier.chargedSize == 0 }
     }
 
     @Test func `of the next day, only series with a sample at midnight are read`() async throws {
@@ -90,9 +119,9 @@ import Testing
         QueryRequest(text, at: Self.hour, to: days * Self.day, step: Self.hour)
     }
 
-    private func querier(cores: Int) -> Querier {
+    private func querier(cores: Int, _ settings: QueryingSettings = QueryingSettings()) -> Querier {
         Querier(
-            settings: QueryingSettings(),
+            settings: settings,
             directory: FixedDirectory(ingesters: [MemoryIngester(data: [:])]),
             store: store,
             workers: Threads(count: cores),

@@ -1,6 +1,7 @@
 import ClusterInterface
 import MetricsModel
 import PromQL
+import Scheduling
 import TestSupport
 import Testing
 
@@ -56,10 +57,12 @@ import Testing
 
     @Test(arguments: ["sum(rate(m_total[6h15s]))", "sum(increase(m_total[5d]))"])
     func `memory does not grow with the range`(text: String) async throws {
-        let (short, long) = (querier(), querier())
+        // The ledger is charged in steps of a thousandth of its limit.
+        let short = querier { $0.maximumMemory = 1 << 20 }
+        let long = querier { $0.maximumMemory = 1 << 20 }
         _ = try await short.query(QueryRequest(text, at: 0, to: 45 * Self.day, step: 6 * Self.hour))
         _ = try await long.query(QueryRequest(text, at: 0, to: 135 * Self.day, step: 6 * Self.hour))
-        #expect(long.memory.peak < short.memory.peak * 5 / 4)
+        #expect(long.gate.ledger.peak(of: .queries) < short.gate.ledger.peak(of: .queries) * 5 / 4)
     }
 
     @Test func `small days are read together`() async throws {
@@ -82,10 +85,10 @@ import Testing
         _ = try await one.query(
             QueryRequest(text, at: 150 * Self.day, to: 153 * Self.day, step: Self.hour)
         )
-        let limited = querier { $0.maximumQueryMemory = 2 * one.memory.peak }
+        let limited = querier { $0.maximumQueryMemory = 2 * one.gate.ledger.peak(of: .queries) }
         let roomy = querier()
         #expect(try await limited.query(request).text == roomy.query(request).text)
-        #expect(roomy.memory.peak > 2 * one.memory.peak)
+        #expect(roomy.gate.ledger.peak(of: .queries) > 2 * one.gate.ledger.peak(of: .queries))
     }
 
     private func querier(change: (inout QueryingSettings) -> Void = { _ in }) -> Querier {

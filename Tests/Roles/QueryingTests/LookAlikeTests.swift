@@ -67,15 +67,16 @@ import Testing
     }
 
     @Test func `cached label values of a block belong to one name and one matcher`() {
-        func key(name: String, value: String) -> LabelAnswerCache.Key {
-            LabelAnswerCache.Key(
-                tenant: .anonymous,
-                block: BlockID(high: 0, low: 1),
-                question: .labelValues(name),
-                matchers: [LabelAnswerCache.Matcher(LabelMatcher(name: "a", equals: value))]
+        func key(name: String, value: String) -> LabelAnswerCache.Question {
+            let matchers = [LabelMatcher(name: "a", equals: value)]
+            let request = SelectRequest(tenant: .anonymous, matchers: matchers, range: .all)
+            return LabelAnswerCache.Question(
+                .labelValues(name),
+                request,
+                of: BlockID(high: 0, low: 1)
             )
         }
-        let cache = LabelAnswerCache()
+        let cache = LabelAnswerCache(limit: 1 << 20)
         cache.insert(["x"], for: key(name: Self.one, value: Self.one))
         #expect(cache[key(name: Self.one, value: Self.one)] == ["x"])
         #expect(cache[key(name: Self.other, value: Self.one)] == nil)
@@ -90,7 +91,7 @@ import Testing
         use.record([[LabelMatcher(name: "__name__", equals: Self.one)]], of: [.anonymous], at: 1)
         use.record([[LabelMatcher(name: "__name__", equals: Self.other)]], of: [.anonymous], at: 2)
         #expect(
-            use.uses(of: [.anonymous], []).times
+            use.uses(of: [.anonymous], [], check: {}).times
                 == [ByteString(Self.one): 1, ByteString(Self.other): 2]
         )
     }

@@ -43,7 +43,9 @@ extension RoleBuilder {
             settings: own,
             ring: ring,
             tracker: tracker,
-            executors: executors
+            ledger: ledger,
+            executors: executors,
+            shortWorkExecutors: shortWorkExecutors
         )
     }
 }

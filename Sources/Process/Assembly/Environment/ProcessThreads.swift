@@ -15,7 +15,9 @@ package protocol ProcessThreads: Sendable {
     func startInBackground(count: Int) -> any WorkerPool
 
     /// Starts the threads that the requests of all tenants share.
-    func startForTenants(cores: Int, use: TenantUse) -> Executors
+    ///
+    /// - Returns: The executors for any work, and those for writes of ordinary size.
+    func startForTenants(cores: Int, use: TenantUse) -> (any: Executors, shortWork: Executors)
 
     /// Ends all threads, and returns when the work that runs has ended.
     func stop() async

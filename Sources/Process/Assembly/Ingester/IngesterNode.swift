@@ -29,7 +29,6 @@ struct IngesterNode: Sendable {
         limits: LimitsTable,
         store: any BlockStore,
         environment: ProcessEnvironment,
-        memory: MemoryMonitor,
         flushShare: @escaping @Sendable () -> FlushShare?,
         logger: Logger
     ) throws {
@@ -53,7 +52,7 @@ struct IngesterNode: Sendable {
             )
         }
         ingester = Ingester(
-            settings: Self.ingestion(settings, memory, clock),
+            settings: Self.ingestion(settings, clock),
             limits: limits,
             log: log,
             store: keeper ?? store,
@@ -239,7 +238,6 @@ struct IngesterNode: Sendable {
 
     private static func ingestion(
         _ settings: RoleSettings,
-        _ memory: MemoryMonitor,
         _ clock: any ProcessClock
     ) -> IngestionSettings {
         var ingestion = settings.ingestion
@@ -250,12 +248,6 @@ struct IngesterNode: Sendable {
         )
         ingestion.readConcurrency = settings.resources.cores
         if settings.ingester.maxMemory > 0 { ingestion.maximumMemory = settings.ingester.maxMemory }
-        let shortage = IngesterError.overloaded(
-            what: "bytes of memory would be needed (process.memory)",
-            limit: memory.limit
-        )
-        ingestion.refusalOfLargeReads = { memory.level >= .short ? shortage : nil }
-        ingestion.refusalOfWrites = { memory.level == .critical ? shortage : nil }
         return ingestion
     }
 

@@ -8,12 +8,14 @@ internal import Telemetry
 extension RoleBuilder {
     /// Opens the log.
     func ingesterNode(flushShare: @escaping @Sendable () -> FlushShare?) throws -> IngesterNode {
+        var settings = settings
+        settings.ingestion.ledger = ledger
+        settings.ingestion.crashGuard = crashGuard(file: "running-flushes")
         let node = try IngesterNode(
             settings,
             limits: limits,
             store: store,
             environment: environment,
-            memory: memory,
             flushShare: flushShare,
             logger: logger
         )

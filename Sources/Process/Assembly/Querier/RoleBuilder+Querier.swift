@@ -38,14 +38,14 @@ extension RoleBuilder {
         )
         querying.retentionStore = store.retention
         querying.onFinished = SlowQueryLog(settings.querier.slowQuery, logger).note
-        querying.isMemoryShort = { [memory] in memory.level > .normal }
+        querying.ledger = ledger
         querying.maximumParked = Self.parkedThreads
         adjust(&querying)
         let workers = environment.threads.start(
             count: settings.resources.cores,
             spare: Self.parkedThreads
         )
-        let querier = Querier(
+        return Querier(
             settings: querying,
             directory: directory,
             store: follower?.guarding(store, sleep: sleep) ?? store,
@@ -57,8 +57,6 @@ extension RoleBuilder {
             executor: environment.executor,
             clock: environment.timer
         )
-        memory.whileShort { [weak querier] in querier?.endLargestRequest() }
-        return querier
     }
 
     /// Keeps a copy of the deletion requests up to date.

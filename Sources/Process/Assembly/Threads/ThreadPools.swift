@@ -18,9 +18,10 @@ final class ThreadPools: ProcessThreads {
         BackgroundThreads(start(count: count, spare: 0))
     }
 
-    func startForTenants(cores: Int, use: TenantUse) -> Executors {
+    func startForTenants(cores: Int, use: TenantUse) -> (any: Executors, shortWork: Executors) {
         let pool = start(count: cores, spare: TenantThreads.spareCount)
-        return TenantThreads(cores: cores, threads: pool, use: use).executorBesideOthers
+        let threads = TenantThreads(cores: cores, threads: pool, use: use)
+        return (threads.executor, threads.executorBesideOthers)
     }
 
     func stop() async {

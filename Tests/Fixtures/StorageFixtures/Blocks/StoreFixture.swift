@@ -26,6 +26,8 @@ struct NoIngesters: IngesterDirectory {
 /// A store in its own file, with a compactor and a querier for it.
 struct StoreFixture {
     let store: EmbeddedStore
+    /// The directory of the store, which is removed afterwards.
+    let folder: String
     /// A time when no more late samples of the day are expected.
     static let now = DayFixture.day + 3 * 86_400_000
 
@@ -37,7 +39,7 @@ struct StoreFixture {
         let store = try EmbeddedStore(path: path)
         do {
             try await store.migrate()
-            try await body(StoreFixture(store: store))
+            try await body(StoreFixture(store: store, folder: folder.path))
         } catch {
             await store.close()
             throw error

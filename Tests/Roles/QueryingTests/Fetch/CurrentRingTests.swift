@@ -86,7 +86,7 @@ import Testing
             return try await querier.seriesStatistics(of: tenants, in: range, limit: 1).seriesCount
                 > 0
         case .remoteRead:
-            try await querier.readSeries(
+            _ = try await querier.seriesReader.readSeries(
                 of: tenants,
                 matching: matchers,
                 in: range,
@@ -96,7 +96,7 @@ import Testing
             }
             return !taken.all.isEmpty
         case .federation:
-            try await querier.newestSamples(
+            _ = try await querier.seriesReader.newestSamples(
                 of: tenants,
                 matching: [matchers],
                 at: 1000,
@@ -105,7 +105,7 @@ import Testing
                 taken.add("sample")
             }
             return !taken.all.isEmpty
-        case .days: return try await !querier.days(of: .anonymous).isEmpty
+        case .days: return try await !querier.storage.days(of: .anonymous).isEmpty
         case .estimate:
             return try await querier.explain(QueryRequest("m", at: 1000)).estimates.first?
                 .seriesCount == 1

@@ -2,6 +2,7 @@ import ChunkCoding
 import ClusterInterface
 import MetricsModel
 import PromQL
+import Scheduling
 import Synchronization
 import TestSupport
 import Testing
@@ -48,13 +49,21 @@ import Testing
         )
         let taken = Mutex((series: 0, samples: 0))
         if isForNewest {
-            try await querier.newestSamples(of: TenantSet(tenant), matching: [[]], at: 2000) {
+            _ = try await querier.seriesReader.newestSamples(
+                of: TenantSet(tenant),
+                matching: [[]],
+                at: 2000
+            ) {
                 MemoryFile()
             } _: { _ in
                 taken.withLock { $0 = ($0.series + 1, $0.samples + 4) }
             }
         } else {
-            try await querier.readSeries(of: TenantSet(tenant), matching: [], in: .all) {
+            _ = try await querier.seriesReader.readSeries(
+                of: TenantSet(tenant),
+                matching: [],
+                in: .all
+            ) {
                 MemoryFile()
             } _: { _, samples in
                 taken.withLock { $0 = ($0.series + 1, $0.samples + samples.count) }
@@ -62,9 +71,9 @@ import Testing
         }
         #expect(taken.withLock { $0.series } == count)
         #expect(taken.withLock { $0.samples } == 4 * count)
-        try await eventually { querier.memory.current == 0 }
+        try await eventually { querier.chargedSize == 0 }
         // The labels alone have 20 MB, and three ingesters send them.
-        #expect(querier.memory.peak < 15_000_000)
+        #expect(querier.gate.ledger.peak(of: .queries) < 15_000_000)
     }
 
     /// Each source has some of the samples, and everything is read in small parts.
@@ -125,7 +134,11 @@ import Testing
             workers: InlineWorkers()
         )
         let found = Mutex<[(Labels, String)]>([])
-        try await querier.readSeries(of: try TenantSet(tenants), matching: [], in: .all) {
+        _ = try await querier.seriesReader.readSeries(
+            of: try TenantSet(tenants),
+            matching: [],
+            in: .all
+        ) {
             MemoryFile()
         } _: { labels, samples in
             let text = "\(labels) \(samples.timestamps) \(Int(samples.values[0]))"
@@ -184,7 +197,11 @@ import Testing
             workers: InlineWorkers()
         )
         let error = await #expect(throws: QueryError.self) {
-            try await querier.readSeries(of: TenantSet(tenant), matching: [], in: .all) {
+            _ = try await querier.seriesReader.readSeries(
+                of: TenantSet(tenant),
+                matching: [],
+                in: .all
+            ) {
                 throw QueryError.unavailable("the disk is full")
             } _: { _, _ in
             }
@@ -203,7 +220,11 @@ import Testing
             let found = Mutex(0)
             var problem = ""
             do {
-                try await querier.readSeries(of: TenantSet(tenant), matching: [], in: .all) {
+                _ = try await querier.seriesReader.readSeries(
+                    of: TenantSet(tenant),
+                    matching: [],
+                    in: .all
+                ) {
                     MemoryFile()
                 } _: { _, _ in
                     found.withLock { $0 += 1 }

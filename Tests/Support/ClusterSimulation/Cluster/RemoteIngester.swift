@@ -70,7 +70,8 @@ struct RemoteIngester: ForwardingIngesterClient {
             return .complete(hasFlushedLately: true)
         }
         let pass: (ReplicaPiece) async throws -> Void = { try await take(planted(in: $0)) }
-        let end = try await stream(read.request, pass) { try await $0.read(read, $1) }
+        let sent = ReplicaRead(read.request, read.content)
+        let end = try await stream(read.request, pass) { try await $0.read(sent, $1) }
         let hidesFlush = plantedBug == .flushUnreported && end != .unsupported
         return hidesFlush ? .complete(hasFlushedLately: false) : end
     }

@@ -12,7 +12,9 @@ struct SimulatedThreads: ProcessThreads, WorkerPool, EvaluationWorkers {
 
     func start(count: Int, spare: Int) -> any WorkerPool & EvaluationWorkers { self }
     func startInBackground(count: Int) -> any WorkerPool { self }
-    func startForTenants(cores: Int, use: TenantUse) -> Executors { { _ in simulator } }
+    func startForTenants(cores: Int, use: TenantUse) -> (any: Executors, shortWork: Executors) {
+        ({ _ in simulator }, { _ in simulator })
+    }
     func stop() {}
 
     func run<Value: Sendable>(_ work: @escaping @Sendable () throws -> Value) async throws -> Value
