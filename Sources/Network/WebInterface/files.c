@@ -185,6 +185,9 @@ static const engram_web_file files[] = {
     {"data/instant.js", (const unsigned char[]){
 #embed "page/data/instant.js" suffix(, 0)
     }},
+    {"data/json.js", (const unsigned char[]){
+#embed "page/data/json.js" suffix(, 0)
+    }},
     {"data/query.js", (const unsigned char[]){
 #embed "page/data/query.js" suffix(, 0)
     }},
@@ -553,6 +556,9 @@ static const engram_web_file files[] = {
     }},
     {"tenants/limits.js", (const unsigned char[]){
 #embed "page/tenants/limits.js" suffix(, 0)
+    }},
+    {"tenants/memory.js", (const unsigned char[]){
+#embed "page/tenants/memory.js" suffix(, 0)
     }},
     {"tenants/page.js", (const unsigned char[]){
 #embed "page/tenants/page.js" suffix(, 0)

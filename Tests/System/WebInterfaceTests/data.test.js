@@ -7,6 +7,7 @@ import { logScale, stepFor, timeTicks, valueScale } from "../../../Sources/Netwo
 import { stateOf } from "../../../Sources/Network/WebInterface/page/cluster/state.js";
 import { troubles } from "../../../Sources/Network/WebInterface/page/cluster/troubles.js";
 import { bucketsOf } from "../../../Sources/Network/WebInterface/page/data/buckets.js";
+import { parsed } from "../../../Sources/Network/WebInterface/page/data/json.js";
 import { columns, lastValue } from "../../../Sources/Network/WebInterface/page/data/range.js";
 import { stacked } from "../../../Sources/Network/WebInterface/page/data/stack.js";
 import { lastUse } from "../../../Sources/Network/WebInterface/page/metrics/last-use.js";
@@ -311,4 +312,10 @@ test("a rule for the sender matches only what is refused anyway", () => {
   for (const reason of ["per_user_series_limit", "per_metric_series_limit", "max_label_names_per_series"]) {
     assert.equal(senderRule({ ...refusal, reason, message: "limit 5" }), undefined);
   }
+});
+
+test("a series lacks the label constructor although another one has it", () => {
+  const [one, other] = parsed('[{"constructor":"a","__proto__":"b"},{"job":"c"}]');
+  assert.deepEqual(Object.entries(one), [["constructor", "a"], ["__proto__", "b"]]);
+  assert.deepEqual([other.constructor, other.__proto__, other.job], [undefined, undefined, "c"]);
 });

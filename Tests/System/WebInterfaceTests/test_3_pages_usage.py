@@ -177,6 +177,13 @@ def test_refusals_are_grouped_and_lead_to_their_limit(server, open_page, options
     assert "Bytes that a label value may have." in page.locator(".limits tbody tr").inner_text()
 
 
+def test_tenants_show_what_they_hold_in_memory(server, open_page):
+    assert send(server.base, [series({"__name__": "held"}, [(time.time(), 1.0)])]) == 204
+    page = open_page(server.base + "/ui/tenants")
+    page.get_by_role("columnheader", name="Memory").wait_for()
+    page.get_by_role("cell", name=re.compile(r"recent samples [\d.]+ [kKM]i?B")).wait_for()
+
+
 def test_all_tenants_are_offered_only_to_those_who_may_see_them(folder, open_page):
     data = folder / "running"
     own = tokens(data, "create", "--tenant", "red", "--scope", "read")

@@ -3,6 +3,7 @@ import { signIn } from "../frame/sign-in.js";
 import { currentTenant } from "../frame/tenant.js";
 import { token } from "../frame/token.js";
 import { note } from "./connection.js";
+import { parsed } from "./json.js";
 
 /** The server answered with an error. */
 export class ServerError extends Error {
@@ -95,7 +96,7 @@ export function ask(path, parameters = {}, { method = "GET", signal, isText, jso
     );
     const text = await response.text();
     if (!response.ok) throw new ServerError(reason(text, response.status), response.status);
-    return isText ? text : text ? JSON.parse(text) : undefined;
+    return isText ? text : text ? parsed(text) : undefined;
   }, isOptional);
 }
 

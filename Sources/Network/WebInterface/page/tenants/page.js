@@ -10,6 +10,7 @@ import { chooseTenant, currentTenant, hasTenants, knownTenants } from "../frame/
 import { count } from "../text/numbers.js";
 import { deletions } from "./deletions.js";
 import { limitsTable } from "./limits.js";
+import { memoryByTenant, memoryCells } from "./memory.js";
 import { refusals } from "./refusals.js";
 import { pendingChange, retentionOfTenant } from "./retention.js";
 import { refusedByTenant, usageByTenant } from "./usage.js";
@@ -37,6 +38,8 @@ export function tenantsPage() {
   const pending = h("div");
   /** @type {Tenant[]} */
   let tenants = [];
+  /** @type {Map<string, import("./memory.js").Memory> | undefined} */
+  let memory;
   let maximum = 0;
   let hasLimits = false;
   const table = longTable({
@@ -46,6 +49,10 @@ export function tenantsPage() {
       ["Series", "Samples/s", knowsRefused && "Refused"].map((title) =>
         title && h("th.number", { scope: "col" }, title)
       ),
+      memory && [
+        h("th.number", { scope: "col" }, facts.takesWrites ? "Memory" : "Memory in this querier"),
+        h("th.wide-only", { scope: "col" }, "Held for"),
+      ],
     ],
     row: ({ name, usage, refused }) => {
       const isOwn = name === currentTenant() || !hasTenants();
@@ -60,6 +67,7 @@ export function tenantsPage() {
         h("td.number", {}, count(usage.series), isOwn && maximum > 0 && h("span.grey", {}, ` of ${count(maximum)}`)),
         h("td.number", {}, count(usage.rate)),
         knowsRefused && h("td", { className: refused > 0 ? "number red" : "number" }, count(refused)),
+        memory && memoryCells(memory.get(name)),
       );
     },
   });
@@ -75,13 +83,20 @@ export function tenantsPage() {
 
   /** @param {AbortSignal} signal */
   async function load(signal) {
-    const [usage, refusedSamples, stored] = await Promise.all([
+    const [usage, refusedSamples, stored, held] = await Promise.all([
       usageOfTenants(signal),
       knowsRefused ? ownMetrics(signal).then(refusedByTenant, unlessRefused) : undefined,
       // Only operators may see the others.
       hasTenants() ? storedTenants().catch(() => []) : [],
+      memoryByTenant(signal).catch(unlessRefused),
     ]);
-    const names = new Set([...usage.keys(), ...stored, ...(hasTenants() ? knownTenants() : [])]);
+    memory = held;
+    const names = new Set([
+      ...usage.keys(),
+      ...stored,
+      ...(hasTenants() ? held?.keys() ?? [] : []),
+      ...(hasTenants() ? knownTenants() : []),
+    ]);
     tenants = [...names].map((name) => ({
       name,
       usage: usage.get(name) ?? { series: 0, rate: 0 },
