@@ -138,6 +138,12 @@ package final class EngramProcess {
         }
     }
 
+    /// Gives another value to a flag that it has, from the next start on.
+    package func set(_ flag: String, to value: String) {
+        guard let index = arguments.firstIndex(of: flag) else { preconditionFailure("no \(flag)") }
+        arguments[index + 1] = value
+    }
+
     package func terminate() { program?.send(SIGTERM) }
 
     /// Suspends it, as if the machine hung: connections stay open, and nothing is answered.
@@ -163,6 +169,8 @@ package final class EngramProcess {
 
     /// Resident bytes of the executable and other files, which the system can drop.
     package func fileSize() throws -> Int { try running.size("RssFile") }
+
+    package func processorTime() throws -> Double { try running.processorTime() }
 
     package func resetPeakSize() throws { try running.resetPeakSize() }
 

@@ -98,6 +98,14 @@ package final class RunningProgram {
         return kilobytes * 1024
     }
 
+    /// The seconds that all its threads have computed; see `proc_pid_stat(5)`.
+    package func processorTime() throws -> Double {
+        let stat = try String(contentsOfFile: "/proc/\(processID)/stat", encoding: .utf8)
+        let fields = stat.split(separator: ") ").last?.split(separator: " ") ?? []
+        let ticks = fields.dropFirst(11).prefix(2).compactMap { Double($0) }.reduce(0, +)
+        return ticks / Double(sysconf(Int32(_SC_CLK_TCK)))
+    }
+
     /// See `proc_pid_clear_refs(5)`.
     package func resetPeakSize() throws {
         try "5".write(toFile: "/proc/\(processID)/clear_refs", atomically: false, encoding: .utf8)

@@ -1,0 +1,25 @@
+import ProcessSupport
+import TestSupport
+import Testing
+
+extension EnduranceTests {
+    /// Data and queries that are far above real use in one dimension.
+    @Suite(.timeLimit(.minutes(60))) struct LargeShapeTests {}
+}
+
+extension EnduranceTests.LargeShapeTests {
+    /// The work is processor time, which other programs hardly change; a start and the requests themselves are left out.
+    @Test(arguments: ExtremeShape.Dimension.allCases)
+    func `ten times the size is charged, and takes at most twenty times the work`(
+        dimension: ExtremeShape.Dimension
+    ) throws {
+        let seed = FuzzSettings.current(seed: 54).seed
+        let times = try [2, dimension.largeSize / 10, dimension.largeSize].map { size in
+            try ShapeJourney([ExtremeShape(dimension, size: size, seed: seed)]).processorTime
+        }
+        // Smaller differences are lost in the variation of what is left out.
+        let (small, large) = (max(times[1] - times[0], times[0] / 4), times[2] - times[0])
+        print("\(dimension): \(times) s")
+        #expect(large <= 20 * small, "seed \(seed): \(times)")
+    }
+}
