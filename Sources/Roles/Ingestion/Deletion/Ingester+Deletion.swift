@@ -59,11 +59,14 @@ extension Ingester {
     /// Removes series whose newest sample is deleted, deleted exemplars, and the metadata of metrics that are gone.
     private func removeDeleted(from tenant: TenantHead, _ rules: DeletionRules) async {
         guard rules.concern(.memory) else { return }
+        let deleted = await deletedRanges(of: tenant, rules)
         var metrics: Set<ByteString> = []
         await removeEmptySeries(of: tenant) { series, head in
-            let labels = head.key(of: series)
-            guard rules.deletes(labels, at: head.newestTime(of: series)) else { return false }
-            metrics.insert(ByteString(labels.name))
+            let (ranges, newest) = (
+                deleted[head.fingerprint(of: series)], head.newestTime(of: series)
+            )
+            guard ranges?.contains(where: { $0.contains(newest) }) == true else { return false }
+            metrics.insert(ByteString(head.key(of: series).name))
             return true
         }
         let exemplars = tenant.state.withReadLock { $0.exemplars.allSeries }.flatMap { series in
@@ -82,6 +85,31 @@ extension Ingester {
                 tenant.state.withLock { remove(removal, of: tenant.tenant, from: &$0) }
             }
         }
+    }
+
+    /// The deleted ranges of the series without samples; selectors may be slow, so they are matched without the lock.
+    private func deletedRanges(
+        of tenant: TenantHead,
+        _ rules: DeletionRules
+    ) async -> [Fingerprint: [TimeRange]] {
+        let isCostly = rules.selectors(in: .memory).joined().contains(where: \.isCostly)
+        var deleted: [Fingerprint: [TimeRange]] = [:]
+        var numbers = tenant.state.withReadLock { $0.head.seriesNumbers }
+        while !numbers.isEmpty {
+            let slice = numbers.prefix(isCostly ? 1 : Flusher.seriesPerSlice)
+            numbers = numbers.dropFirst(slice.count)
+            let series = tenant.state.withReadLock { state in
+                state.head.emptySeries(in: slice).map {
+                    (state.head.fingerprint(of: $0), state.head.key(of: $0))
+                }
+            }
+            for (fingerprint, labels) in series {
+                let ranges = rules.hidden(of: labels, in: .memory)
+                if !ranges.isEmpty { deleted[fingerprint] = ranges }
+            }
+            await Task.yield()
+        }
+        return deleted
     }
 
     /// The metric families that a deletion concerns, and of which no series is left.
