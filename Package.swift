@@ -303,7 +303,8 @@ let network = layer("Network") {
         "AlertSending",
         [
             "CHashing", "CResolver", "ClusterInterface", "ConfigurationText", "JSONCoding",
-            "Machine", "MetricsModel", "PromQL", "QueryClient", "Ruling", httpClient, lifecycle,
+            "Machine", "MetricsModel", "PromQL", "QueryClient", "Ruling", "Scheduling", httpClient,
+            lifecycle,
             logging, nioCore, nioHTTP1, nioPosix, nioSSL,
         ]
     )

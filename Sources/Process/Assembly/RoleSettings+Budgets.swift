@@ -61,6 +61,8 @@ extension RoleSettings {
         ledger.setLimit(usable / 8, for: .requests)
         ledger.setLimit(usable / 12, for: .responses)
         ledger.setLimit(usable / 6, for: .rules)
+        ledger.setLimit(usable / 8, for: .notifications)
+        ledger.setLimit(usable / 8, for: .connections)
         ledger.setLimit(
             min(resources.memory, .max / 4) * 4,
             key: "four times process.memory",

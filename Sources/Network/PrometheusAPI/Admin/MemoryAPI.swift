@@ -24,15 +24,16 @@ struct MemoryAPI: Sendable {
     }
 
     private var tenants: [JSON] {
-        let all = ledger.sizes.map { tenant, sizes in
+        // Connections belong to no tenant.
+        let held = ledger.sizes.mapValues { $0.filter { $0.key != .connections && $0.value > 0 } }
+        let all = held.filter { !$0.value.isEmpty }.map { tenant, sizes in
             (
                 tenant: tenant, sizes: sizes,
                 total: sizes.reduce(0) { $0 + ($1.key == .spool ? 0 : $1.value) }
             )
         }
         return all.sorted { ($1.total, $0.tenant) < ($0.total, $1.tenant) }.map { one in
-            let uses = MemoryUse.allCases.compactMap { use in
-                one.sizes[use].flatMap { $0 > 0 ? (use.name, $0) : nil }
+            let uses = MemoryUse.allCases.compactMap { use in one.sizes[use].map { (use.name, $0) }
             }
             return [
                 "tenant": one.tenant.name, "bytes": one.total,

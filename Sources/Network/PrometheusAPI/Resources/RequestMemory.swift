@@ -1,3 +1,4 @@
+internal import HTTPTypes
 internal import Hummingbird
 internal import MetricsModel
 internal import NIOCore
@@ -24,6 +25,12 @@ final class RequestMemory: Sendable {
     /// Takes bytes before they are allocated.
     func take(_ bytes: Int, for use: MemoryUse) throws(MemoryShortage) {
         try claim(for: use).take(bytes)
+    }
+
+    /// Charges for a long URL or long headers.
+    func take(head: HTTPRequest) throws(MemoryShortage) {
+        let size = head.headerFields.reduce(head.path?.utf8.count ?? 0) { $0 + $1.value.utf8.count }
+        if size > 8 << 10 { try take(Self.copiesOfBody * size, for: .requests) }
     }
 
     /// Receives a body; however many clients stop in the middle of theirs, they hold no more than the limit.

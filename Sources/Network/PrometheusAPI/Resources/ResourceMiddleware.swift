@@ -26,6 +26,7 @@ struct ResourceMiddleware: RouterMiddleware {
         // Whoever asks for the data of several tenants is counted as the first of them.
         let tenant = context.requestedTenants?.tenants[0] ?? .anonymous
         context.memory = RequestMemory(of: tenant, in: resources.ledger)
+        try context.memory.take(head: request.head)
         // Probes and operators must not wait for any tenant. A write changes threads once its body has arrived.
         if route.access.isForTenants, !route.isWrite {
             context.executor = resources.executors(tenant)

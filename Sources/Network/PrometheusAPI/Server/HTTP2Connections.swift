@@ -5,6 +5,7 @@ internal import Logging
 internal import NIOCore
 internal import NIOHTTP2
 internal import NIOHTTPTypes
+internal import Scheduling
 
 /// Connections of HTTP/2, with or without TLS, which have the limits of HTTP/1 and end as gracefully.
 struct HTTP2Connections: ServerChildChannel {
@@ -14,6 +15,7 @@ struct HTTP2Connections: ServerChildChannel {
     static let protocolName = "h2"
 
     private let connections: HTTP2Channel
+    private let ledger: MemoryLedger
     private let isStopping: @Sendable () -> Bool
 
     /// Allows larger heads of requests than the framework, once the client has confirmed it.
@@ -30,6 +32,7 @@ struct HTTP2Connections: ServerChildChannel {
     /// - Parameter isStopping: Whether each connection has to end with its next request.
     init(
         responder: @escaping HTTPChannelHandler.Responder,
+        ledger: MemoryLedger,
         isStopping: @escaping @Sendable () -> Bool
     ) {
         connections = HTTP2Channel(
@@ -42,12 +45,16 @@ struct HTTP2Connections: ServerChildChannel {
                 )
             )
         )
+        self.ledger = ledger
         self.isStopping = isStopping
     }
 
     func setup(channel: any Channel, logger: Logger) -> EventLoopFuture<Value> {
         channel.eventLoop.makeCompletedFuture {
-            try channel.pipeline.syncOperations.addHandler(HTTP2Close(isStopping: isStopping))
+            try channel.pipeline.syncOperations.addHandlers(
+                ConnectionMemory(ledger, isHTTP1: false),
+                HTTP2Close(isStopping: isStopping)
+            )
         }.flatMap {
             connections.setup(channel: channel, logger: logger)
         }.flatMapThrowing { connection in
@@ -82,8 +89,16 @@ private final class PingFilter: ChannelInboundHandler {
 private final class StreamWatch: ChannelInboundHandler, RemovableChannelHandler {
     typealias InboundIn = HTTPRequestPart
 
+    private var memory: ConnectionMemory?
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        memory?.notePassedOn()
+        context.fireChannelRead(data)
+    }
+
     func handlerAdded(context: ChannelHandlerContext) {
         let connection = context.channel.parent?.pipeline.syncOperations
+        memory = try? connection?.handler(type: ConnectionMemory.self)
         try? connection?.handler(type: HTTP2Close.self).count(stream: context.channel)
     }
 

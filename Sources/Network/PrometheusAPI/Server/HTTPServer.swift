@@ -132,7 +132,12 @@ public final class HTTPServer: Service {
                     ?? AnswerSpool.directories(nil),
                 logger: logger
             ),
-            server: .negotiating(protect: protect, http1: Self.connections, isStopping: isStopping),
+            server: .negotiating(
+                protect: protect,
+                http1: Self.connections,
+                ledger: parts.resources.ledger,
+                isStopping: isStopping
+            ),
             configuration: ApplicationConfiguration(
                 address: .hostname(host, port: port),
                 serverName: "engram",

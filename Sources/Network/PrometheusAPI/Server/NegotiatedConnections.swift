@@ -5,6 +5,7 @@ internal import HummingbirdHTTP2
 internal import Logging
 internal import NIOCore
 internal import NIOTLS
+internal import Scheduling
 
 /// Connections of HTTP/2 or HTTP/1, as the client chooses: in the handshake of TLS, or else by its first bytes.
 struct NegotiatedConnections: ServerChildChannel {
@@ -77,6 +78,7 @@ extension HTTPServerBuilder {
     static func negotiating(
         protect: (@Sendable (any Channel) throws -> Void)?,
         http1: HTTP1Channel.Configuration,
+        ledger: MemoryLedger,
         isStopping: @escaping @Sendable () -> Bool
     ) -> HTTPServerBuilder {
         HTTPServerBuilder { router in
@@ -88,9 +90,14 @@ extension HTTPServerBuilder {
                 protect: protect,
                 http1: WatchedConnections(
                     HTTP1Channel(responder: responder, configuration: http1),
+                    ledger: ledger,
                     isStopping: isStopping
                 ),
-                http2: HTTP2Connections(responder: responder, isStopping: isStopping)
+                http2: HTTP2Connections(
+                    responder: responder,
+                    ledger: ledger,
+                    isStopping: isStopping
+                )
             )
         }
     }

@@ -2,6 +2,7 @@ internal import HTTPTypes
 internal import NIOCore
 internal import NIOHTTP1
 internal import NIOHTTPTypes
+internal import Scheduling
 
 /// Answers requests that cannot be read with a JSON error.
 ///
@@ -15,15 +16,20 @@ final class UnreadableRequests: ChannelDuplexHandler, RemovableChannelHandler {
     /// Requests that have a head, and whose response has not ended.
     private var openRequests = 0
     /// What ended the reading of requests.
-    private var error: HTTPParserError?
+    private var error: (any Error)?
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         if case .head = unwrapInboundIn(data) { openRequests += 1 }
         context.fireChannelRead(data)
     }
 
+    func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+        if let shortage = event as? MemoryShortage { error = error ?? shortage }
+        context.fireUserInboundEventTriggered(event)
+    }
+
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        self.error = self.error ?? error as? HTTPParserError
+        self.error = self.error ?? (error as? HTTPParserError)
         context.fireErrorCaught(error)
     }
 

@@ -3,6 +3,7 @@ internal import HummingbirdCore
 internal import Logging
 internal import NIOCore
 internal import NIOHTTPTypesHTTP1
+internal import Scheduling
 
 /// HTTP/1 connections that notice when their client goes away, even during a request.
 ///
@@ -17,17 +18,16 @@ struct WatchedConnections: ServerChildChannel {
     }
 
     private let connections: HTTP1Channel
+    private let ledger: MemoryLedger
     private let isStopping: @Sendable () -> Bool
 
-    /// They grow until a usual write request is read at once; it then need not be copied.
-    private static let readBuffers = AdaptiveRecvByteBufferAllocator(
-        minimum: 2 << 10,
-        initial: 2 << 10,
-        maximum: 256 << 10
-    )
-
     /// - Parameter isStopping: Whether each connection has to end with its next response.
-    init(_ connections: HTTP1Channel, isStopping: @escaping @Sendable () -> Bool) {
+    init(
+        _ connections: HTTP1Channel,
+        ledger: MemoryLedger,
+        isStopping: @escaping @Sendable () -> Bool
+    ) {
+        self.ledger = ledger
         self.connections = connections
         self.isStopping = isStopping
     }
@@ -36,7 +36,6 @@ struct WatchedConnections: ServerChildChannel {
         let client = ClientPresence()
         let (connections, isStopping) = (connections, isStopping)
         return channel.eventLoop.makeCompletedFuture {
-            try channel.syncOptions?.setOption(.recvAllocator, value: Self.readBuffers)
             // Before all other handlers, so that none of them can delay the event.
             try channel.pipeline.syncOperations.addHandler(DepartureHandler(client))
         }.flatMap {
@@ -48,7 +47,10 @@ struct WatchedConnections: ServerChildChannel {
                 stallTimeout: HTTPServer.idleTimeout,
                 isStopping: isStopping
             )
-            try pipeline.addHandler(closing, position: .before(codec))
+            let memory = ConnectionMemory(ledger, isHTTP1: true)
+            let departure = try pipeline.handler(type: DepartureHandler.self)
+            try pipeline.addHandler(memory, position: .after(departure))
+            try pipeline.addHandlers([RequestProgress(memory), closing], position: .before(codec))
             return Value(connection: connection, client: client)
         }
     }

@@ -16,6 +16,10 @@ package enum MemoryUse: Int, CaseIterable, Sendable {
     case responses
     /// Alerts, and the series that recording rules have written last.
     case rules
+    /// Alerts that a receiver has not taken yet.
+    case notifications
+    /// The buffers of connections, whose tenants are not known; they count for the anonymous tenant.
+    case connections
     /// Caches, which evict entries at their own limits.
     case caches
     /// Finished queries and the uses of metrics, of which the oldest are forgotten at their own limits.
@@ -42,6 +46,8 @@ package enum MemoryUse: Int, CaseIterable, Sendable {
         case .queries: "queries"
         case .responses: "unread responses"
         case .rules: "alerts and rules"
+        case .notifications: "alerts waiting to be sent"
+        case .connections: "buffers of connections"
         case .caches: "caches"
         case .history: "remembered queries"
         case .spool: "responses on disk"
@@ -52,5 +58,7 @@ package enum MemoryUse: Int, CaseIterable, Sendable {
     var isWriting: Bool { self == .samples || self == .incomingWrites || self == .writes }
 
     /// Whether one claim may exceed the limit while there is no other; the size of a request has a limit of its own.
-    var allowsOneLargeClaim: Bool { self != .samples && self != .queries && self != .rules }
+    var allowsOneLargeClaim: Bool {
+        self != .samples && self != .queries && self != .rules && self != .notifications
+    }
 }

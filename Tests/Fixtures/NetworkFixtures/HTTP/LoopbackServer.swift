@@ -6,6 +6,7 @@ import NIOCore
 import NIOPosix
 import PromQL
 import Querying
+import Scheduling
 import ServiceLifecycle
 import TestSupport
 import Testing
@@ -33,6 +34,7 @@ struct LoopbackServer {
     static func run(
         authentication: Authentication = .none(.anonymous),
         isStopping: Bool = false,
+        ledger: MemoryLedger = MemoryLedger(),
         protect: (@Sendable (any Channel) throws -> Void)? = nil,
         _ body: (inout LoopbackServer) async throws -> Void
     ) async throws {
@@ -42,6 +44,7 @@ struct LoopbackServer {
             SlowIngester(events: eventSource),
             authentication: authentication,
             isStopping: { isStopping },
+            ledger: ledger,
             protect: protect,
             onListening: { portSource.yield($0) }
         )
@@ -110,6 +113,7 @@ struct LoopbackServer {
         _ ingester: SlowIngester,
         authentication: Authentication,
         isStopping: @escaping @Sendable () -> Bool,
+        ledger: MemoryLedger,
         protect: (@Sendable (any Channel) throws -> Void)?,
         onListening: @escaping @Sendable (Int) -> Void
     ) -> HTTPServer {
@@ -124,6 +128,7 @@ struct LoopbackServer {
                 )
             )
         )
+        parts.resources = TenantResources(ledger: ledger)
         // Only its client can end a slow query within the time limit of a test.
         var settings = QueryingSettings()
         settings.timeout = 3_600_000

@@ -1,3 +1,5 @@
+import Scheduling
+import TestSupport
 import Testing
 
 @testable import NetworkFixtures
@@ -121,6 +123,32 @@ import Testing
                 let answer = try await connection.receive(until: "}")
                 #expect(answer.hasPrefix("HTTP/1.1 200 "), "\(answer.prefix(500))")
             }
+        }
+    }
+
+    @Test func `long heads are charged while they arrive, and refused beyond their limit`()
+        async throws
+    {
+        let ledger = MemoryLedger()
+        ledger.setLimit(1 << 20, for: .connections)
+        let start = "GET /api/v1/labels?x=" + String(repeating: "x", count: 200_000)
+        try await LoopbackServer.run(ledger: ledger) { server in
+            try await server.connect { first in
+                try await first.send(start)
+                try await eventually { ledger.size(of: .connections) > 550_000 }
+                try await server.connect { second in
+                    try await second.send(start)
+                    let answer = try await second.receive(until: "}")
+                    #expect(
+                        answer.hasPrefix("HTTP/1.1 429 ")
+                            && answer.contains("buffers of connections")
+                    )
+                }
+                try await first.send(" HTTP/1.1\r\nHost: localhost\r\n\r\n")
+                #expect(try await first.receive(until: "}").hasPrefix("HTTP/1.1 200 "))
+                #expect(ledger.peak(of: .requests) > 600_000)
+            }
+            try await eventually { ledger.size(of: .connections) == 0 }
         }
     }
 

@@ -3,6 +3,7 @@ import HummingbirdCore
 import Logging
 import NIOCore
 import NIOEmbedded
+import Scheduling
 import Testing
 
 @testable import NetworkFixtures
@@ -98,9 +99,14 @@ import Testing
             protect: nil,
             http1: WatchedConnections(
                 HTTP1Channel(responder: { _, _, _ in }),
+                ledger: MemoryLedger(),
                 isStopping: { false }
             ),
-            http2: HTTP2Connections(responder: { _, _, _ in }, isStopping: { false })
+            http2: HTTP2Connections(
+                responder: { _, _, _ in },
+                ledger: MemoryLedger(),
+                isStopping: { false }
+            )
         )
         let channel = EmbeddedChannel()
         _ = connections.setup(channel: channel, logger: Logger(label: "test"))
@@ -134,9 +140,14 @@ import Testing
             protect: { _ in },
             http1: WatchedConnections(
                 HTTP1Channel(responder: { _, _, _ in }),
+                ledger: MemoryLedger(),
                 isStopping: { false }
             ),
-            http2: HTTP2Connections(responder: { _, _, _ in }, isStopping: { false })
+            http2: HTTP2Connections(
+                responder: { _, _, _ in },
+                ledger: MemoryLedger(),
+                isStopping: { false }
+            )
         )
         let channel = EmbeddedChannel()
         _ = connections.setup(channel: channel, logger: Logger(label: "test"))
