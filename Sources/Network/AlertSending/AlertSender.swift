@@ -3,6 +3,7 @@ internal import Machine
 internal import MetricsModel
 package import QueryClient
 package import Ruling
+package import Scheduling
 internal import ServiceLifecycle
 
 /// Sends alerts to Alertmanagers and webhooks over HTTP; no receiver and no tenant waits for another.
@@ -20,6 +21,7 @@ package final class AlertSender: Service {
         requests: OutgoingRequests = OutgoingRequests(),
         lookup: ServerLookup = ServerLookup(),
         lookupInterval: Duration = .seconds(15),
+        ledger: MemoryLedger = MemoryLedger(),
         logger: Logger
     ) {
         transport = AlertTransport(
@@ -29,7 +31,7 @@ package final class AlertSender: Service {
         )
         self.lookupInterval = lookupInterval
         alertmanagers = settings.alertmanagers.map { url in
-            AlertmanagerSet(url, requests: requests, lookup: lookup, logger: logger)
+            AlertmanagerSet(url, requests: requests, lookup: lookup, ledger: ledger, logger: logger)
         }
         // Webhooks of one server have the same metrics.
         var shared: [ByteString: DeliveryMetrics] = [:]
@@ -40,7 +42,13 @@ package final class AlertSender: Service {
             logger[metadataKey: "webhook"] = "\(url.origin)"
             return (
                 url,
-                AlertReceiver(webhook: id, metrics: metrics, clock: SystemClock(), logger: logger),
+                AlertReceiver(
+                    webhook: id,
+                    ledger: ledger,
+                    metrics: metrics,
+                    clock: SystemClock(),
+                    logger: logger
+                ),
                 metrics
             )
         }

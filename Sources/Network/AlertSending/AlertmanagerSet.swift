@@ -4,6 +4,7 @@ internal import Machine
 internal import MetricsModel
 internal import QueryClient
 internal import Ruling
+internal import Scheduling
 internal import ServiceLifecycle
 internal import Synchronization
 
@@ -22,6 +23,7 @@ final class AlertmanagerSet: AlertSink {
     private let url: AlertReceiverURL
     private let requests: OutgoingRequests
     private let lookup: ServerLookup
+    private let ledger: MemoryLedger
     private let clock = SystemClock()
     private let logger: Logger
     let metrics: DeliveryMetrics
@@ -31,17 +33,21 @@ final class AlertmanagerSet: AlertSink {
         _ url: AlertReceiverURL,
         requests: OutgoingRequests,
         lookup: ServerLookup,
+        ledger: MemoryLedger,
         logger: Logger
     ) {
         self.url = url
         self.requests = requests
         self.lookup = lookup
+        self.ledger = ledger
         var logger = logger
         logger[metadataKey: "alertmanager"] = "\(url)"
         self.logger = logger
         metrics = DeliveryMetrics(("alertmanager", "\(url)"))
         state = Mutex(
-            State(members: [(nil, AlertReceiver(metrics: metrics, clock: clock, logger: logger))])
+            State(members: [
+                (nil, AlertReceiver(ledger: ledger, metrics: metrics, clock: clock, logger: logger))
+            ])
         )
     }
 
@@ -151,7 +157,13 @@ final class AlertmanagerSet: AlertSink {
             logger[metadataKey: "address"] = "\(server.address ?? server.host)"
             return (
                 server,
-                AlertReceiver(replacing: former, metrics: metrics, clock: clock, logger: logger)
+                AlertReceiver(
+                    replacing: former,
+                    ledger: ledger,
+                    metrics: metrics,
+                    clock: clock,
+                    logger: logger
+                )
             )
         }
         state.members = state.members.filter(stays) + new

@@ -1,4 +1,5 @@
 internal import AlertSending
+internal import Assembly
 internal import ClusterInterface
 internal import ConfigurationText
 internal import Limits
@@ -70,6 +71,7 @@ extension ServiceProcess {
         let sender = AlertSender(
             settings.alerts,
             externalURL: settings.ruling.externalURL,
+            ledger: builder.ledger,
             logger: logger
         )
         return RuleSetup(settings: ruling, sources: sources, sink: sender.sink, sender: sender)

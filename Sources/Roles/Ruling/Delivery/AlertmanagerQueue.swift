@@ -12,12 +12,12 @@ struct AlertmanagerQueue: ReceiverQueue {
     let receiver = "an Alertmanager"
 
     /// Bytes; beyond them the oldest alerts are dropped.
-    private let capacity: Int
+    var capacity: Int
     /// By labels.
     private var entries: [TextMap: Entry] = [:]
     /// The labels of all entries, oldest first.
     private var order: ArraySlice<TextMap> = []
-    private var size = 0
+    private(set) var size = 0
     var report = QueueReport()
 
     init(capacity: Int = QueueLimits.capacity) { self.capacity = capacity }

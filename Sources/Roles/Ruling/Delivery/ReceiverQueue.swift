@@ -9,6 +9,10 @@ protocol ReceiverQueue: Sendable {
     var receiver: String { get }
     /// The alerts that wait.
     var count: Int { get }
+    /// The bytes of all alerts that are remembered.
+    var size: Int { get }
+    /// The bytes beyond which alerts are dropped.
+    var capacity: Int { get set }
     /// Whether nothing is remembered.
     var isEmpty: Bool { get }
     /// What has happened since the caller last cleared it.
@@ -32,6 +36,8 @@ protocol ReceiverQueue: Sendable {
 enum QueueLimits {
     /// The most bytes of one queue; about 100,000 ordinary alerts.
     static let capacity = 64 << 20
+    /// The bytes that one queue may always have, so that the few alerts of a tenant go out whatever others do.
+    static let leastCapacity = 64 << 10
     /// How long after its end an alert still waits, in milliseconds.
     static let maximumAge: Int64 = 86_400_000
     /// The most alerts of one request.

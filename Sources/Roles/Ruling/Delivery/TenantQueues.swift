@@ -1,5 +1,6 @@
 internal import ClusterInterface
 internal import MetricsModel
+internal import Scheduling
 
 /// Decides what is sent to one receiver: each tenant has a queue, and the queues take turns.
 ///
@@ -10,6 +11,7 @@ internal import MetricsModel
 struct TenantQueues: Sendable {
     private struct Lane {
         var queue: any ReceiverQueue
+        var memory: MemoryClaim
         var batchSize = QueueLimits.maximumBatchSize
         /// The lowest is next.
         var turn: Int
@@ -34,6 +36,7 @@ struct TenantQueues: Sendable {
 
     /// Without alerts; the queue of each tenant begins as a copy.
     private let empty: any ReceiverQueue
+    private let ledger: MemoryLedger
     private var lanes: [TenantID: Lane] = [:]
     /// The tenants with alerts that wait.
     private var waiting: Set<TenantID> = []
@@ -42,7 +45,10 @@ struct TenantQueues: Sendable {
     private var turn = 0
     private var reports: [(tenant: TenantID, report: QueueReport)] = []
 
-    init(_ empty: any ReceiverQueue) { self.empty = empty }
+    init(_ empty: any ReceiverQueue, ledger: MemoryLedger = MemoryLedger()) {
+        self.empty = empty
+        self.ledger = ledger
+    }
 
     /// The alerts that wait.
     var count: Int { waiting.reduce(0) { $0 + (lanes[$1]?.queue.count ?? 0) } }
@@ -55,12 +61,27 @@ struct TenantQueues: Sendable {
         var copy = self
         (copy.sending, copy.reports) = ([:], [])
         for tenant in waiting { copy.lanes[tenant]?.failure = nil }
+        for (tenant, lane) in lanes {
+            copy.lanes[tenant]?.memory = ledger.claim(of: tenant, for: .notifications)
+            copy.lanes[tenant]?.memory.add(lane.queue.size)
+        }
         return copy
     }
 
     mutating func add(_ alerts: [AlertNotification], of group: RuleGroupKey, at now: Int64) {
-        let new = Lane(queue: empty, turn: turn)
-        lanes[group.tenant, default: new].queue.add(alerts, of: group)
+        var lane =
+            lanes.removeValue(forKey: group.tenant)
+            ?? Lane(
+                queue: empty,
+                memory: ledger.claim(of: group.tenant, for: .notifications),
+                turn: turn
+            )
+        // Most alerts replace earlier ones, so a part of their bytes is often enough.
+        var wanted = alerts.reduce(0) { $0 + $1.size }
+        while wanted > 0, (try? lane.memory.take(wanted)) == nil { wanted /= 2 }
+        lane.queue.capacity = min(empty.capacity, max(lane.memory.size, QueueLimits.leastCapacity))
+        lane.queue.add(alerts, of: group)
+        lanes[group.tenant] = lane
         update(group.tenant, at: now)
     }
 
@@ -183,6 +204,7 @@ struct TenantQueues: Sendable {
     /// Takes the report of a queue that has changed, and removes it if nothing is left.
     private mutating func update(_ tenant: TenantID, at now: Int64) {
         guard var lane = lanes.removeValue(forKey: tenant) else { return }
+        lane.memory.set(lane.queue.size)
         let report = exchange(&lane.queue.report, with: QueueReport())
         if !report.drops.isEmpty || !report.receipts.isEmpty { reports.append((tenant, report)) }
         if let reason = DropReason.allCases.first(where: { report.drops[$0] != nil }) {

@@ -55,9 +55,9 @@ struct WebhookQueue: ReceiverQueue {
     /// Identifies the webhook in receipts.
     private let webhook: String
     /// Bytes; beyond them new alerts are dropped, until a rule hands them over again.
-    private let capacity: Int
+    var capacity: Int
     private var rules: [ByteString: Rule] = [:]
-    private var size = 0
+    private(set) var size = 0
     private var turn = 0
     private(set) var count = 0
     var report = QueueReport()

@@ -1,5 +1,6 @@
 import ClusterInterface
 import MetricsModel
+import Scheduling
 import Testing
 
 @testable import Ruling
@@ -16,6 +17,26 @@ import Testing
             order += tenant.name
         }
         #expect(order == "abaaa" && queues.count == 0)
+    }
+
+    @Test func `a tenant whose alerts pile up loses some at its share, and others lose none`()
+        throws
+    {
+        let ledger = MemoryLedger()
+        ledger.setLimit(1 << 20, for: .notifications)
+        var queues = TenantQueues(AlertmanagerQueue(), ledger: ledger)
+        for first in stride(from: 0, to: 10_000, by: 1000) {
+            queues.add((first..<first + 1000).map { alert($0) }, of: try .example(of: "a"), at: 0)
+        }
+        let kept = queues.count
+        #expect(kept < 10_000 && (900_000...1 << 20).contains(ledger.size(of: .notifications)))
+        queues.add((0..<200).map { alert($0) }, of: try .example(of: "b"), at: 0)
+        #expect(queues.count == kept + 200)
+        #expect(queues.deliveryError(of: try TenantID("a")) != nil)
+        while let (tenant, batch) = queues.take(at: 0) {
+            _ = queues.taken(batch, of: tenant, at: 0)
+        }
+        #expect(ledger.size(of: .notifications) == 0)
     }
 
     @Test

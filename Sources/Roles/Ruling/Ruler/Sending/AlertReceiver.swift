@@ -2,6 +2,7 @@ package import ClusterInterface
 internal import CoreMetrics
 package import Logging
 package import MetricsModel
+package import Scheduling
 internal import ServiceLifecycle
 internal import Synchronization
 
@@ -42,6 +43,7 @@ package final class AlertReceiver: AlertSink {
     package init(
         webhook: String? = nil,
         replacing former: AlertReceiver? = nil,
+        ledger: MemoryLedger = MemoryLedger(),
         metrics: DeliveryMetrics,
         clock: any ProcessClock,
         logger: Logger
@@ -52,7 +54,10 @@ package final class AlertReceiver: AlertSink {
         let empty: any ReceiverQueue =
             webhook.map { WebhookQueue(webhook: $0) } ?? AlertmanagerQueue()
         state = Mutex(
-            State(queues: former?.state.withLock { $0.queues.inherited } ?? TenantQueues(empty))
+            State(
+                queues: former?.state.withLock { $0.queues.inherited }
+                    ?? TenantQueues(empty, ledger: ledger)
+            )
         )
     }
 
