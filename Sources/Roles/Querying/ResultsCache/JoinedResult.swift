@@ -23,6 +23,7 @@ struct JoinedResult {
     /// Checks the number of points, and charges for them.
     ///
     /// - Parameter memory: An account for this result alone.
+    @inline(never)  // Swift 6.3 crashes when it optimises both errors inside an async function.
     func check(maximumCount: Int, _ memory: MemoryAccount) throws {
         guard pointCount <= maximumCount else {
             throw QueryError.evaluation(.tooManySamples(limit: maximumCount))

@@ -57,25 +57,8 @@ struct ResultsCacheStage: Sendable {
                 // A result must not be older than the version under which it is kept.
                 uncached.usesCatalogCache = newKeys[number..<next].allSatisfy { $0 == nil }
                 let result = try await split.run(uncached)
-                // The matchers of a read that has to end select nothing.
-                try read.check()
-                // A warning may say that the answer was given without the store.
-                if result.warnings.isEmpty, !read.lacksIngester,
-                    limitChanges.count == changeCount,
-                    case .matrix(let series) = result.value
-                {
-                    let part = PartialResult(
-                        series: series,
-                        infos: result.infos,
-                        steps: steps,
-                        evaluated: steps
-                    )
-                    // Samples may have passed the retention during the evaluation, and a longer one shows them again.
-                    let retention = retentionView(of: query)
-                    let keys = newKeys[number..<next].map { key in
-                        key.flatMap { retention.expired(in: $0.samples) == $0.expired ? $0 : nil }
-                    }
-                    resultsCache.insert(part, pieces[number..<next], keys)
+                if limitChanges.count == changeCount {
+                    try keep(result, of: query, pieces[number..<next], newKeys[number..<next])
                 }
                 guard next - number < pieces.count else { return result }
                 joined.add(result)
@@ -86,6 +69,35 @@ struct ResultsCacheStage: Sendable {
         guard joined.hasCertainInfos else { return nil }
         read.trace.withLock { [cachedCount] in $0?.execution.cachedStepCount = cachedCount }
         return joined.finish()
+    }
+
+    /// Caches the result of some pieces, unless it may lack samples.
+    private func keep(
+        _ result: QueryResult,
+        of query: PlannedQuery,
+        _ pieces: ArraySlice<StepPieces.Piece>,
+        _ keys: ArraySlice<ResultsCache.Key?>
+    ) throws {
+        // The matchers of a read that has to end select nothing.
+        try query.read.check()
+        // A warning may say that the answer was given without the store.
+        guard result.warnings.isEmpty, !query.read.lacksIngester,
+            case .matrix(let series) = result.value, let first = pieces.first,
+            let last = pieces.last
+        else { return }
+        let steps = first.steps.lowerBound...last.steps.upperBound
+        let part = PartialResult(
+            series: series,
+            infos: result.infos,
+            steps: steps,
+            evaluated: steps
+        )
+        // Samples may have passed the retention during the evaluation, and a longer one shows them again.
+        let retention = retentionView(of: query)
+        let keys = keys.map { key in
+            key.flatMap { retention.expired(in: $0.samples) == $0.expired ? $0 : nil }
+        }
+        resultsCache.insert(part, pieces, keys)
     }
 
     /// For each piece its key, if its result may be cached; nil if there is none.
