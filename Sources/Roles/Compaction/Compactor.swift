@@ -255,6 +255,13 @@ public final class Compactor: Sendable {
         }
     }
 
+    /// Raises a block to the level of a day without reading it.
+    private func promote(_ block: BlockRecord, under lease: Lease) async throws {
+        var block = block
+        block.level = CompactionPlan.dayLevel
+        try await store.replace([block], with: [block], under: lease, grace: settings.grace)
+    }
+
     private func runJobs(
         of day: CompactionDay,
         under lease: Lease
@@ -263,21 +270,23 @@ public final class Compactor: Sendable {
         for _ in 0..<Self.maximumJobsPerDay {
             guard let job = try await jobs(of: day).first else { break }
             switch job {
-            case .promote(var block):
-                block.level = CompactionPlan.dayLevel
-                try await store.replace(
-                    [block],
-                    with: [block],
-                    under: lease,
-                    grace: settings.grace
-                )
+            case .promote(let block):
+                try await promote(block, under: lease)
                 report.promoted += 1
             case .merge(let blocks, let level):
                 try await traced(.job("merge", of: day.tenant.name, isRare: true)) { span in
                     span?.set("engram.blocks", blocks.count)
                     span?.set("engram.bytes", blocks.reduce(0) { $0 + $1.size })
                     span?.set("engram.level", level)
-                    try await merge(blocks, level: level, of: day, under: lease)
+                    do {
+                        try await merge(blocks, level: level, of: day, under: lease)
+                    } catch let error as MergeTooLarge {
+                        // Another attempt would fail too, so the failure is reported once.
+                        for block in blocks where block.level < CompactionPlan.dayLevel {
+                            try await promote(block, under: lease)
+                        }
+                        throw error
+                    }
                 }
                 report.merges += 1
             }

@@ -6,6 +6,6 @@ struct MergeTooLarge: Error, CustomStringConvertible {
     let limit: Int
 
     var description: String {
-        "\(subject) need more than \(limit) bytes of memory; raise process.memory to merge these blocks"
+        "\(subject) need more than \(limit) bytes of memory (process.memory), so the blocks stay as they are"
     }
 }

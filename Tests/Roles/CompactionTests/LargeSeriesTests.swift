@@ -93,7 +93,8 @@ import Testing
         ).runPass()
     }
 
-    @Test func `no sample is lost, and the merges come to an end`() async throws {
+    @Test(arguments: [2 << 20, 100_000])
+    func `no sample is lost, and the merges come to an end`(inputSize: Int) async throws {
         try await StoreFixture.with { place in
             var settings = IngestionSettings()
             settings.maximumSeriesSize = 128 << 10
@@ -113,17 +114,15 @@ import Testing
             #expect(flushed.blocks >= 15 && flushed.samples == 121 && flushed.failures.isEmpty)
             #expect(try await Self.totals(group, place.store) == expected)
 
-            let refused = try await Self.compact(place.store, inputSize: 100_000)
-            #expect(
-                refused.failures.count == 1 && refused.failures[0].contains("raise process.memory")
-            )
-
-            #expect(try await Self.compact(place.store, inputSize: 2 << 20).merges == 1)
-            #expect(try await Self.compact(place.store, inputSize: 2 << 20).merges == 0)
+            let fits = inputSize > 1 << 20
+            let first = try await Self.compact(place.store, inputSize: inputSize)
+            #expect(first.merges == (fits ? 1 : 0))
+            #expect(first.failures.map { $0.contains("stay as they are") } == (fits ? [] : [true]))
+            let second = try await Self.compact(place.store, inputSize: inputSize)
+            #expect(second.merges == 0 && second.failures.isEmpty)
             let blocks = try await place.store.blocks(of: .anonymous, overlapping: .all)
-            #expect(
-                (4...6).contains(blocks.count) && blocks.reduce(0) { $0 + $1.sampleCount } == 121
-            )
+            #expect((fits ? 4...6 : flushed.blocks...flushed.blocks).contains(blocks.count))
+            #expect(blocks.reduce(0) { $0 + $1.sampleCount } == 121)
             #expect(try await Self.totals(group, place.store) == expected)
         }
     }
