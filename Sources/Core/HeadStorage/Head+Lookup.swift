@@ -72,9 +72,9 @@ extension Head {
         var room = lookup.room
         var chunk = newestChunk(of: key.series)
         while room >= 0, let (_, header) = chunk, header.minTime >= key.window {
-            // A chunk of few large histograms takes as long to decode as any other.
+            // A chunk of few histograms takes at least as long to decode as any other, and may have megabytes.
             if header.maxTime >= missing.start, header.minTime < missing.end {
-                room -= max(Int(header.count), settings.samplesPerChunk)
+                room -= max(Int(header.count), settings.samplesPerChunk, Int(header.size) / 16)
             }
             chunk = self.chunk(header.older)
         }

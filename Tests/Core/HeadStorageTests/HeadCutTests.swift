@@ -83,7 +83,27 @@ import Testing
         // Mostly from the newest to the oldest, as a flush does.
         for place in [11, 10, 10, 9, 7, 4, 5, 3, 0, 11, 0] {
             for slice in [0..<7, 7..<20] {
-                let series = head.head.readCutSeries(1, window: windows[place], slice: slice)
+                var position = CutPosition(slice)
+                var series: [CutSeries] = []
+                // With little room, a series comes in parts.
+                let size = [1, 100, Int.max][Int.random(in: 0...2, using: &random)]
+                while !position.series.isEmpty {
+                    for var one in head.head.readCutSeries(
+                        1,
+                        window: windows[place],
+                        at: &position,
+                        count: 5,
+                        size: size
+                    ) {
+                        #expect(size > 1 || one.chunks.count == 1)
+                        if series.last?.labels == one.labels {
+                            #expect(one.isPart)
+                            one.chunks = series.removeLast().chunks + one.chunks
+                        }
+                        one.isPart = false
+                        series.append(one)
+                    }
+                }
                 let alone = head.cutSeries(1, window: windows[place], slice: slice)
                 #expect(series == alone)
                 #expect(series.allSatisfy(expected[place].contains))

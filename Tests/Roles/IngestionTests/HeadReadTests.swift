@@ -1,5 +1,6 @@
 import ClusterInterface
 import MetricsModel
+import Scheduling
 import Synchronization
 import TestSupport
 import Testing
@@ -45,6 +46,34 @@ import Testing
             request.limit = 3
             #expect(try await ingester.series(request) == Array(expected.prefix(3)))
         }
+    }
+
+    @Test func `large series are read a few at a time, and a very large one is charged first`()
+        async throws
+    {
+        let ingester = Fixture().ingester
+        var random = SeededGenerator(seed: 1)
+        let counts = [200_000] + [Int](repeating: 20_000, count: 20)
+        for (number, count) in counts.enumerated() {
+            let samples = (0..<Int64(count)).map {
+                (Fixture.start + $0, Double.random(in: 0...1, using: &random))
+            }
+            let row = WriteBatch.Row(labels: Fixture.labels(number), samples: samples)
+            _ = try await ingester.write(WriteBatch(.anonymous, [row]))
+        }
+        let request = SelectRequest(tenant: .anonymous, matchers: [], range: .all)
+        let pages = try #require(try await ingester.pages(request))
+        #expect(pages.floatCount == 600_000 && pages.pages.allSatisfy { $0.size < 3 << 20 })
+        let streamed = Mutex<[Fingerprint]>([])
+        try await ingester.streamSeries(request) { piece in
+            streamed.withLock { $0 += piece.fingerprints }
+        }
+        #expect(streamed.withLock { $0 == $0.sorted() && Set($0).count == counts.count })
+
+        ingester.ledger.setLimit(2 << 20, for: .queries)
+        let error = await #expect(throws: IngesterError.self) { try await ingester.pages(request) }
+        #expect(String(describing: error).contains("ask for a shorter range"))
+        #expect(ingester.ledger.size(of: .queries) == 0)
     }
 
     @Test func `no kind of read tests a value while the head is locked`() async throws {

@@ -11,8 +11,10 @@ extension Head {
     /// - Parameter slice: Positions in the cut, in 0 ..< ``cutSeriesCount(_:)``; they do not change.
     public func cutSeries(_ id: UInt64, window: Int64, slice: Range<Int>) -> [CutSeries] {
         guard let cut = cut(id) else { return [] }
+        var list: [UInt32] = []
         return cut.series[slice.clamped(to: cut.series.indices)].compactMap { number in
-            series(number, of: cut, window: window, from: records[number].pointee.chunks)?.series
+            findChunks(of: cut, window: window, from: records[number].pointee.chunks, into: &list)
+            return list.isEmpty ? nil : series(number, with: list[...])
         }
     }
 
@@ -21,28 +23,49 @@ extension Head {
     ///
     /// It remembers a chunk of each series from which the older windows are reached. Otherwise each window would take a
     /// walk over the chunks of all newer ones.
+    ///
+    /// - Parameters:
+    ///   - count: The most series to look at.
+    ///   - size: No more is copied once the result has so many bytes; a larger series is returned in parts.
     package mutating func readCutSeries(
         _ id: UInt64,
         window: Int64,
-        slice: Range<Int>
+        at position: inout CutPosition,
+        count: Int,
+        size: Int
     ) -> [CutSeries] {
-        guard let index = cuts.firstIndex(where: { $0.id == id }), cuts[index].windows.count > 1
-        else { return cutSeries(id, window: window, slice: slice) }
-        if window > cuts[index].lastRead || cuts[index].reached.count != cuts[index].series.count {
+        guard let index = cuts.firstIndex(where: { $0.id == id }) else {
+            position.series = 0..<0
+            return []
+        }
+        let remembers = cuts[index].windows.count > 1
+        if remembers,
+            window > cuts[index].lastRead || cuts[index].reached.count != cuts[index].series.count
+        {
             let count = cuts[index].series.count
             cuts[index].reached = [UInt32](repeating: CellArena.none, count: count)
         }
         cuts[index].lastRead = window
-        var found: [CutSeries] = []
-        for position in slice.clamped(to: cuts[index].series.indices) {
-            let number = cuts[index].series[position]
-            var start = cuts[index].reached[position]
+        var (found, list, room) = ([CutSeries](), [UInt32](), size)
+        for place in position.series.prefix(count) where room > 0 {
+            let number = cuts[index].series[place]
+            var start = remembers ? cuts[index].reached[place] : CellArena.none
             if start == CellArena.none { start = records[number].pointee.chunks }
-            guard
-                let (series, newest) = series(number, of: cuts[index], window: window, from: start)
-            else { continue }
-            cuts[index].reached[position] = newest
-            found.append(series)
+            findChunks(of: cuts[index], window: window, from: start, into: &list)
+            var (end, taken) = (position.chunkCount, 0)
+            while end < list.count, taken < size {
+                taken += Int(chunks.header(list[end]).pointee.size)
+                end += 1
+            }
+            if let newest = list.last {
+                if remembers { cuts[index].reached[place] = newest }
+                var series = series(number, with: list[position.chunkCount..<end])
+                series.isPart = series.chunks.count < list.count
+                room -= taken + series.labels.key.count
+                found.append(series)
+            }
+            position.chunkCount = end < list.count ? end : 0
+            if end == list.count { position.series.removeFirst() }
         }
         return found
     }
@@ -63,36 +86,43 @@ extension Head {
         }
     }
 
-    /// A series of a cut in a window, and its newest chunk there; nil if it has none.
+    /// Lists the chunks that a series has in a cut and a window, the oldest first.
     ///
     /// - Parameter start: A chunk of the series that is not older than those of the window.
-    private func series(
-        _ number: UInt32,
+    private func findChunks(
         of cut: HeadCut,
         window: Int64,
-        from start: UInt32
-    ) -> (series: CutSeries, newest: UInt32)? {
+        from start: UInt32,
+        into list: inout [UInt32]
+    ) {
         let end = settings.windowEnd(ofStart: window)
-        var found: [EncodedChunk] = []
-        var newest = CellArena.none
+        list.removeAll(keepingCapacity: true)
         var chunk = start
         while chunk != CellArena.none {
             let header = chunks.header(chunk)
             // Older chunks start earlier.
             guard header.pointee.minTime >= window else { break }
-            if header.pointee.cut == cut.mark, header.pointee.minTime < end {
-                if found.isEmpty { newest = chunk }
-                found.append(chunks.encoded(chunk))
-            }
+            if header.pointee.cut == cut.mark, header.pointee.minTime < end { list.append(chunk) }
             chunk = header.pointee.older
         }
-        guard !found.isEmpty else { return nil }
-        let record = records[number]
-        let series = CutSeries(
-            labels: labelIndex.labels(of: record.pointee.serial),
-            fingerprint: record.pointee.fingerprint,
-            chunks: found.reversed()
-        )
-        return (series, newest)
+        list.reverse()
     }
+
+    private func series(_ number: UInt32, with list: ArraySlice<UInt32>) -> CutSeries {
+        CutSeries(
+            labels: labelIndex.labels(of: records[number].pointee.serial),
+            fingerprint: records[number].pointee.fingerprint,
+            chunks: list.map { chunks.encoded($0) }
+        )
+    }
+}
+
+/// What is left to read of one window of a cut.
+package struct CutPosition: Sendable {
+    /// Positions in the cut, in 0 ..< ``Head/cutSeriesCount(_:)``.
+    package var series: Range<Int>
+    /// The chunks of the first of these series that were read.
+    fileprivate var chunkCount = 0
+
+    package init(_ series: Range<Int>) { self.series = series }
 }

@@ -53,7 +53,10 @@ extension Head {
         visit(&search, limit: limit) { serial, number in
             let record = records[number]
             guard record.pointee.newest >= range.start else { return }
-            if record.pointee.flags.contains(.others) { isPlain = false }
+            guard !record.pointee.flags.contains(.others) else {
+                isPlain = false
+                return
+            }
             let newest =
                 record.pointee.newest < range.end
                 ? (record.pointee.newest, Double(bitPattern: record.pointee.newestBits))

@@ -19,13 +19,25 @@ extension Head {
         of shards: SeriesShards,
         _ content: ItemContent
     ) -> [SeriesPage] {
+        var room = PackRoom(.max)
+        return pack(&search, limit: limit, of: shards, content, in: &room)
+    }
+
+    /// Packs only the first of these series that fit into some bytes.
+    package func pack(
+        _ search: inout SeriesSearch,
+        limit: Int,
+        of shards: SeriesShards,
+        _ content: ItemContent,
+        in room: inout PackRoom
+    ) -> [SeriesPage] {
         var candidates: [(serial: UInt32, number: UInt32)] = []
         visit(&search, limit: limit) { serial, number in candidates.append((serial, number)) }
         if shards != .all {
             for candidate in candidates { records.prefetch(candidate.number) }
             candidates.removeAll { !shards.contains(records[$0.number].pointee.fingerprint) }
         }
-        return pack(candidates, in: search.range, content)
+        return pack(candidates, in: search.range, content, &room)
     }
 
     /// The series with these fingerprints that may have samples in a range.
@@ -34,14 +46,26 @@ extension Head {
         in range: TimeRange,
         _ content: ItemContent
     ) -> [SeriesPage] {
+        var room = PackRoom(.max)
+        return pack(fingerprints, in: range, content, in: &room)
+    }
+
+    /// Packs only the first of these series that fit into some bytes.
+    package func pack(
+        _ fingerprints: ArraySlice<Fingerprint>,
+        in range: TimeRange,
+        _ content: ItemContent,
+        in room: inout PackRoom
+    ) -> [SeriesPage] {
         let numbers = fingerprints.compactMap { find($0) }
-        return pack(numbers.map { (records[$0].pointee.serial, $0) }, in: range, content)
+        return pack(numbers.map { (records[$0].pointee.serial, $0) }, in: range, content, &room)
     }
 
     private func pack(
         _ candidates: [(serial: UInt32, number: UInt32)],
         in range: TimeRange,
-        _ content: ItemContent
+        _ content: ItemContent,
+        _ room: inout PackRoom
     ) -> [SeriesPage] {
         var found: [PackedCandidate] = []
         found.reserveCapacity(candidates.count)
@@ -58,7 +82,14 @@ extension Head {
                 }
             }
             let (serial, number) = candidates[index]
-            guard let candidate = measure(serial, number, in: range, content) else { continue }
+            guard let candidate = measure(serial, number, in: range, content, room: room.size)
+            else { continue }
+            guard candidate.size <= room.size else {
+                room.leftOut = candidates[index...].map { records[$0.number].pointee.fingerprint }
+                room.neededSize = candidate.size
+                break
+            }
+            room.size -= candidate.size
             found.append(candidate)
         }
         if content.contains(.labels) { found.sort { $0.fingerprint < $1.fingerprint } }
@@ -123,11 +154,14 @@ extension Head {
     }
 
     /// Finds the size of a series; nil if it has no chunks in the range.
+    ///
+    /// - Parameter room: A series with more bytes is not prepared for packing.
     private func measure(
         _ serial: UInt32,
         _ number: UInt32,
         in range: TimeRange,
-        _ content: ItemContent
+        _ content: ItemContent,
+        room: Int
     ) -> PackedCandidate? {
         let record = records[number]
         guard record.pointee.newest >= range.start, !range.isEmpty else { return nil }
@@ -152,7 +186,7 @@ extension Head {
             next = header.minTime
             candidate.add(chunkOf: Int(header.size))
         }
-        if !isPlain { candidate.use(chunks(of: number, in: range)) }
+        if !isPlain, candidate.size <= room { candidate.use(chunks(of: number, in: range)) }
         return candidate.chunkCount > 0 ? candidate : nil
     }
 
@@ -229,6 +263,17 @@ public struct ItemContent: OptionSet, Sendable {
     public static let labels = ItemContent(rawValue: 1)
     public static let chunks = ItemContent(rawValue: 2)
     public static let whole: ItemContent = [.labels, .chunks]
+}
+
+/// The bytes that one call may pack, and the series that it has left for later.
+package struct PackRoom {
+    fileprivate var size: Int
+    /// In their order.
+    package fileprivate(set) var leftOut: [Fingerprint] = []
+    /// The bytes of the first of these series.
+    package fileprivate(set) var neededSize = 0
+
+    package init(_ size: Int) { self.size = size }
 }
 
 /// A series that will be packed.

@@ -16,6 +16,8 @@ public struct CutSeries: Sendable, Equatable {
     public var fingerprint: Fingerprint
     /// In order of their start; they may overlap.
     public var chunks: [EncodedChunk]
+    /// Whether the series has further chunks in the window, which are read separately.
+    package var isPart = false
 
     /// Writes the samples into columns: each kind in order of time, each timestamp once.
     ///

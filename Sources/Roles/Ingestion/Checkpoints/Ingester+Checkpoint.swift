@@ -2,6 +2,7 @@ internal import ClusterInterface
 internal import CoreMetrics
 internal import HeadStorage
 internal import MetricsModel
+internal import Scheduling
 internal import Synchronization
 internal import WriteAheadLog
 
@@ -57,7 +58,15 @@ extension Ingester {
             }) {
                 await Task.yield()
             }
-            guard let copy = try CheckpointCopy(of: tenant, log, to: writer) else { continue }
+            guard
+                let copy = try CheckpointCopy(
+                    of: tenant,
+                    log,
+                    to: writer,
+                    sliceSize: settings.maximumSeriesSize,
+                    claim: ledger.claim(of: tenant.tenant, for: .blocks)
+                )
+            else { continue }
             if try await finish(copy) { return }
             try writer.append(CheckpointRecord.interruptedBytes)
             if tenant.state.withReadLock({ $0.isForgotten }) { return }
@@ -92,6 +101,10 @@ struct CheckpointCopy: Sendable {
     private let writer: any CheckpointWriter
     private let start: LogPosition
     private let cutState: Head.CutState
+    /// The bytes of samples that are copied at a time.
+    private let sliceSize: Int
+    /// Holds the copy of a series that is larger than a slice.
+    private let claim: MemoryClaim
     private var labels = CopiedLabels()
     /// The number of the next series.
     private var next = 0
@@ -106,8 +119,12 @@ struct CheckpointCopy: Sendable {
     init?(
         of tenant: TenantHead,
         _ log: any SampleLog,
-        to writer: any CheckpointWriter
+        to writer: any CheckpointWriter,
+        sliceSize: Int,
+        claim: MemoryClaim
     ) throws {
+        self.claim = claim
+        self.sliceSize = sliceSize
         let begun = tenant.state.withReadLock { state -> (LogPosition, Head.CutState, [UInt8])? in
             guard !state.head.isCutting else { return nil }
             let position = log.end
@@ -135,7 +152,7 @@ struct CheckpointCopy: Sendable {
 
     private mutating func copySlice() throws -> Bool {
         // No record of the tenant can be appended while its lock is held.
-        let records = tenant.state.withReadLock { state -> [[UInt8]]? in
+        let records = try tenant.state.withReadLock { state -> [[UInt8]]? in
             guard state.head.cutState == cutState, !state.isForgotten else { return nil }
             let (added, isWhole) = state.head.copyLabels(
                 &labels,
@@ -143,7 +160,10 @@ struct CheckpointCopy: Sendable {
             )
             guard isWhole else { return [added] }
             let all = state.head.seriesNumbers
-            let slice = next..<min(next + Flusher.seriesPerSlice, all.upperBound)
+            let wanted = next..<min(next + Flusher.seriesPerSlice, all.upperBound)
+            let (slice, size) = state.head.prefix(of: wanted, size: sliceSize)
+            // The record is there twice while it is written.
+            if size > sliceSize { try claim.cover(2 * size) }
             next = slice.upperBound
             isComplete = next == all.upperBound
             let header = CheckpointRecord.seriesHeader(at: log.end)

@@ -54,13 +54,18 @@ extension CutPublisher {
             var samples = SampleColumns()
             let pending = tenant.state.withReadLock { $0.exemplars.pending(before: end) }
             // A replica's block may lack exemplars of a series; such a series is stored again.
-            var series = WindowSeries(cut: cut, window: window, of: tenant) {
+            var series = WindowSeries(
+                cut: cut,
+                window: window,
+                of: tenant,
+                sliceSize: settings.maximumSeriesSize
+            ) {
                 pending.exemplars[$0] != nil
             }
             while var one = series.next() {
                 one.takeSamples(upTo: settings.maximumSeriesSize, into: &samples)
                 // No block has the digest of a series that is too large for one.
-                guard one.chunks.isEmpty else { continue }
+                guard one.chunks.isEmpty, !one.isPart else { continue }
                 digests[one.fingerprint] = SeriesDigest(
                     fingerprint: one.fingerprint,
                     samples: samples

@@ -98,7 +98,13 @@ final class CutPublisher: Sendable {
             settings: settings,
             claim: ledger.claim(of: tenant.tenant, for: .blocks)
         )
-        var series = WindowSeries(cut: cut, window: window, of: tenant, leavingOut: isStored)
+        var series = WindowSeries(
+            cut: cut,
+            window: window,
+            of: tenant,
+            sliceSize: settings.maximumSeriesSize,
+            leavingOut: isStored
+        )
         while !series.isFinished {
             let block: NewBlock?
             (block, writer, series) = try await workers.run { [writer, series] in

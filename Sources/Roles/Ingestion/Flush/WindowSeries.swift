@@ -7,32 +7,39 @@ struct WindowSeries: Sendable {
     private let window: Int64
     private let tenant: TenantHead
     private let isLeftOut: @Sendable (Fingerprint) -> Bool
-    /// The positions in the cut that were not copied yet.
-    private var positions: Range<Int>
+    private let sliceSize: Int
+    private var position: CutPosition
     /// The series that were copied and not taken yet, the next one last.
     private var copied: [CutSeries] = []
 
+    /// - Parameter sliceSize: About how many bytes are copied at a time.
     init(
         cut: UInt64,
         window: Int64,
         of tenant: TenantHead,
+        sliceSize: Int,
         leavingOut isLeftOut: @escaping @Sendable (Fingerprint) -> Bool
     ) {
         self.cut = cut
         self.window = window
         self.tenant = tenant
         self.isLeftOut = isLeftOut
-        positions = 0..<tenant.state.withReadLock { $0.head.cutSeriesCount(cut) }
+        self.sliceSize = sliceSize
+        position = CutPosition(0..<tenant.state.withReadLock { $0.head.cutSeriesCount(cut) })
     }
 
-    var isFinished: Bool { positions.isEmpty && copied.isEmpty }
+    var isFinished: Bool { position.series.isEmpty && copied.isEmpty }
 
     mutating func next() -> CutSeries? {
-        while copied.isEmpty, !positions.isEmpty {
-            let slice = positions.prefix(Flusher.seriesPerSlice)
-            positions.removeFirst(slice.count)
-            let series = tenant.state.withLock { [cut, window] in
-                $0.head.readCutSeries(cut, window: window, slice: slice)
+        while copied.isEmpty, !position.series.isEmpty {
+            let series = tenant.state.withLock { [cut, window, sliceSize] in
+                $0.head.readCutSeries(
+                    cut,
+                    window: window,
+                    at: &position,
+                    count: Flusher.seriesPerSlice,
+                    size: sliceSize
+                )
             }
             copied = series.reversed().filter { !isLeftOut($0.fingerprint) }
         }

@@ -58,9 +58,9 @@ struct WindowWriter {
             add(series.labels, series.fingerprint, samples)
             let size = memory + samples.memorySize
             if size > claim.size { claim.add(size - claim.size + 256 << 10) }
-            guard !series.chunks.isEmpty else { continue }
+            guard series.isPart || !series.chunks.isEmpty else { continue }
             // A block has a series only once.
-            source.putBack(series)
+            if !series.chunks.isEmpty { source.putBack(series) }
             break
         }
         return try finishBlock()

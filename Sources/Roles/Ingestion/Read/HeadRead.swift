@@ -58,6 +58,19 @@ struct HeadRead: Sendable {
         }
     }
 
+    /// Takes memory for a copy of very large series.
+    func claim(_ size: Int) throws(IngesterError) -> MemoryClaim {
+        let claim = ledger.claim(of: head.tenant, for: .queries)
+        do {
+            try claim.take(size)
+        } catch {
+            let what =
+                "bytes would be needed to read one series (\(error.key)); ask for a shorter range"
+            throw .overloaded(what: what, limit: error.share)
+        }
+        return claim
+    }
+
     /// Tests the values that the head has now; series that are created later are not part of the read.
     private func restricted(_ matcher: LabelMatcher) async throws -> LabelMatcher {
         func begin() -> ValueScan {

@@ -17,6 +17,13 @@ struct PageSlices {
     /// The candidates that the search began with.
     private var total = 0
     private var sliceCount = 0
+    /// The series that did not fit into the last slice, and the bytes of the first of them.
+    private var leftOut: (series: [Fingerprint], size: Int) = ([], 0)
+    /// Holds the bytes of a slice that has a very large series.
+    private var claim: MemoryClaim?
+
+    /// The bytes of a slice that is not charged.
+    private static let sliceSize = 1 << 20
 
     /// How far the search has come; nil if there is none, or if it is too early to say so again.
     var progress: ReplicaPiece? {
@@ -45,7 +52,9 @@ struct PageSlices {
         if case .only(let fingerprints) = detail { wanted = fingerprints[...] }
     }
 
-    private var isFinished: Bool { wanted?.isEmpty ?? search?.isFinished ?? false }
+    private var isFinished: Bool {
+        leftOut.series.isEmpty && (wanted?.isEmpty ?? search?.isFinished ?? false)
+    }
 
     /// The pages of the next slice; nil after the last one.
     ///
@@ -56,21 +65,33 @@ struct PageSlices {
         try Task.checkCancellation()
         if isLarge { try read.checkMemory() }
         sliceCount += 1
-        return read.state.withReadLock { next(of: $0.head) }
+        claim = nil
+        // Chunks are copied before they are packed, and again when the page is divided.
+        if leftOut.size > Self.sliceSize { claim = try read.claim(3 * leftOut.size) }
+        var room = PackRoom(Self.sliceSize + leftOut.size)
+        let pages = read.state.withReadLock { next(of: $0.head, in: &room) }
+        leftOut = (room.leftOut, room.neededSize)
+        return pages
     }
 
-    private mutating func next(of head: borrowing Head) -> [SeriesPage] {
+    private mutating func next(of head: borrowing Head, in room: inout PackRoom) -> [SeriesPage] {
+        guard leftOut.series.isEmpty else {
+            return head.pack(leftOut.series[...], in: request.range, content, in: &room)
+        }
         let pages: [SeriesPage]
         if let rest = wanted {
-            pages = head.pack(rest.prefix(limit), in: request.range, content)
+            pages = head.pack(rest.prefix(limit), in: request.range, content, in: &room)
             wanted = rest.dropFirst(limit)
         } else {
             var search = current(in: head)
-            pages = head.pack(&search, limit: limit, of: request.shards, content)
+            pages = head.pack(&search, limit: limit, of: request.shards, content, in: &room)
             self.search = search
         }
         let size = pages.reduce(1) { $0 + $1.bytes.count }
-        limit = min(max(limit * pieceSize / size, 1), HeadRead.seriesPerSlice)
+        limit = min(
+            max((limit - room.leftOut.count) * pieceSize / size, 1),
+            HeadRead.seriesPerSlice
+        )
         return pages
     }
 
