@@ -17,6 +17,8 @@ package final class TenantThreads: Sendable {
     private let threads: any WorkerPool
     private let use: TenantUse
     private let queue: Mutex<TenantQueue<Part>>
+    /// The threads whose part has not added another one yet, with its tenant.
+    private let withoutSuccessor = Mutex<[pthread_t: TenantID]>([:])
     private let active = Mutex(ActiveTenants())
 
     /// Tenants that can compute at the same time, beyond one for each core.
@@ -45,7 +47,8 @@ package final class TenantThreads: Sendable {
     fileprivate func enqueue(_ job: UnownedJob, on executor: TenantExecutor) {
         use.begin(executor.tenant)
         queue.withLock { $0.add(Part(job: job, executor: executor), of: executor.tenant) }
-        guard let first = next() else { return }
+        // A part that adds another one mostly ends right after, and waking a thread takes longer than waiting for that.
+        guard !takeSuccessor(of: executor.tenant), let first = next() else { return }
         // A pool that has stopped runs it on this thread: a task has to end.
         threads.submit { _ in self.run(first) }
     }
@@ -56,11 +59,20 @@ package final class TenantThreads: Sendable {
         while let part = next {
             let tenant = part.executor.tenant
             let began = Self.threadTime
+            withoutSuccessor.withLock { $0[pthread_self()] = tenant }
             part.job.runSynchronously(on: part.executor.asUnownedTaskExecutor())
+            withoutSuccessor.withLock { $0[pthread_self()] = nil }
             use.add(Self.threadTime - began, to: tenant)
             use.end(tenant)
             queue.withLock { $0.end(tenant) }
             next = self.next()
+        }
+    }
+
+    /// Whether this thread runs a part of the tenant that adds another one for the first time.
+    private func takeSuccessor(of tenant: TenantID) -> Bool {
+        withoutSuccessor.withLock { threads in
+            threads[pthread_self()] == tenant && threads.removeValue(forKey: pthread_self()) != nil
         }
     }
 
