@@ -1,7 +1,6 @@
 internal import HTTPTypes
 internal import Hummingbird
 internal import NIOCore
-internal import Scheduling
 
 extension FormParameters {
     /// The parameters of a form in the body, then those of the URL.
@@ -15,10 +14,6 @@ extension FormParameters {
         }
         guard let query = request.uri.query else { return }
         try Self.checkCount(in: query.utf8)
-        // A long URL is held like a body, as text and as decoded values.
-        if query.utf8.count > 16 << 10 {
-            try context.memory.take(2 * query.utf8.count, for: .requests)
-        }
         add(urlEncoded: query)
     }
 

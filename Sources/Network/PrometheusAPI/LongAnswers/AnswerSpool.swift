@@ -119,8 +119,10 @@ struct AnswerSpool: Sendable {
         func part(of range: Range<Int>) throws -> ByteBuffer {
             guard range.lowerBound < stored, let file else {
                 let start = last.readerIndex + range.lowerBound - stored
-                // A writer takes any part at once, so a large one would leave the claim before the client has it.
-                return last.getSlice(at: start, length: min(range.count, 64 << 10)) ?? ByteBuffer()
+                // A writer takes any part at once. It waits with the last byte, and so keeps the claim, until the
+                // client has the others.
+                let count = range.count > 64 << 10 ? range.count - 1 : range.count
+                return last.getSlice(at: start, length: count) ?? ByteBuffer()
             }
             let end = min(range.upperBound, stored, range.lowerBound + AnswerSpool.partSize)
             return try file.read(range.lowerBound..<end)
