@@ -25,21 +25,34 @@ package struct ReadRequest: Sendable {
     /// Most bytes of a message.
     package static let maximumSize = 4 << 20
 
+    /// The bytes of a query or a matcher besides its text, with unused room in its list.
+    private static let entrySize = 128
+
+    /// Is called with the bytes that matchers need, or give back if they are negative; an error ends the reading.
+    package typealias Charge = (Int) throws -> Void
+
     /// Reads a compressed message.
+    ///
+    /// - Throws: ``ReadRequestError``, or the error of `charge`.
     package init(
         compressed body: UnsafeRawBufferPointer,
-        maximumProgramSize: Int = .max
-    ) throws(ReadRequestError) {
+        maximumProgramSize: Int = .max,
+        charge: Charge = { _ in }
+    ) throws {
         var message = ReusableBuffer()
         do throws(SnappyError) {
             try SnappyBlock.decompress(body, limit: Self.maximumSize, into: &message)
         } catch {
-            throw .compression(error)
+            throw ReadRequestError.compression(error)
         }
-        try self.init(message.bytes, maximumProgramSize: maximumProgramSize)
+        try self.init(message.bytes, maximumProgramSize: maximumProgramSize, charge: charge)
     }
 
-    init(_ bytes: UnsafeRawBufferPointer, maximumProgramSize: Int = .max) throws(ReadRequestError) {
+    init(
+        _ bytes: UnsafeRawBufferPointer,
+        maximumProgramSize: Int = .max,
+        charge: Charge = { _ in }
+    ) throws {
         // An old client names no forms.
         form = .samples
         guard var reader = WireReader(bytes) else { return }
@@ -49,17 +62,15 @@ package struct ReadRequest: Sendable {
             while !reader.isAtEnd {
                 let (field, type) = try reader.tag()
                 switch field {
-                case 1: queries.append(try Self.query(&reader, type, &room))
+                case 1:
+                    try charge(Self.entrySize)
+                    queries.append(try Self.query(&reader, type, &room, charge))
                 case 2: try reader.varints(field, type, &forms)
                 default: try reader.skip(type)
                 }
             }
-        } catch let error as ReadRequestError {
-            throw error
         } catch let error as WireError {
-            throw .message(error)
-        } catch {
-            preconditionFailure("\(error)")
+            throw ReadRequestError.message(error)
         }
         if !forms.isEmpty { form = forms.lazy.compactMap(Form.init).first }
     }
@@ -68,7 +79,8 @@ package struct ReadRequest: Sendable {
     private static func query(
         _ reader: inout WireReader,
         _ type: UInt8,
-        _ room: inout Int
+        _ room: inout Int,
+        _ charge: Charge
     ) throws -> Query {
         try reader.message(1, type) { reader in
             var query = Query()
@@ -79,7 +91,8 @@ package struct ReadRequest: Sendable {
                 case 1: query.start = Int64(bitPattern: try reader.varint(field, type))
                 case 2: query.end = Int64(bitPattern: try reader.varint(field, type))
                 case 3:
-                    let matcher = try matcher(&reader, type)
+                    let matcher = try matcher(&reader, type, charge)
+                    try charge(Self.entrySize + matcher.memorySize)
                     room -= matcher.programSize
                     guard room >= 0 else { throw ReadRequestError.programsTooLarge }
                     query.matchers.append(matcher)
@@ -118,7 +131,11 @@ package struct ReadRequest: Sendable {
         .equal, .notEqual, .matches, .notMatches,
     ]
 
-    private static func matcher(_ reader: inout WireReader, _ type: UInt8) throws -> LabelMatcher {
+    private static func matcher(
+        _ reader: inout WireReader,
+        _ type: UInt8,
+        _ charge: Charge
+    ) throws -> LabelMatcher {
         var (operation, name, value): (UInt64, String, String) = (0, "", "")
         try reader.message(3, type) { reader in
             while !reader.isAtEnd {
@@ -132,6 +149,10 @@ package struct ReadRequest: Sendable {
             }
         }
         guard operation < operations.count else { throw ReadRequestError.operation(operation) }
+        let cost = operation < 2 ? nil : PatternCost(value)
+        let size = cost.map { $0.isAcceptable ? $0.compileSize : 0 } ?? 0
+        try charge(size)
+        defer { try? charge(-size) }
         do throws(RegularExpressionError) {
             return try LabelMatcher(
                 name: name,

@@ -39,20 +39,23 @@ extension QueryAPI {
     ) async throws -> Response {
         let body = try await Self.body(of: request, context)
         let read: ReadRequest
-        do throws(ReadRequestError) {
-            read = try body.withUnsafeReadableBytes { bytes throws(ReadRequestError) in
-                try ReadRequest(compressed: bytes, maximumProgramSize: Parser.maximumProgramSize)
+        do {
+            let memory = context.memory.parserControl.memory
+            read = try body.withUnsafeReadableBytes { bytes in
+                try ReadRequest(compressed: bytes, maximumProgramSize: Parser.maximumProgramSize) {
+                    try Task.checkCancellation()
+                    if $0 < 0 { memory.release(-$0) } else { try memory.charge($0) }
+                }
             }
-        } catch {
+        } catch let error as MemoryLimitExceeded {
+            throw EvaluationError.outOfMemory(error)
+        } catch let error as ReadRequestError {
             throw APIError(.badData, error.description)
         }
         guard let form = read.form else {
             throw APIError(.badData, "no accepted response type is SAMPLES or STREAMED_XOR_CHUNKS")
         }
         let tenants = try context.tenants
-        // The read of each query charges for its own expressions, while those of the others wait.
-        let waiting = read.queries.dropFirst().flatMap(\.matchers)
-        try context.memory.take(waiting.reduce(0) { $0 + $1.memorySize }, for: .queries)
         let keepsStarts = FormParameters(urlOf: request, context).first("start_timestamps") == "1"
         return try await whilePresent(request, context) {
             let spool = AnswerSpool(in: spoolDirectories, context.memory)
