@@ -131,7 +131,7 @@ extension ServiceProcess {
 
     private var connectionLimit: ConnectionLimit {
         let configured = settings.http.maximumConnections
-        let wanted = configured > 0 ? configured : settings.roles.resources.memory / (128 << 10)
+        let wanted = configured > 0 ? configured : settings.roles.resources.memory / (256 << 10)
         return wanted <= fileLimit.httpConnections
             ? ConnectionLimit(wanted, name: "http.maxConnections", logger: logger)
             : ConnectionLimit(

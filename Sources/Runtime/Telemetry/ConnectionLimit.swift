@@ -17,6 +17,9 @@ package struct ConnectionLimit: Sendable {
 
     package var hasRoom: Bool { count < maximum }
 
+    /// Whether nine tenths of the connections are open.
+    package var isNearlyFull: Bool { count >= maximum - maximum / 10 }
+
     package mutating func noteOpened() {
         count += 1
         guard !hasRoom, !hasWarned else { return }

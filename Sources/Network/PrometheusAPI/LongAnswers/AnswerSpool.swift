@@ -119,9 +119,9 @@ struct AnswerSpool: Sendable {
         func part(of range: Range<Int>) throws -> ByteBuffer {
             guard range.lowerBound < stored, let file else {
                 let start = last.readerIndex + range.lowerBound - stored
-                // A writer takes any part at once. It waits with the last byte, and so keeps the claim, until the
-                // client has the others.
-                let count = range.count > 64 << 10 ? range.count - 1 : range.count
+                // A writer takes any part at once. It waits with the last kilobyte, and so keeps the claim, until the
+                // client has the rest.
+                let count = range.count > 64 << 10 ? range.count - 1024 : range.count
                 return last.getSlice(at: start, length: count) ?? ByteBuffer()
             }
             let end = min(range.upperBound, stored, range.lowerBound + AnswerSpool.partSize)

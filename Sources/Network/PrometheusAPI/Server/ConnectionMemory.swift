@@ -23,6 +23,8 @@ final class ConnectionMemory: ChannelInboundHandler {
     private var buffer: MemoryClaim?
     private var wantsLargeBuffer = false
     private var isRefused = false
+    /// Whether the decoder has passed on a large amount at once; the charge for it stays until the connection ends.
+    private(set) var hasLargeDecoder = false
 
     init(_ ledger: MemoryLedger, isHTTP1: Bool) {
         self.ledger = ledger
@@ -34,10 +36,15 @@ final class ConnectionMemory: ChannelInboundHandler {
         Self.setBuffers(of: context.channel, to: 2 << 10...Self.smallSize)
     }
 
+    func handlerRemoved(context: ChannelHandlerContext) {
+        waiting.add(-waiting.size)
+        buffer = nil
+    }
+
     /// Notes that the handlers of requests have all that was read.
     func notePassedOn() {
         waitingCount = 0
-        waiting.add(-waiting.size)
+        hasLargeDecoder = waiting.size > 0
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {

@@ -35,7 +35,7 @@ final class GracefulClose: ChannelDuplexHandler {
     private let stallTimeout: TimeAmount
     /// How long the client may take to close its end.
     private let lingerTimeout: TimeAmount
-    /// Whether connections have to end with their next response, because the process stops.
+    /// Whether connections have to end with their next response, as when the process stops.
     private let isStopping: () -> Bool
 
     private var state = State.open
@@ -55,6 +55,9 @@ final class GracefulClose: ChannelDuplexHandler {
         self.lingerTimeout = lingerTimeout
         self.isStopping = isStopping
     }
+
+    /// Whether a whole request waits for its response, or a response for its client.
+    var isAnswering: Bool { unsentResponses > 0 || requests.count > (isReceivingRequest ? 1 : 0) }
 
     // MARK: Requests
 

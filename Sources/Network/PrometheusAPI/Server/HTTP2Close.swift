@@ -31,6 +31,8 @@ final class HTTP2Close: ChannelDuplexHandler {
 
     init(isStopping: @escaping () -> Bool) { self.isStopping = isStopping }
 
+    var hasStreams: Bool { openStreams > 0 }
+
     func handlerAdded(context: ChannelHandlerContext) {
         self.context = context
         watchIdleness()

@@ -116,7 +116,7 @@ public final class HTTPServer: Service {
     }
 
     private func serve() async throws {
-        let onListening = onListening
+        let (onListening, crowd) = (onListening, CrowdedClose.Crowd())
         let application = Application(
             router: Router(
                 parts.routes,
@@ -136,12 +136,15 @@ public final class HTTPServer: Service {
                 protect: protect,
                 http1: Self.connections,
                 ledger: parts.resources.ledger,
+                crowd: crowd,
                 isStopping: isStopping
             ),
             configuration: ApplicationConfiguration(
                 address: .hostname(host, port: port),
                 serverName: "engram",
-                availableConnectionsDelegate: parts.connectionLimit.map(AvailableConnections.init)
+                availableConnectionsDelegate: parts.connectionLimit.map {
+                    AvailableConnections(limit: $0, crowd: crowd)
+                }
             ),
             onServerRunning: { channel in onListening(channel.localAddress?.port ?? 0) },
             logger: quiet
@@ -159,7 +162,10 @@ public final class HTTPServer: Service {
 
 /// Tells the framework whether it may accept a connection.
 private struct AvailableConnections: AvailableConnectionsDelegate {
-    var limit: ConnectionLimit
+    var limit: ConnectionLimit {
+        didSet { crowd.isLarge.store(limit.isNearlyFull, ordering: .relaxed) }
+    }
+    let crowd: CrowdedClose.Crowd
 
     mutating func connectionOpened() { limit.noteOpened() }
     mutating func connectionClosed() { limit.noteClosed() }

@@ -24,6 +24,7 @@ struct NegotiatedConnections: ServerChildChannel {
     let protect: (@Sendable (any Channel) throws -> Void)?
     let http1: WatchedConnections
     let http2: HTTP2Connections
+    var crowd = CrowdedClose.Crowd()
 
     /// Longest time for a handshake; a client that only connects would hold its connection for ever.
     private static let handshakeTimeout = TimeAmount.seconds(10)
@@ -31,6 +32,7 @@ struct NegotiatedConnections: ServerChildChannel {
     func setup(channel: any Channel, logger: Logger) -> EventLoopFuture<Value> {
         channel.eventLoop.makeCompletedFuture {
             let pipeline = channel.pipeline.syncOperations
+            try pipeline.addHandler(CrowdedClose(crowd))
             if let protect {
                 try protect(channel)
             } else {
@@ -79,6 +81,7 @@ extension HTTPServerBuilder {
         protect: (@Sendable (any Channel) throws -> Void)?,
         http1: HTTP1Channel.Configuration,
         ledger: MemoryLedger,
+        crowd: CrowdedClose.Crowd,
         isStopping: @escaping @Sendable () -> Bool
     ) -> HTTPServerBuilder {
         HTTPServerBuilder { router in
@@ -97,7 +100,8 @@ extension HTTPServerBuilder {
                     responder: responder,
                     ledger: ledger,
                     isStopping: isStopping
-                )
+                ),
+                crowd: crowd
             )
         }
     }

@@ -43,11 +43,11 @@ struct WatchedConnections: ServerChildChannel {
         }.flatMapThrowing { connection in
             let pipeline = channel.pipeline.syncOperations
             let codec = try pipeline.handler(type: HTTP1ToHTTPServerCodec.self)
-            let closing = GracefulClose(
-                stallTimeout: HTTPServer.idleTimeout,
-                isStopping: isStopping
-            )
             let memory = ConnectionMemory(ledger, isHTTP1: true)
+            // The buffer of the decoder never shrinks, so a connection ends after a long head.
+            let closing = GracefulClose(stallTimeout: HTTPServer.idleTimeout) {
+                isStopping() || memory.hasLargeDecoder
+            }
             let departure = try pipeline.handler(type: DepartureHandler.self)
             try pipeline.addHandler(memory, position: .after(departure))
             try pipeline.addHandlers([RequestProgress(memory), closing], position: .before(codec))

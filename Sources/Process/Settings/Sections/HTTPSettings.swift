@@ -59,7 +59,7 @@ package struct HTTPSettings: Sendable, Equatable {
             .integer(0...1_000_000),
             """
             Connections that the HTTP server has open at the same time; further clients wait. 0 allows one for each \
-            128 KiB of `process.memory`. The server never uses more than half of the limit of open files.
+            256 KiB of `process.memory`. The server never uses more than half of the limit of open files.
             """
         ),
         ConfigurationKey(

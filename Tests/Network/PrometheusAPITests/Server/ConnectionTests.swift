@@ -145,7 +145,8 @@ import Testing
                     )
                 }
                 try await first.send(" HTTP/1.1\r\nHost: localhost\r\n\r\n")
-                #expect(try await first.receive(until: "}").hasPrefix("HTTP/1.1 200 "))
+                let answer = try await first.receive(until: "}")
+                #expect(answer.hasPrefix("HTTP/1.1 200 ") && answer.contains("Connection: close"))
                 #expect(ledger.peak(of: .requests) > 600_000)
             }
             try await eventually { ledger.size(of: .connections) == 0 }

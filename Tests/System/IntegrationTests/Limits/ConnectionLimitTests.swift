@@ -26,7 +26,9 @@ extension IntegrationTests.ConnectionLimitTests {
         let waiting = try HTTPConnection(port: engram.port)
         try waiting.write(Array("GET /live HTTP/1.1\r\nHost: localhost\r\n\r\n".utf8))
         try eventually(within: 30, "the limit is reached") {
-            engram.wholeLog.contains("connections=\(limit)")
+            // A silent connection would be closed.
+            try known.send(.get("/live")).isSuccess
+                && engram.wholeLog.contains("connections=\(limit)")
         }
 
         let files = try known.send(.get("/metrics")).text.split(separator: "\n")

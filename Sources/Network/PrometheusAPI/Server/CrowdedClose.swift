@@ -1,0 +1,54 @@
+internal import NIOCore
+internal import Synchronization
+
+/// Closes a connection whose client is silent while the server is near its limit on connections.
+///
+/// Otherwise the idle connections and stalled uploads of one client would make all others wait.
+final class CrowdedClose: ChannelDuplexHandler {
+    typealias InboundIn = ByteBuffer
+    typealias OutboundIn = IOData
+
+    /// Whether a server is near its limit.
+    final class Crowd: Sendable {
+        let isLarge = Atomic(false)
+    }
+
+    /// A connection is closed if it has no traffic from one check to the next.
+    static let interval = TimeAmount.seconds(1)
+
+    private let crowd: Crowd
+    private var hadTraffic = true
+    private var timer: Scheduled<Void>?
+
+    init(_ crowd: Crowd) { self.crowd = crowd }
+
+    func handlerAdded(context: ChannelHandlerContext) { checkLater(context) }
+
+    func handlerRemoved(context: ChannelHandlerContext) { timer?.cancel() }
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        hadTraffic = true
+        context.fireChannelRead(data)
+    }
+
+    func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
+        hadTraffic = true
+        context.write(data, promise: promise)
+    }
+
+    private func checkLater(_ context: ChannelHandlerContext) {
+        timer = context.eventLoop.assumeIsolated().scheduleTask(in: Self.interval) { [self] in
+            let isSilent = !exchange(&hadTraffic, with: false)
+            guard isSilent, crowd.isLarge.load(ordering: .relaxed), !Self.isOwed(context.channel)
+            else { return checkLater(context) }
+            context.close(promise: nil)
+        }
+    }
+
+    /// Whether the client waits for a response, or has yet to receive one.
+    private static func isOwed(_ channel: any Channel) -> Bool {
+        let pipeline = channel.pipeline.syncOperations
+        return (try? pipeline.handler(type: GracefulClose.self).isAnswering)
+            ?? (try? pipeline.handler(type: HTTP2Close.self).hasStreams) ?? false
+    }
+}
