@@ -61,6 +61,7 @@ extension RoleSettings {
         ledger.setLimit(usable / 8, for: .requests)
         ledger.setLimit(usable / 12, for: .responses)
         ledger.setLimit(usable / 6, for: .rules)
+        ledger.setLimit(usable / 6, for: .definitions)
         ledger.setLimit(usable / 8, for: .notifications)
         ledger.setLimit(usable / 8, for: .connections)
         ledger.setLimit(

@@ -35,7 +35,12 @@ extension ServiceProcess {
                 uptime: { SystemClock().uptime },
                 logger: logger
             )
-        return RuleSources(store: store.kind, folder: folder, logger: logger)
+        return RuleSources(
+            store: store.kind,
+            folder: folder,
+            ledger: builder.ledger,
+            logger: logger
+        )
     }
 
     /// Adds the APIs of rules.

@@ -7,6 +7,7 @@ public import MetricsModel
 internal import NIOCore
 internal import PromQL
 internal import Ruling
+internal import Scheduling
 
 /// Reads and changes the rule groups of a tenant, as in Cortex and Mimir.
 public struct RuleConfigurationAPI: Sendable {
@@ -274,6 +275,7 @@ public struct RuleConfigurationAPI: Sendable {
             name: document.group.name
         )
         guard folderGroups(call.tenant)[key] == nil else { throw Self.folderRefusal }
+        try await charge(document.group, as: key, call)
         do {
             try await store.writeRuleGroups(
                 [key: document.yaml],
@@ -288,6 +290,14 @@ public struct RuleConfigurationAPI: Sendable {
             )
         }
         return await accepted(warnings: document.warnings)
+    }
+
+    /// Takes the memory of a group until the process has read it; a group that is no larger than before is never refused.
+    private func charge(_ group: RuleGroup, as key: RuleGroupKey, _ call: Call) async throws {
+        let memory = call.context.memory
+        guard (try? memory.take(group.memorySize, for: .definitions)) == nil else { return }
+        let former = try await documents(of: call.tenant)[key].flatMap { try? Self.document($0) }
+        try memory.take(group.memorySize - (former?.group.memorySize ?? 0), for: .definitions)
     }
 
     /// Refuses other tenants' data unless both the owner of the group and the client may read it.
@@ -385,6 +395,8 @@ public struct RuleConfigurationAPI: Sendable {
                 status: .contentTooLarge
             )
         }
+        // The nodes of YAML and the parsed rules take far more than their text.
+        try call.context.memory.take(16 * body.readableBytes, for: .requests)
         guard let text = String(validating: body.readableBytesView, as: UTF8.self),
             !text.utf8.contains(0)
         else { throw APIError(.badData, "the rule group is not UTF-8 text") }

@@ -44,3 +44,15 @@ struct RuleMemory: Sendable {
         zip(group.rules, state.rules).reduce(0) { $0 + size(of: $1.0, $1.1) }
     }
 }
+
+extension RuleGroup {
+    /// About the bytes of the group in a ruler, with its text, its templates and an empty state.
+    package var memorySize: Int {
+        rules.reduce(4096) { size, rule in
+            let fields = (rule.labels + rule.annotations).reduce(0) {
+                $0 + 256 + 8 * ($1.name.utf8.count + $1.text.utf8.count)
+            }
+            return size + 1792 + 4 * (rule.name.utf8.count + rule.expression.utf8.count) + fields
+        }
+    }
+}

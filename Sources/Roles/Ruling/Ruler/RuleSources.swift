@@ -1,14 +1,25 @@
 package import ClusterInterface
 package import Logging
 package import MetricsModel
+package import Scheduling
+internal import Synchronization
 
 /// The rule groups in force: those of the store, and those of a folder, which count more.
 package final class RuleSources: Sendable {
     let stored: StoredRules
     let folder: RuleFolder?
+    private let ledger: MemoryLedger
+    /// What the groups of each tenant hold in the ledger.
+    private let claims = Mutex<[TenantID: MemoryClaim]>([:])
     private let logger: Logger
 
-    package init(store: any RuleStore, folder: RuleFolder?, logger: Logger) {
+    package init(
+        store: any RuleStore,
+        folder: RuleFolder?,
+        ledger: MemoryLedger = MemoryLedger(),
+        logger: Logger
+    ) {
+        self.ledger = ledger
         stored = StoredRules(store: store, logger: logger)
         self.folder = folder
         self.logger = logger
@@ -25,6 +36,17 @@ package final class RuleSources: Sendable {
     package func poll() async {
         folder?.poll()
         await stored.poll()
+        claims.withLock { claims in
+            var sizes: [TenantID: Int] = [:]
+            for (key, group) in snapshot.groups {
+                sizes[key.tenant, default: 0] += group.memorySize
+            }
+            claims = claims.filter { sizes[$0.key] != nil }
+            for (tenant, size) in sizes {
+                claims[tenant] = claims[tenant] ?? ledger.claim(of: tenant, for: .definitions)
+                claims[tenant]?.set(size)
+            }
+        }
     }
 
     /// Whether groups have changed since the last call; if so, it logs the stored groups that files hide.

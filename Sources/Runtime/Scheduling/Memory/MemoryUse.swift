@@ -16,6 +16,8 @@ package enum MemoryUse: Int, CaseIterable, Sendable {
     case responses
     /// Alerts, and the series that recording rules have written last.
     case rules
+    /// The rule groups themselves, which every process that evaluates rules has.
+    case definitions
     /// Alerts that a receiver has not taken yet.
     case notifications
     /// The buffers of connections, whose tenants are not known; they count for the anonymous tenant.
@@ -46,6 +48,7 @@ package enum MemoryUse: Int, CaseIterable, Sendable {
         case .queries: "queries"
         case .responses: "unread responses"
         case .rules: "alerts and rules"
+        case .definitions: "definitions of rules"
         case .notifications: "alerts waiting to be sent"
         case .connections: "buffers of connections"
         case .caches: "caches"
@@ -59,6 +62,9 @@ package enum MemoryUse: Int, CaseIterable, Sendable {
 
     /// Whether one claim may exceed the limit while there is no other; the size of a request has a limit of its own.
     var allowsOneLargeClaim: Bool {
-        self != .samples && self != .queries && self != .rules && self != .notifications
+        switch self {
+        case .samples, .queries, .rules, .definitions, .notifications: false
+        default: true
+        }
     }
 }

@@ -10,8 +10,13 @@ extension IntegrationTests {
 }
 
 extension IntegrationTests.ProcessMemoryTests {
-    @Test func `regular expressions that are too large together are refused`() throws {
-        let engram = try EngramProcess.single(["--process-memory", "256MiB"])
+    @Test(arguments: [("4GiB", 400, "too large together"), ("256MiB", 422, "needs more memory")])
+    func `regular expressions that are too large together are refused`(
+        memory: String,
+        status: Int,
+        text: String
+    ) throws {
+        let engram = try EngramProcess.single(["--process-memory", memory])
         let matcher = "p=~`(\\pL|N){200}`"
         let many = Array(repeating: matcher, count: 30)
         var read = MessageWriter()
@@ -34,8 +39,43 @@ extension IntegrationTests.ProcessMemoryTests {
             try engram.queries().get("/api/v1/rules", many.map { ("match[]", "m{\($0)}") }),
             try engram.send(.post("/api/v1/read", SnappyBlock.compress(read.bytes))),
         ]
-        #expect(answers.map(\.status) == [200, 400, 400, 400, 400])
-        #expect(answers.dropFirst().allSatisfy { $0.text.contains("too large together") })
+        #expect(answers.map(\.status) == [200, status, status, status, status])
+        #expect(answers.dropFirst().allSatisfy { $0.text.contains(text) })
+    }
+
+    @Test func `rule groups are refused at the share of their tenant, and can still be replaced`()
+        throws
+    {
+        let engram = try EngramProcess.single(RuleTenant.arguments + ["--process-memory", "96MiB"])
+        func post(_ name: String, as tenant: String, count: Int = 1500) throws -> HTTPAnswer {
+            let rules = (0..<count).map { "{record: r\($0), expr: m}" }.joined(separator: ",")
+            let group = "{name: \(name), interval: 24h, rules: [\(rules)]}"
+            return try engram.send(
+                .post("/prometheus/config/v1/rules/n", Array(group.utf8)).tenant(tenant)
+            )
+        }
+        let answers = try ["a", "b", "c", "d", "a"].map { try post($0, as: "large") }
+        #expect(answers.map(\.status) == [202, 202, 202, 429, 202])
+        #expect(answers[3].text.contains("definitions of rules"))
+        #expect(try post("a", as: "small", count: 500).status == 202)
+    }
+
+    @Test func `stalled clients do not keep the connections from others`() throws {
+        let engram = try EngramProcess.single(["--http-max-connections", "20"])
+        let upload = HTTPRequest(
+            method: "POST",
+            target: "/api/v1/query",
+            body: [113],
+            claimedLength: "9"
+        )
+        let stalled = try (0..<40).map { number in
+            let connection = try HTTPConnection(port: engram.port)
+            if number.isMultiple(of: 2) { try connection.write(upload.bytes) }
+            return connection
+        }
+        // Without room, this would take the two minutes after which idle connections are closed.
+        #expect(try engram.send(.get("/live")).status == 200)
+        extendLifetime(stalled)
     }
 
     @Test func `a write of more series than fit is refused for good`() throws {

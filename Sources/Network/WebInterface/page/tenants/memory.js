@@ -16,6 +16,7 @@ const useNames = {
   requests: "request bodies",
   responses: "unread responses",
   rules: "alerts and rules",
+  definitions: "definitions of rules",
   notifications: "alerts waiting to be sent",
   history: "remembered queries",
   spool: "responses on disk",
