@@ -1,4 +1,5 @@
 internal import ClusterInterface
+internal import MetricsModel
 internal import Synchronization
 
 /// The queue between the writes of a client and its stream: a ``PushWindow`` whose results tasks can wait for.
@@ -51,7 +52,7 @@ final class PushQueue: Sendable {
     /// Sends a batch and waits for its answer; one that is too large for a message goes in parts, one after the other.
     func write(_ batch: WriteBatch, in trace: TraceMessage? = nil) async throws -> WriteAnswer {
         let (number, refusal) = state.withLock { state in
-            (state.window.takeNumber(), state.window.refusal(ofSize: 0, at: .now))
+            (state.window.takeNumber(), state.window.refusal(ofSize: 0, of: batch.tenant, at: .now))
         }
         if let refusal { throw refusal }
         guard batch.isConsistent else {
@@ -64,7 +65,9 @@ final class PushQueue: Sendable {
         var payload = Payload(message)
         payload.trace = trace.map { Payload($0).bytes }
         return try await withTaskCancellationHandler {
-            try await withCheckedThrowingContinuation { admit($0, number, payload) }
+            try await withCheckedThrowingContinuation {
+                admit($0, number, payload, of: batch.tenant)
+            }
         } onCancel: {
             finish(number, .failure(CancellationError()))
         }
@@ -154,20 +157,23 @@ final class PushQueue: Sendable {
         }
     }
 
-    private func admit(_ answer: Answer, _ number: UInt64, _ payload: Payload) {
+    private func admit(_ answer: Answer, _ number: UInt64, _ payload: Payload, of tenant: TenantID)
+    {
         let now = ContinuousClock.now
         let refusal: (any Error)? = change { state in
             // Before this point, cancellation finds nothing to end.
             if Task.isCancelled { return CancellationError() }
-            if let refusal = state.window.refusal(ofSize: payload.size, at: now) { return refusal }
-            state.window.admit(answer, number: number, payload: payload, at: now)
+            if let refusal = state.window.refusal(ofSize: payload.size, of: tenant, at: now) {
+                return refusal
+            }
+            state.window.admit(answer, number: number, payload: payload, of: tenant, at: now)
             return nil
         }
         if let refusal { answer.resume(throwing: refusal) }
     }
 
     private func take(_ number: UInt64, _ result: Result<WriteAnswer, any Error>) {
-        change { $0.window.answered(number) }?.resume(with: result)
+        change { $0.window.answered(number, at: .now) }?.resume(with: result)
     }
 
     private func finish(_ number: UInt64, _ result: Result<WriteAnswer, any Error>) {

@@ -1,4 +1,5 @@
 internal import ClusterInterface
+internal import MetricsModel
 
 /// Decides which writes of a client are accepted, sent, answered and given up.
 ///
@@ -22,6 +23,7 @@ struct PushWindow<Waiter> {
 
     private struct Pending {
         var waiter: Waiter
+        var tenant: TenantID
         var size: Int
         var deadline: ContinuousClock.Instant
         /// Nil after it was sent.
@@ -36,6 +38,7 @@ struct PushWindow<Waiter> {
     private var nextToExpire: UInt64 = 0
     /// Whether a write has expired and none was answered since; then only one write at a time is sent, as a test.
     private var isOnTrial = false
+    private var answeredAt: ContinuousClock.Instant?
 
     private let peer: String
     private let settings: TransportSettings
@@ -57,7 +60,11 @@ struct PushWindow<Waiter> {
     ///
     /// If the server does not answer, writes would only wait. Each would hold the memory of its request, and count
     /// against the limit of background writes.
-    func refusal(ofSize size: Int, at now: ContinuousClock.Instant) -> (any Error)? {
+    func refusal(
+        ofSize size: Int,
+        of tenant: TenantID,
+        at now: ContinuousClock.Instant
+    ) -> (any Error)? {
         switch link {
         case .connecting, .connected: break
         case .down(let cause, _), .retrying(let cause):
@@ -68,7 +75,9 @@ struct PushWindow<Waiter> {
         if size > settings.maximumMessageSize {
             return TransportError.tooLarge(peer: peer, limit: settings.maximumMessageSize)
         }
-        if isSlow(at: now) { return TransportError.slow(peer: peer, after: settings.slowAfter) }
+        if isSlow(for: tenant, at: now) {
+            return TransportError.slow(peer: peer, after: settings.slowAfter)
+        }
         if pending.count >= settings.maximumPendingWrites {
             return IngesterError.overloaded(
                 what: "unanswered writes to \(peer)",
@@ -84,20 +93,26 @@ struct PushWindow<Waiter> {
         return nil
     }
 
-    private func isSlow(at now: ContinuousClock.Instant) -> Bool {
+    /// While the server answers, only a tenant with an old write of its own is refused: its writes may be what takes long.
+    private func isSlow(for tenant: TenantID, at now: ContinuousClock.Instant) -> Bool {
         guard let deadline = nextDeadline else { return false }
-        return isOnTrial || deadline - settings.writeTimeout + settings.slowAfter <= now
+        let oldDeadline = now - settings.slowAfter + settings.writeTimeout
+        guard deadline <= oldDeadline else { return isOnTrial }
+        guard !isOnTrial, let answeredAt, now - answeredAt < settings.slowAfter else { return true }
+        return pending.values.contains { $0.tenant == tenant && $0.deadline <= oldDeadline }
     }
 
-    /// Admits a write with a number from ``takeNumber()``, after ``refusal(ofSize:at:)`` has returned nil.
+    /// Admits a write with a number from ``takeNumber()``, after ``refusal(ofSize:of:at:)`` has returned nil.
     mutating func admit(
         _ waiter: Waiter,
         number: UInt64,
         payload: Payload,
+        of tenant: TenantID,
         at now: ContinuousClock.Instant
     ) {
         pending[number] = Pending(
             waiter: waiter,
+            tenant: tenant,
             size: payload.size,
             deadline: now + settings.writeTimeout,
             payload: payload
@@ -130,8 +145,8 @@ struct PushWindow<Waiter> {
     /// Ends a write that was answered.
     ///
     /// - Returns: nil if it has ended before.
-    mutating func answered(_ number: UInt64) -> Waiter? {
-        isOnTrial = false
+    mutating func answered(_ number: UInt64, at now: ContinuousClock.Instant) -> Waiter? {
+        (isOnTrial, answeredAt) = (false, now)
         return finish(number)
     }
 

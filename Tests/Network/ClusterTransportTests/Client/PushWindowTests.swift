@@ -1,4 +1,5 @@
 import ClusterInterface
+import MetricsModel
 import TestSupport
 import Testing
 
@@ -26,7 +27,7 @@ import Testing
         after time: Duration = .zero
     ) -> UInt64 {
         let number = window.takeNumber()
-        window.admit(name, number: number, payload: payload, at: start + time)
+        window.admit(name, number: number, payload: payload, of: .anonymous, at: start + time)
         return number
     }
 
@@ -35,6 +36,19 @@ import Testing
         var count = 0
         while window.takePayload() != nil { count += 1 }
         return count
+    }
+
+    @Test func `old writes of one tenant hold up no other while the server answers`() throws {
+        var window = window()
+        let other = try TenantID("other")
+        _ = admit("slow", to: &window)
+        _ = window.answered(
+            admit("quick", to: &window, after: .seconds(2)),
+            at: start + .seconds(2)
+        )
+        #expect(window.refusal(ofSize: 1, of: .anonymous, at: start + .seconds(3)) != nil)
+        #expect(window.refusal(ofSize: 1, of: other, at: start + .seconds(3)) == nil)
+        #expect(window.refusal(ofSize: 1, of: other, at: start + .seconds(4)) != nil)
     }
 
     @Test func `writes are sent once`() {
@@ -53,7 +67,7 @@ import Testing
         _ = admit("late number", to: &window)
         let first = send(from: &window)
         let expiredTooEarly = window.expire(at: start)
-        window.admit("early number", number: early, payload: payload, at: start)
+        window.admit("early number", number: early, payload: payload, of: .anonymous, at: start)
         let second = send(from: &window)
         let expired = window.expire(at: start + .seconds(10))
         #expect([first, second] == [1, 1])
@@ -75,17 +89,21 @@ import Testing
         var window = window(writes: 2)
         let first = admit("a", to: &window)
         _ = admit("b", to: &window)
-        let refusal = try #require(window.refusal(ofSize: 1, at: start) as? IngesterError)
+        let refusal = try #require(
+            window.refusal(ofSize: 1, of: .anonymous, at: start) as? IngesterError
+        )
         #expect(refusal == .overloaded(what: "unanswered writes to peer", limit: 2))
         _ = window.finish(first)
-        #expect(window.refusal(ofSize: 1, at: start) == nil)
+        #expect(window.refusal(ofSize: 1, of: .anonymous, at: start) == nil)
     }
 
     @Test func `bytes too many are refused`() throws {
         var window = window(bytes: payload.size + 10)
         _ = admit("a", to: &window)
-        #expect(window.refusal(ofSize: 10, at: start) == nil)
-        let refusal = try #require(window.refusal(ofSize: 11, at: start) as? IngesterError)
+        #expect(window.refusal(ofSize: 10, of: .anonymous, at: start) == nil)
+        let refusal = try #require(
+            window.refusal(ofSize: 11, of: .anonymous, at: start) as? IngesterError
+        )
         #expect(refusal == .overloaded(what: "unanswered bytes to peer", limit: payload.size + 10))
     }
 
@@ -108,15 +126,15 @@ import Testing
         let first = admit("a", to: &window)
         let second = admit("b", to: &window, after: .seconds(1))
         func refusal(after time: Duration) -> TransportError? {
-            window.refusal(ofSize: 1, at: start + time) as? TransportError
+            window.refusal(ofSize: 1, of: .anonymous, at: start + time) as? TransportError
         }
         let slow = TransportError.slow(peer: "peer", after: .seconds(2))
         #expect(refusal(after: .milliseconds(1999)) == nil)
         #expect(refusal(after: .seconds(2)) == slow)
-        _ = window.answered(first)
+        _ = window.answered(first, at: start)
         #expect(refusal(after: .milliseconds(2999)) == nil)
         #expect(refusal(after: .seconds(3)) == slow)
-        _ = window.answered(second)
+        _ = window.answered(second, at: start)
         #expect(refusal(after: .seconds(3)) == nil)
     }
 
@@ -127,7 +145,7 @@ import Testing
         _ = admit("a", to: &window)
         _ = window.expire(at: start + .seconds(10))
         func isRefused(after time: Int) -> Bool {
-            window.refusal(ofSize: 1, at: start + .seconds(time)) != nil
+            window.refusal(ofSize: 1, of: .anonymous, at: start + .seconds(time)) != nil
         }
         #expect(!isRefused(after: 10))
         let trial = admit("b", to: &window, after: .seconds(10))
@@ -136,7 +154,7 @@ import Testing
         _ = window.finish(trial)
         let second = admit("c", to: &window, after: .seconds(10))
         #expect(isRefused(after: 10))
-        _ = window.answered(second)
+        _ = window.answered(second, at: start)
         _ = admit("d", to: &window, after: .seconds(10))
         #expect(!isRefused(after: 10))
     }
@@ -150,11 +168,13 @@ import Testing
         let sent = send(from: &window)
         #expect(lost == ["a", "b"])
         #expect(sent == 0)
-        let refusal = try #require(window.refusal(ofSize: 1, at: start) as? TransportError)
+        let refusal = try #require(
+            window.refusal(ofSize: 1, of: .anonymous, at: start) as? TransportError
+        )
         #expect(refusal == .unavailable(peer: "peer", cause: "gone"))
         let triesAgain = window.beginConnecting()
         #expect(triesAgain)
-        #expect(window.refusal(ofSize: 1, at: start) == nil)
+        #expect(window.refusal(ofSize: 1, of: .anonymous, at: start) == nil)
     }
 
     @Test func `after a failed try writes are refused until the stream is open`() throws {
@@ -164,10 +184,12 @@ import Testing
         let triesAgain = window.beginConnecting()
         #expect(lost == ["a"])
         #expect(triesAgain)
-        let refusal = try #require(window.refusal(ofSize: 1, at: start) as? TransportError)
+        let refusal = try #require(
+            window.refusal(ofSize: 1, of: .anonymous, at: start) as? TransportError
+        )
         #expect(refusal == .unavailable(peer: "peer", cause: "refused"))
         window.connected()
-        #expect(window.refusal(ofSize: 1, at: start) == nil)
+        #expect(window.refusal(ofSize: 1, of: .anonymous, at: start) == nil)
     }
 
     @Test func `a peer that leaves answers what was sent and gets nothing else`() throws {
@@ -178,7 +200,9 @@ import Testing
         _ = admit("unsent", to: &window)
         let ended = window.close()
         #expect(ended == ["unsent"])
-        let refusal = try #require(window.refusal(ofSize: 1, at: start) as? IngesterError)
+        let refusal = try #require(
+            window.refusal(ofSize: 1, of: .anonymous, at: start) as? IngesterError
+        )
         #expect(refusal == .notAcceptingWrites(state: "leaving"))
         let answered = window.finish(sent)
         #expect(answered == "sent")
@@ -199,7 +223,9 @@ import Testing
         let number = admit("a", to: &window)
         window.stop()
         window.connected()
-        let refusal = try #require(window.refusal(ofSize: 1, at: start) as? TransportError)
+        let refusal = try #require(
+            window.refusal(ofSize: 1, of: .anonymous, at: start) as? TransportError
+        )
         #expect(refusal == .stopped(peer: "peer"))
         let sent = send(from: &window)
         let ended = window.finish(number)
