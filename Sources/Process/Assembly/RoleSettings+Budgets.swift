@@ -26,8 +26,10 @@ extension RoleSettings {
     package mutating func fitBudgets(to roles: Roles) {
         let isShared = roles == .all
         ingestion.maximumMemory = isShared ? max(usable / 3, usable / 2 - 128 << 20) : usable / 2
-        ingestion.maximumBlockMemory = usable / 8
-        ingestion.maximumSeriesSize = usable / 16
+        ingestion.maximumBlockMemory = usable / (isShared ? 12 : 8)
+        // A block takes about four times its largest series, and a single process may flush and merge at once.
+        let seriesSize = usable / (isShared ? 48 : 16)
+        ingestion.maximumSeriesSize = seriesSize
 
         // A request takes about three times its size until its last replica has answered.
         let inFlight = usable / (roles == .distributor ? 6 : 12)
@@ -50,7 +52,7 @@ extension RoleSettings {
         lower(\.querying.cacheSize, to: queries / 6)
         lower(\.compactor.maximumBlockSize, to: queries / 12)
         lower(\.compactor.maximumSeries, to: queries / 1024)
-        lower(\.compactor.maximumSeriesSize, to: usable / 16)
+        lower(\.compactor.maximumSeriesSize, to: seriesSize)
         lower(\.compactor.maximumInputSize, to: usable / 3)
     }
 
