@@ -47,8 +47,9 @@ function largestUses(uses) {
  * @param {Memory | undefined} memory
  */
 export function memoryCells(memory) {
+  const uses = largestUses(memory?.uses ?? {});
   return [
     h("td.number", {}, number(memory?.bytes ?? 0, "bytes", 3)),
-    h("td.wide-only.grey", {}, largestUses(memory?.uses ?? {})),
+    h("td.wide-only.grey", { title: uses }, uses),
   ];
 }

@@ -51,7 +51,7 @@ export function tenantsPage() {
       ),
       memory && [
         h("th.number", { scope: "col" }, facts.takesWrites ? "Memory" : "Memory in this querier"),
-        h("th.wide-only", { scope: "col" }, "Held for"),
+        h("th.wide-only.uses", { scope: "col" }, "Held for"),
       ],
     ],
     row: ({ name, usage, refused }) => {
