@@ -15,6 +15,8 @@ package final class SpanSender: Service {
         /// The spans that have left the queue and are not delivered yet.
         var batch: [FinishedSpan] = []
         var attempts = 0
+        /// The receiver has asked for no request before this time.
+        var notBefore: ContinuousClock.Instant?
         /// Why the last request has failed; nil if it has not.
         var failure: String?
     }
@@ -111,7 +113,7 @@ package final class SpanSender: Service {
 
     /// Sends until the queue is empty or a request fails.
     private func sendAll(with client: OutgoingRequests.Client) async {
-        while !Task.isCancelled {
+        while !Task.isCancelled, state.withLock({ $0.notBefore ?? .now }) <= .now {
             let batch = state.withLock { state in
                 if state.batch.isEmpty { state.batch = tracer.takeSpans(size: Self.batchSize) }
                 state.attempts = state.batch.isEmpty ? 0 : state.attempts + 1
@@ -138,6 +140,9 @@ package final class SpanSender: Service {
     private func note(_ error: any Error) {
         let attempts = state.withLock { state in
             state.failure = "\(error)"
+            if let refusal = error as? SpanTransport.Refusal, refusal.isTemporary {
+                state.notBefore = refusal.retryAfter.map { .now + $0 }
+            }
             return state.attempts
         }
         let isTemporary =

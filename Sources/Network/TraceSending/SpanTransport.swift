@@ -9,6 +9,8 @@ struct SpanTransport: Sendable {
     /// The receiver has answered with an error.
     struct Refusal: Error, CustomStringConvertible {
         let status: UInt
+        /// How long the receiver asks to be left alone (OTLP, "Throttling").
+        var retryAfter: Duration?
 
         /// Whether the same request may succeed later (OTLP, "Retryable Response Codes").
         var isTemporary: Bool { [429, 502, 503, 504].contains(status) }
@@ -45,7 +47,10 @@ struct SpanTransport: Sendable {
         return try await client.send(request(spans)) { response in
             let body = try? await response.body.collect(upTo: Self.maximumResponseSize)
             let status = response.status.code
-            guard (200..<300).contains(status) else { throw Refusal(status: status) }
+            guard (200..<300).contains(status) else {
+                let seconds = response.headers.first(name: "retry-after").flatMap { UInt32($0) }
+                throw Refusal(status: status, retryAfter: seconds.map { .seconds(min($0, 600)) })
+            }
             let start = body.map {
                 String(decoding: $0.readableBytesView.prefix(14), as: UTF8.self)
             }

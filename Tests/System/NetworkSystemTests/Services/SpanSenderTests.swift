@@ -7,6 +7,7 @@ import Telemetry
 import TestSupport
 import Testing
 
+@testable import NetworkFixtures
 @testable import TraceSending
 
 @Suite(.sideBySide, .timeLimit(.minutes(2))) struct SpanSenderTests {
@@ -131,5 +132,16 @@ import Testing
             addSpan("waits")
         }
         #expect(logged.contains("not_delivered=2 "), "\(logged)")
+    }
+
+    @Test func `a receiver that asks for a pause gets no request during it`() async throws {
+        let server = try ScriptedServer(.answer(429, "", "Retry-After: 1"), .answer(202))
+        let start = ContinuousClock.now
+        addSpan("kept")
+        try await withSender(port: server.port) {
+            try await wait { server.requests.count == 2 }
+            #expect(.now - start >= .seconds(1))
+        }
+        #expect(server.requests[1].body.contains("kept"))
     }
 }
