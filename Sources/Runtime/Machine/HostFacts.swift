@@ -4,7 +4,7 @@ import Glibc
 package struct HostFacts: Sendable {
     /// The host name; never empty.
     package var name: String
-    /// The first IPv4 address that is not loopback, or else the first such IPv6 address; nil without a network.
+    /// The first IPv4 address that is neither loopback nor link-local, or else the first such IPv6 address; nil without a network.
     package var address: String?
     package var resources: ProcessResources
 
@@ -44,13 +44,17 @@ package struct HostFacts: Sendable {
         while let entry = next?.pointee {
             next = entry.ifa_next
             guard let address = entry.ifa_addr, entry.ifa_flags & UInt32(IFF_LOOPBACK) == 0,
-                entry.ifa_flags & UInt32(IFF_UP) != 0, let text = text(of: address),
-                // Such an address is valid only on one link.
-                !text.hasPrefix("fe80:")
+                entry.ifa_flags & UInt32(IFF_UP) != 0, let text = text(of: address)
             else { continue }
             found.append(text)
         }
-        return found.first { !$0.contains(":") } ?? found.first
+        return address(among: found)
+    }
+
+    /// Prefers IPv4, and skips addresses that are valid only on one link.
+    static func address(among found: [String]) -> String? {
+        let routed = found.filter { !$0.hasPrefix("fe80:") && !$0.hasPrefix("169.254.") }
+        return routed.first { !$0.contains(":") } ?? routed.first
     }
 
     /// nil if it is not an IP address.
