@@ -38,7 +38,12 @@ final class S3Session: Sendable {
         region = try variables.region(of: settings)
         var endpoint = settings.endpoint
         if endpoint == nil { endpoint = try variables.endpoint(of: "S3") }
-        address = BucketAddress(bucket: url.bucket, endpoint: endpoint, region: region)
+        address = BucketAddress(
+            bucket: url.bucket,
+            endpoint: endpoint,
+            region: region,
+            usesFIPS: variables.usesFIPS
+        )
         let roots = try TrustRoots(settings, variables)
         func connect(
             _ origin: String,

@@ -19,6 +19,8 @@ import Testing
         (.error(400, "RequestTimeout"), .unavailable, "RequestTimeout"),
         (.error(503, "SlowDown", "Reduce your rate"), .throttled, "SlowDown: Reduce your rate"),
         (.answer(429), .throttled, "status 429"),
+        (.error(400, "ThrottlingException"), .throttled, "ThrottlingException"),
+        (.answer(520), .unavailable, "status 520"),
         (.reset, .unavailable, "the connection to http://127.0.0.1"),
         (.cut(""), .unavailable, "the connection to"),
         (.cut("not HTTP\r\n\r\n"), .unavailable, "the connection to"),
@@ -245,5 +247,11 @@ import Testing
         ] {
             #expect(lines.contains("engram_objects_\(line)"), "\(line)")
         }
+    }
+
+    @Test func `an endpoint that ends with the bucket is named as the cause`() async throws {
+        let server = try ScriptedServer(.error(404, "NoSuchKey"))
+        let client = try TestClient(endpoint: server.url + "/blocks")
+        await expectError(.refused, saying: "objects.endpoint") { _ = try await client.listAll() }
     }
 }

@@ -55,6 +55,7 @@ import Testing
         ("my.blocks", "", "eu-west-1", "https://s3.eu-west-1.amazonaws.com/my.blocks"),
         ("Old_Name", "", "us-east-1", "https://s3.us-east-1.amazonaws.com/Old_Name"),
         ("blocks", "", "cn-north-1", "https://blocks.s3.cn-north-1.amazonaws.com.cn"),
+        ("blocks", "", "eusc-de-east-1", "https://blocks.s3.eusc-de-east-1.amazonaws.eu"),
         ("minio", "HTTP://MinIO.example:80/", "auto", "http://minio.example/minio"),
         ("blocks", "s3.example:9000/v1//s3/", "auto", "https://s3.example:9000/v1/s3/blocks"),
         ("blocks", "http://[::1]:9000", "auto", "http://[::1]:9000/blocks"),
@@ -147,5 +148,19 @@ import Testing
         #expect(TimeText.milliseconds(ofHeader: "Thu, 15 Jan 2026 12:00:00 GMT") == Self.noon)
         #expect(TimeText.milliseconds(of: "soon") == nil)
         #expect(TimeText.milliseconds(ofHeader: "Thu, x Jan y z GMT") == nil)
+    }
+
+    @Test func `the variables of AWS choose FIPS endpoints and the agent of ECS`() {
+        let variables = AWSVariables(environment: [
+            "AWS_USE_FIPS_ENDPOINT": "True", "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI": "/v2/a",
+        ])
+        let address = BucketAddress(
+            bucket: "blocks",
+            endpoint: nil,
+            region: "us-east-2",
+            usesFIPS: variables.usesFIPS
+        )
+        #expect(address.origin == "https://blocks.s3-fips.us-east-2.amazonaws.com")
+        #expect(variables.containerURL == "http://169.254.170.2/v2/a")
     }
 }

@@ -59,11 +59,11 @@ enum CredentialSource: Sendable, Equatable {
                 role: role,
                 session: variables["AWS_ROLE_SESSION_NAME"] ?? "engram",
                 token: token,
-                sts: sts ?? ServiceURL(aws: "sts", region: region)
+                sts: sts ?? ServiceURL(aws: "sts", region: region, usesFIPS: variables.usesFIPS)
             )
         } else if named != nil || profile != nil || file.exists {
             self = shared
-        } else if let url = variables["AWS_CONTAINER_CREDENTIALS_FULL_URI"] {
+        } else if let url = variables.containerURL {
             self = .container(
                 url: Secret(url),
                 authorization: variables.file("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE")

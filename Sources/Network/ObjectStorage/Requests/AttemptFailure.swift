@@ -38,11 +38,14 @@ struct AttemptFailure: Error, Equatable {
         let region = headers.first(name: "x-amz-bucket-region") ?? error?["Region"]?.text.nonEmpty
         switch (status, code) {
         case (429, _), (_, "SlowDown"), (_, "SlowDownRead"), (_, "SlowDownWrite"),
-            (_, "RequestLimitExceeded"), (_, "Throttling"):
+            (_, "RequestLimitExceeded"), (_, "Throttling"), (_, "ThrottlingException"),
+            (_, "ThrottledException"), (_, "RequestThrottled"), (_, "RequestThrottledException"),
+            (_, "TooManyRequestsException"), (_, "BandwidthLimitExceeded"):
             reason = .throttling(retryAfter: Self.retryAfter(headers))
         case (503, _) where headers.contains(name: "retry-after"):
             reason = .throttling(retryAfter: Self.retryAfter(headers))
-        case (500, _), (502...504, _), (408, _), (_, "InternalError"), (_, "ServiceUnavailable"),
+        case (500, _), (502...504, _), (520...524, _), (408, _), (_, "InternalError"),
+            (_, "ServiceUnavailable"),
             (_, "RequestTimeout"), (_, "OperationAborted"), (_, "ConditionalRequestConflict"),
             (_, "IncompleteBody"), (_, "BadDigest"), (_, "XAmzContentSHA256Mismatch"):
             reason = .fault

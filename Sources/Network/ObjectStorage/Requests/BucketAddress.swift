@@ -11,14 +11,22 @@ struct BucketAddress: Sendable, Equatable {
     private let domain: String
 
     /// - Parameter endpoint: nil for AWS.
-    init(bucket: String, endpoint: ServiceURL?, region: String) {
+    init(bucket: String, endpoint: ServiceURL?, region: String, usesFIPS: Bool = false) {
         // The certificates of AWS cover one part of a name, without dots.
         let fitsInHost = bucket.wholeMatch(of: /[a-z0-9\-]{3,63}/) != nil
-        let service = endpoint ?? ServiceURL(aws: "s3", region: region, hasBucketInHost: fitsInHost)
+        let service =
+            endpoint
+            ?? ServiceURL(
+                aws: "s3",
+                region: region,
+                usesFIPS: usesFIPS,
+                hasBucketInHost: fitsInHost
+            )
         scheme = service.scheme
         authority = (service.hasBucketInHost ? bucket + "." : "") + service.authority
         path = service.path + (service.hasBucketInHost ? "" : "/" + bucket)
-        domain = endpoint?.host ?? String(service.host.dropFirst("s3.\(region).".count))
+        domain =
+            endpoint?.host ?? service.host.split(separator: ".").dropFirst(2).joined(separator: ".")
     }
 
     var origin: String { "\(scheme)://\(authority)" }

@@ -11,6 +11,7 @@ struct S3Response {
     private static let maximumErrorSize = 64 << 10
     /// Enough for 1000 of the longest keys, each byte of them escaped.
     private static let maximumListSize = 4 << 20
+    private static let maximumObjectSize = 16 << 20
 
     private var status: Int { Int(response.status.code) }
 
@@ -55,13 +56,31 @@ struct S3Response {
         return bytes
     }
 
+    /// All bytes of a small object.
+    func object() async throws -> [UInt8] {
+        guard status == 200 else { throw await failure() }
+        guard response.headers.contains(name: "etag") else { throw Self.notS3 }
+        guard let bytes = try await body(upTo: Self.maximumObjectSize) else {
+            throw AttemptFailure(.refusal, "it has more than \(Self.maximumObjectSize) bytes")
+        }
+        return bytes
+    }
+
     /// A page of ListObjectsV2, with the prefix removed from the keys.
     ///
     /// - Parameter token: That of the request.
     func page(below prefix: String, from token: String?) async throws -> ObjectPage {
-        guard let list = try await document(upTo: Self.maximumListSize),
-            list.name == "ListBucketResult"
-        else {
+        let root: XMLElement?
+        do {
+            root = try await document(upTo: Self.maximumListSize)
+        } catch let failure as AttemptFailure where failure.reason == .missing {
+            // The service has taken the name of the bucket for a key.
+            throw AttemptFailure(
+                .refusal,
+                "the bucket cannot be listed; objects.endpoint must not end with its name (\(failure.cause))"
+            )
+        }
+        guard let list = root, list.name == "ListBucketResult" else {
             throw AttemptFailure(.fault, "the response is not a list; check objects.endpoint")
         }
         let isEncoded = list["EncodingType"]?.text == "url"

@@ -9,6 +9,16 @@ struct AWSVariables {
         environment[name]?.trimmed.nonEmpty
     }
 
+    var usesFIPS: Bool { self["AWS_USE_FIPS_ENDPOINT"]?.lowercased() == "true" }
+
+    /// Where the agent of a container answers; that of ECS has a fixed address.
+    var containerURL: String? {
+        self["AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"].map {
+            "http://169.254.170.2/" + $0.drop { $0 == "/" }
+        }
+            ?? self["AWS_CONTAINER_CREDENTIALS_FULL_URI"]
+    }
+
     func region(of settings: S3Settings) throws(S3SetupError) -> String {
         guard settings.region.isEmpty else { return settings.region }
         for name in ["AWS_REGION", "AWS_DEFAULT_REGION"] {

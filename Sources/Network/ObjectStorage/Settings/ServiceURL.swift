@@ -33,9 +33,18 @@ package struct ServiceURL: Sendable, Equatable, CustomStringConvertible {
     }
 
     /// A service of AWS, such as `s3` or `sts`.
-    init(aws service: String, region: String, hasBucketInHost: Bool = false) {
+    init(aws service: String, region: String, usesFIPS: Bool = false, hasBucketInHost: Bool = false)
+    {
         scheme = "https"
-        host = "\(service).\(region).amazonaws.com" + (region.hasPrefix("cn-") ? ".cn" : "")
+        let partitions = [
+            ("cn-", "amazonaws.com.cn"), ("eusc-", "amazonaws.eu"), ("us-iso-", "c2s.ic.gov"),
+            ("us-isob-", "sc2s.sgov.gov"), ("eu-isoe-", "cloud.adc-e.uk"),
+            ("us-isof-", "csp.hci.ic.gov"),
+        ]
+        let domain = partitions.first { region.hasPrefix($0.0) }?.1 ?? "amazonaws.com"
+        // The ordinary endpoints of STS in GovCloud are those for FIPS.
+        let isApart = usesFIPS && !(service == "sts" && region.hasPrefix("us-gov-"))
+        host = "\(service)\(isApart ? "-fips" : "").\(region).\(domain)"
         port = nil
         path = ""
         self.hasBucketInHost = hasBucketInHost
