@@ -159,7 +159,10 @@ let roles = layer("Roles") {
             "Scheduling", "Telemetry", metrics,
         ]
     )
-    fast("Compaction", ["BlockFormat", "ClusterInterface", "MetricsModel", "Telemetry", metrics])
+    fast(
+        "Compaction",
+        ["BlockFormat", "ClusterInterface", "JSONCoding", "MetricsModel", "Telemetry", metrics]
+    )
     fast(
         "Ruling",
         [
@@ -470,7 +473,8 @@ let tools = layer("Tools") {
     plain(
         "Diagnosis",
         [
-            "AlertSending", "ClusterInterface", "ConfigurationText", "HashRing", "Machine",
+            "AlertSending", "ClusterInterface", "Compaction", "ConfigurationText", "HashRing",
+            "Machine", "MetricsModel",
             "QueryClient", "Querying", "StorageSchema",
         ]
     )
@@ -480,7 +484,8 @@ let tools = layer("Tools") {
             "AccessControl", "Assembly", "BlockInspection", "CHashing", "CapacityPlanning",
             "ClusterInterface", "Compaction", "ConfigurationText", "Credentials", "Diagnosis",
             "Distribution", "EmbeddedStorage", "Exporting", "HashRing", "Importing", "Ingestion",
-            "Limits", "Machine", "MetricsModel", "PostgresStorage", "RemoteReading", "TextFormats",
+            "JSONCoding", "Limits", "LocalFiles", "Machine", "MetricsModel", "PostgresStorage",
+            "ObjectStorage", "RemoteReading", "TextFormats",
             "PromQL", "QueryClient", "QueryScripts", "Querying", "RemoteWrite", "RuleScripts",
             "Ruling", "Services", "Settings", "StorageSchema", argumentParser, logging,
         ]
@@ -505,7 +510,10 @@ let tools = layer("Tools") {
     tests("CapacityPlanningTests", ["CapacityPlanning"])
     tests(
         "DiagnosisTests",
-        ["ClusterInterface", "Diagnosis", "HashRing", "MetricsModel", "StorageSchema"]
+        [
+            "ClusterInterface", "Compaction", "Diagnosis", "HashRing", "MetricsModel",
+            "StorageSchema",
+        ]
     )
     tests(
         "CommandsTests",
@@ -555,7 +563,8 @@ let support = layer("Support", in: "Tests") {
     optimized(
         "ClusterSimulation",
         [
-            "Assembly", "BackgroundWork", "ChunkCoding", "ClusterInterface", "ClusterMembership",
+            "Assembly", "BackgroundWork", "BlockFormat", "ChunkCoding", "ClusterInterface",
+            "ClusterMembership",
             "Compaction", "ConfigurationText", "Distribution", "HashRing", "Ingestion", "Limits",
             "LocalFiles", "Machine", "MetricsModel", "PromQL", "Querying", "Ruling", "Scheduling",
             "ServerAssembly", "StorageSchema", "Telemetry", "TestSupport", "WriteAheadLog",

@@ -32,6 +32,9 @@ public enum SchemaMigrations {
         ("objects", Files._016_objects_postgres_sql, Files._016_objects_sqlite_sql),
         ("retention", Files._017_retention_postgres_sql, Files._017_retention_sqlite_sql),
         ("places", Files._018_places_postgres_sql, Files._018_places_sqlite_sql),
+        ("recovery", Files._019_recovery_postgres_sql, Files._019_recovery_sqlite_sql),
+        ("copies", Files._020_copies_postgres_sql, Files._020_copies_sqlite_sql),
+        ("space", Files._021_space_postgres_sql, Files._021_space_sqlite_sql),
     ]
 
     public static let postgres = steps.enumerated().map { index, step in

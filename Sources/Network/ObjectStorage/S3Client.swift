@@ -84,9 +84,13 @@ package struct S3Client: ObjectStore {
         }
     }
 
-    package func list(from token: String?) async throws -> ObjectPage {
+    package func readWhole(_ key: String) async throws -> [UInt8] {
+        try await session.perform(S3Request(.read, key: try whole(key))) { try await $0.object() }
+    }
+
+    package func list(prefix: String, from token: String?) async throws -> ObjectPage {
         var query = [("list-type", "2"), ("encoding-type", "url"), ("max-keys", "\(pageSize)")]
-        if !url.prefix.isEmpty { query.append(("prefix", url.prefix)) }
+        if !(url.prefix + prefix).isEmpty { query.append(("prefix", url.prefix + prefix)) }
         if let token { query.append(("continuation-token", token)) }
         return try await session.perform(S3Request(.list, key: nil, query: query)) {
             try await $0.page(below: url.prefix, from: token)

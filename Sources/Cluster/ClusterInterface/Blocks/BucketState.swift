@@ -17,6 +17,20 @@ package struct BucketState: Sendable, Equatable {
     package var missingCount = 0
     /// One of their blocks, in words.
     package var missingExample = ""
+    /// Objects that the last finished sweep found and that the catalog has never known.
+    package var unknownCount = 0
+    /// Live blocks whose objects had other bytes at their last check, up to a thousand.
+    package var damagedBlocks: [BlockRecord] = []
+    /// Whether the newest sweep began in the current term of the database.
+    package var isSweptInTerm = true
+    /// Whether the database owned the bucket then, so that the sweep could remove objects.
+    package var isSweptByOwner = true
+    /// What the database knows of the owner of the bucket, as JSON; empty before it has claimed it.
+    package var ownership = ""
+    package var database = DatabaseIdentity(origin: "", term: "")
+    /// When the database got its schema, and its current time, in milliseconds since the Unix epoch.
+    package var createdAt: Int64 = 0
+    package var now: Int64 = 0
 
     package init(keys: ObjectKeys) { self.keys = keys }
 
@@ -34,6 +48,7 @@ package struct BucketState: Sendable, Equatable {
         let isThere = try await bucket.has(movedBlock?.objectKey ?? keys.sweepMark, size: 1)
         guard !isThere, let movedBlock else { return }
         if location == bucket.location {
+            guard try await !bucket.has(keys.ownerMark, size: 1) else { return }
             guard sweepFinishedAge != nil, try await !bucket.has(keys.sweepMark, size: 1) else {
                 return
             }

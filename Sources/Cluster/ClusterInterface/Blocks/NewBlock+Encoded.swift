@@ -18,14 +18,44 @@ extension NewBlock {
                 size: block.body.count,
                 directory: block.directory
             ),
-            metrics: block.metrics.map {
-                MetricSummary(
-                    name: $0.name,
-                    seriesCount: $0.seriesCount,
-                    sampleCount: $0.sampleCount
-                )
-            },
+            metrics: block.metrics.map(MetricSummary.init),
             body: block.body
+        )
+    }
+}
+
+extension NewBlock {
+    /// The row of a block whose bytes are in an object.
+    package init(
+        object key: String,
+        id: BlockID,
+        size: Int,
+        directory: BlockDirectory,
+        directorySize: Int,
+        of tenant: TenantID,
+        level: Int
+    ) {
+        var record = BlockRecord(
+            tenant: tenant,
+            id: id,
+            range: TimeRange(start: directory.minTime, end: directory.maxTime + 1),
+            level: level,
+            seriesCount: directory.seriesCount,
+            sampleCount: directory.sampleCount,
+            size: size,
+            directory: 0..<directorySize
+        )
+        record.objectKey = key
+        self.init(record: record, metrics: directory.metrics.map(MetricSummary.init), body: [])
+    }
+}
+
+extension MetricSummary {
+    fileprivate init(_ metric: BlockMetric) {
+        self.init(
+            name: metric.name,
+            seriesCount: metric.seriesCount,
+            sampleCount: metric.sampleCount
         )
     }
 }

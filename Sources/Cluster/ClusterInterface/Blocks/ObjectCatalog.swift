@@ -1,9 +1,16 @@
+package import MetricsModel
+
 /// What the database knows about the bucket, and the transactions that move bytes between both.
 ///
 /// Ages are by the database's clock, and every call throws ``StoreError``. The steps of a sweep throw
 /// ``StoreError/leaseLost(_:)`` unless that sweep is the newest.
 package protocol ObjectCatalog: Sendable {
     func state() async throws -> BucketState
+
+    /// Replaces ``BucketState/ownership``.
+    ///
+    /// - Returns: false if another process has changed it first.
+    func setOwnership(_ ownership: String, replacing old: String) async throws -> Bool
 
     // MARK: Reading
 
@@ -31,7 +38,13 @@ package protocol ObjectCatalog: Sendable {
     /// - Returns: false if the block is no longer live or no longer in the database, or if blocks are moved back.
     func beginMove(of block: BlockRecord, to key: String) async throws -> Bool
 
-    /// Names an announced and verified object in the block's row, and deletes the block's bytes from the database.
+    /// Announces the upload of a block that is not in the catalog yet; staging or publishing it names the object.
+    func beginUpload(of block: BlockRecord, to key: String) async throws
+
+    /// Milliseconds since the newest live block below the level of a day was stored in a range; nil if there is none.
+    func ageOfLateBlocks(of tenant: TenantID, in range: TimeRange) async throws -> Int64?
+
+    /// Names an announced, verified and described object in the block's row, and deletes the block's bytes from the database.
     ///
     /// - Returns: false, without a change, for the reasons of ``beginMove(of:to:)``, if the bucket is no longer the adopted
     ///   one, or if a sweep has taken the upload for abandoned: then the object may be deleted already.
@@ -45,40 +58,144 @@ package protocol ObjectCatalog: Sendable {
     /// Live and retired blocks in the bucket, by key.
     func movedBlocks(after key: String, limit: Int) async throws -> [BlockRecord]
 
-    /// Stores the bytes of a moved block in the database; its object is then unnamed.
+    /// Stores the bytes of a moved block in the database; its object is then released.
     ///
     /// - Returns: false if the row no longer names that object.
     func moveBack(_ block: BlockRecord, body: [UInt8]) async throws -> Bool
+
+    // MARK: Describing
+
+    /// The deletion requests that overlap a range; those that a recovery has found have the number 0.
+    ///
+    /// - Parameter tenant: nil for all tenants.
+    func deletions(
+        of tenant: TenantID?,
+        overlapping range: TimeRange
+    ) async throws -> [SeriesDeletion]
+
+    /// The requests that the bucket does not have yet.
+    func undescribedDeletions(limit: Int) async throws -> [SeriesDeletion]
+
+    func noteDescribed(_ deletion: SeriesDeletion) async throws
+
+    /// Live blocks in the bucket that have no description, or have seen further deletions since.
+    func undescribedBlocks(limit: Int) async throws -> [BlockRecord]
+
+    func noteDescribed(_ block: BlockRecord) async throws
+
+    /// Released objects without a retirement mark, once all live blocks of their time are in the bucket.
+    func unmarkedObjects(limit: Int) async throws -> [RetiredObject]
+
+    func noteMarked(_ keys: [String]) async throws
 
     // MARK: Sweeping
 
     /// Makes a sweep the newest.
     ///
     /// - Parameter found: The name of the sweep in the bucket; empty if there is none.
-    /// - Returns: Whether this database does not know that sweep, because it was restored or has a copy that sweeps too.
-    ///   Another state of the catalog may have named any object until now, so all unnamed ones count as unnamed from now.
-    func beginSweep(_ sweep: String, found: String) async throws -> Bool
+    /// - Returns: Whether this database does not know that sweep, because it was restored. Another state of the catalog
+    ///   may have named any object until now, so all released ones count as released from now.
+    func beginSweep(_ sweep: String, found: String, isOwner: Bool) async throws -> Bool
 
-    /// Records that objects exist, and which of them no block names.
-    ///
-    /// - Returns: The number of unnamed ones.
-    func note(_ keys: [String], in sweep: String) async throws -> Int
+    /// What the catalog knows of objects.
+    func lookUp(_ keys: [String]) async throws -> KnownObjects
 
-    /// Objects that this sweep has seen, that have been unnamed for longer than a time, and that no block names now.
-    func objects(
-        unnamedFor age: Duration,
-        in sweep: String,
-        limit: Int
+    /// Records that objects exist.
+    func note(_ keys: [String], in sweep: String) async throws
+
+    /// Those of the objects that were released longer than a time ago; none of their uploads can finish afterwards.
+    func condemn(
+        _ keys: [String],
+        releasedFor age: Duration,
+        in sweep: String
     ) async throws -> [String]
-
-    /// Forgets deleted objects.
-    func forget(_ keys: [String], in sweep: String) async throws
 
     /// Blocks whose objects this sweep has not seen.
     func blocks(unseenBy sweep: String, limit: Int) async throws -> [BlockRecord]
 
-    /// Records the result, and forgets the objects that the sweep has not seen.
-    func finishSweep(_ sweep: String, missingCount: Int, example: String) async throws
+    /// Records the result, and forgets released objects that have been gone for a week.
+    func finishSweep(_ sweep: String, with result: SweepResult) async throws
+
+    // MARK: Checking
+
+    /// Live blocks in the bucket whose last check is older than a time, the oldest check first.
+    func blocks(uncheckedFor age: Duration, limit: Int) async throws -> [BlockRecord]
+
+    func noteChecked(_ block: BlockRecord, isDamaged: Bool) async throws
+
+    /// All blocks in the bucket, live or retired.
+    func movedTotal() async throws -> BlockTotal
+
+    // MARK: Recovering
+
+    /// Makes other keys the store's own, together with what it knows of their owner.
+    func setKeys(_ keys: ObjectKeys, location: String, ownership: String) async throws
+
+    /// Records a request of the bucket that no live block has samples for; the blocks of its range are described again.
+    func noteRecovered(_ deletion: SeriesDeletion) async throws
+
+    /// Lists a block whose object exists as live; processed deletions that it has not seen apply again.
+    ///
+    /// If the catalog has that block already, it keeps its bytes, and the new object is released.
+    ///
+    /// - Parameters:
+    ///   - isDescribed: Whether the description in the bucket is still right.
+    ///   - lostKey: An object of the same block that is lost; the new one takes its place.
+    func enter(_ block: NewBlock, isDescribed: Bool, insteadOf lostKey: String?) async throws
+
+    /// Releases the object of a block that the catalog does not name, and makes staged blocks live in its place.
+    func release(_ block: BlockRecord, for children: [BlockRecord]) async throws
+
+    /// Records what a recovery has left, which ends the warnings of queries if that is nothing.
+    func noteUnknown(_ unknown: UnknownObjects) async throws
+}
+
+/// What the catalog knows of some objects.
+package struct KnownObjects: Sendable {
+    /// The live and retired blocks that name one of them.
+    package var named: [BlockRecord]
+    /// Those that no block names any more or yet, and that may be deleted in time.
+    package var released: [String]
+
+    package init(named: [BlockRecord] = [], released: [String] = []) {
+        self.named = named
+        self.released = released
+    }
+}
+
+/// An object that the catalog has ceased to name.
+package struct RetiredObject: Sendable, Equatable {
+    package var key: String
+    /// The objects of the live blocks of its tenant and time.
+    package var successors: [String]
+
+    /// Most successors that are recorded.
+    package static let maximumSuccessors = 64
+
+    package init(key: String, successors: [String]) {
+        self.key = key
+        self.successors = successors
+    }
+}
+
+/// Objects in the bucket that the catalog has never known.
+package struct UnknownObjects: Sendable, Equatable {
+    package var count = 0
+    /// The times of those that may have samples which queries lack; nil if none may.
+    package var times: TimeRange?
+
+    package init() {}
+}
+
+/// What a sweep leaves in the database.
+package struct SweepResult: Sendable, Equatable {
+    /// Objects that a block names and that are not in the bucket; no more than a thousand are looked for.
+    package var missingCount = 0
+    /// One of their blocks, in words.
+    package var missingExample = ""
+    package var unknown = UnknownObjects()
+
+    package init() {}
 }
 
 /// A number of blocks, and their size.

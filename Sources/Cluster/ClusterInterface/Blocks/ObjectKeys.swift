@@ -1,16 +1,50 @@
-internal import MetricsModel
+package import MetricsModel
 
-/// The keys of one store in its bucket: `STORE/TENANT/DAY/BLOCK-RANDOM` for blocks, and `STORE/sweep`.
+/// The keys of one store in its bucket; `docs/formats/bucket.md` lists them.
 ///
 /// No key of a block is used twice. So an upload that appears late overwrites nothing, and the removal of an object cannot
 /// hit a later upload of the same block.
 package struct ObjectKeys: Sendable, Equatable {
-    private let store: String
+    /// What a key stands for.
+    package enum Kind: Sendable, Equatable {
+        /// The bytes of a block.
+        case block
+        /// The description of the block object with this key.
+        case description(String)
+        /// The retirement mark of the block object with this key.
+        case retirement(String)
+        /// A deletion request, by its name.
+        case deletion(String)
+        case probe
+    }
+
+    /// Begins all new keys.
+    package let store: String
+    /// Begin the keys that this store has had before, or has recovered.
+    package let formerStores: [String]
 
     /// Bytes of the name of a sweep.
     package static let sweepNameSize = 16
 
-    package init(store: String) { self.store = store }
+    package init(store: String, formerStores: [String] = []) {
+        self.store = store
+        self.formerStores = formerStores
+    }
+
+    package func owns(store name: String) -> Bool { name == store || formerStores.contains(name) }
+
+    /// The object that names the database which may change the store.
+    package var ownerMark: String { store + "/owner.json" }
+
+    package func probe(random: UInt64) -> String {
+        "\(store)/probes/\(BlockID.hexadecimal(random))"
+    }
+
+    package func deletion(named name: String) -> String { "\(store)/deletions/\(name).json" }
+
+    package static func description(of key: String) -> String { key + ".json" }
+
+    package static func retirement(of key: String) -> String { key + ".retired" }
 
     /// The object with the name of the newest sweep.
     package var sweepMark: String { store + "/sweep" }
@@ -30,14 +64,42 @@ package struct ObjectKeys: Sendable, Equatable {
             + "\(block.id)-\(BlockID.hexadecimal(random))"
     }
 
-    /// Whether a key has the form that ``key(for:random:)`` of this store gives; no other is ever deleted.
+    /// Whether a key has the form that ``key(for:random:)`` of this store gives.
     package func isOfBlock(_ key: String) -> Bool {
+        Self.parse(key).map { $0.kind == .block && owns(store: $0.store) } ?? false
+    }
+
+    /// The store and the meaning of a key; nil for the two marks of a store, and for keys that Engram does not write.
+    package static func parse(_ key: String) -> (store: String, kind: Kind)? {
         let parts = key.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
-        guard parts.count == 4, parts[0].elementsEqual(store.utf8),
-            parts[1...2].allSatisfy({ !$0.isEmpty && $0.allSatisfy(Self.isPlain) })
-        else { return false }
-        let name = parts[3].split(separator: UInt8(ascii: "-"), omittingEmptySubsequences: false)
-        return name.map(\.count) == [32, 16] && name.joined().allSatisfy(Self.isHexadecimal)
+        guard (3...4).contains(parts.count),
+            parts.dropLast().allSatisfy({ !$0.isEmpty && $0.allSatisfy(isPlain) })
+        else { return nil }
+        let name = parts[parts.count - 1].prefix { $0 != UInt8(ascii: ".") }
+        let ending = key[name.endIndex...]
+        let words = name.split(separator: UInt8(ascii: "-"), omittingEmptySubsequences: false)
+        guard words.joined().allSatisfy(isHexadecimal) else { return nil }
+        let store = String(decoding: parts[0], as: UTF8.self)
+        let folder = parts.count == 3 ? String(decoding: parts[1], as: UTF8.self) : nil
+        switch (folder, words.map(\.count), ending) {
+        case (nil, [32, 16], ""): return (store, .block)
+        case (nil, [32, 16], ".json"): return (store, .description(String(key[..<name.endIndex])))
+        case (nil, [32, 16], ".retired"): return (store, .retirement(String(key[..<name.endIndex])))
+        case ("deletions", [32], ".json"):
+            return (store, .deletion(String(decoding: name, as: UTF8.self)))
+        case ("probes", [16], ""): return (store, .probe)
+        default: return nil
+        }
+    }
+
+    /// What the key of a block object says; the tenant has `_` for each character that is not plain.
+    package static func block(in key: String) -> (tenant: String, times: TimeRange, id: BlockID)? {
+        let parts = key.split(separator: "/")
+        guard parse(key)?.kind == .block, let day = Int64(parts[2]),
+            let high = UInt64(parts[3].prefix(16), radix: 16),
+            let low = UInt64(parts[3].dropFirst(16).prefix(16), radix: 16)
+        else { return nil }
+        return (String(parts[1]), TimeRange(truncatedDay: day), BlockID(high: high, low: low))
     }
 
     private static func isPlain(_ byte: UInt8) -> Bool {
@@ -52,5 +114,14 @@ package struct ObjectKeys: Sendable, Equatable {
         case "0"..."9", "a"..."f": true
         default: false
         }
+    }
+}
+
+extension TimeRange {
+    /// The times of blocks whose start, divided by the length of a day, gives a number; the division rounds towards zero.
+    package init(truncatedDay day: Int64) {
+        let length: Int64 = 86_400_000
+        let day = min(max(day, .min / length + 1), .max / length - 1)
+        self.init(start: (day < 0 ? day - 1 : day) * length, end: (day + 1) * length)
     }
 }

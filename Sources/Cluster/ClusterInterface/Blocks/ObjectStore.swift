@@ -15,10 +15,13 @@ package protocol ObjectStore: Sendable {
     /// - Parameter tenant: Requests that have to wait take turns by tenant; nil for background work.
     func read(_ key: String, range: Range<Int>, for tenant: TenantID?) async throws -> [UInt8]
 
-    /// One page of all objects, in no promised order.
+    /// All bytes of an object of at most 16 MiB, in one request.
+    func readWhole(_ key: String) async throws -> [UInt8]
+
+    /// One page of the objects whose keys begin with a prefix, in no promised order.
     ///
     /// - Parameter token: ``ObjectPage/next`` of the page before; nil for the first page.
-    func list(from token: String?) async throws -> ObjectPage
+    func list(prefix: String, from token: String?) async throws -> ObjectPage
 
     /// Deletes objects; one that does not exist counts as deleted.
     func delete(_ keys: [String]) async throws

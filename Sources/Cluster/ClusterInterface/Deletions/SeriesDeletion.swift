@@ -50,6 +50,13 @@ public struct SeriesDeletion: Sendable, Equatable {
         self.removedSamples = removedSamples
     }
 
+    /// The name in a bucket, which is the same in every database that has the request, whatever its number there.
+    package var name: String {
+        let words = selectors.map { "\($0.utf8.count):\($0)" }.joined()
+        let text = "\(requestedAt) \(range.start) \(range.end) \(words)"
+        return BlockID(of: Array(text.utf8), tenant: tenant).description
+    }
+
     /// Largest number of selectors, and largest size of each in bytes.
     public static let maximumSelectors = 64
     public static let maximumSelectorSize = 16_384

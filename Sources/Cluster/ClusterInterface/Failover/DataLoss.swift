@@ -18,6 +18,10 @@ public struct DataLoss: Sendable, Hashable {
         public static let databaseWentBack = Cause(rawValue: "database_went_back")
         /// An operator gave up a block whose bytes were lost or damaged.
         public static let blockDropped = Cause(rawValue: "block_dropped")
+        /// The catalog has fewer rows than were written, as after an incomplete copy of the database.
+        package static let catalogIncomplete = Cause(rawValue: "catalog_incomplete")
+        /// The bucket has blocks that the catalog lacks; the record ends when a recovery has entered them.
+        package static let objectsUnknown = Cause(rawValue: "objects_unknown")
 
         /// The cause as a clause.
         public var text: String {
@@ -26,6 +30,9 @@ public struct DataLoss: Sendable, Hashable {
             case .ingestersRemoved: "the ingesters that held them were removed from the ring"
             case .databaseWentBack: "the database went back to an earlier state"
             case .blockDropped: "a block that held them was lost or damaged"
+            case .catalogIncomplete: "the catalog has lost rows"
+            case .objectsUnknown:
+                "the catalog lacks blocks that are in the bucket; run engram blocks recover"
             default: rawValue
             }
         }

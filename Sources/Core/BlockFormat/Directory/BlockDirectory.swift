@@ -35,7 +35,7 @@ public struct BlockDirectory: Sendable {
     let summaryTimePages: [BlockPage]
     let summaryValuePages: [BlockPage]
     /// The end of the last page, as an offset into the body.
-    let bodySize: Int
+    package let bodySize: Int
     /// Numbers of sections that have pages but are unknown to this version, ascending.
     ///
     /// Rewriting the block would lose their content.
@@ -46,6 +46,13 @@ public struct BlockDirectory: Sendable {
     /// - Parameter bytes: Exactly the bytes of ``EncodedBlock/directory``. Not trusted.
     public init(decoding bytes: [UInt8]) throws(BlockFormatError) {
         self = try DirectoryCoding.decode(bytes)
+    }
+
+    /// The bytes of header and directory by the first bytes of a block, which are not checked; 0 if they are too few.
+    package static func size(ofBlockBeginning bytes: [UInt8]) -> Int {
+        guard bytes.count >= BlockLayout.headerSize else { return 0 }
+        let stored = bytes[8..<12].reversed().reduce(0) { $0 << 8 | Int($1) }
+        return BlockLayout.headerSize + min(stored, BlockLayout.directoryMaximumSize)
     }
 
     init(

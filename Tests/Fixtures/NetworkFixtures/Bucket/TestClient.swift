@@ -55,10 +55,10 @@ struct TestClient {
     }
 
     func listAll() async throws -> [ObjectPage.Object] {
-        var page = try await store.list(from: nil)
+        var page = try await store.list(prefix: "", from: nil)
         var objects = page.objects
         while let next = page.next {
-            page = try await store.list(from: next)
+            page = try await store.list(prefix: "", from: next)
             objects += page.objects
         }
         return objects

@@ -16,7 +16,9 @@ final class MemoryBucket: ObjectStore {
     init(_ location: String = "s3://memory") { self.location = location }
 
     /// The keys of blocks.
-    var keys: [String] { objects.withLock { $0.keys.filter { !$0.hasSuffix("/sweep") }.sorted() } }
+    var keys: [String] {
+        objects.withLock { $0.keys.filter { ObjectKeys.parse($0)?.kind == .block }.sorted() }
+    }
 
     func beforeEachRequest(_ action: @escaping @Sendable (Request) async throws -> Void) {
         hook.withLock { $0 = action }
@@ -35,10 +37,20 @@ final class MemoryBucket: ObjectStore {
         return Array(bytes[range])
     }
 
+    func readWhole(_ key: String) async throws -> [UInt8] {
+        try await hook.withLock { $0 }(.read)
+        guard let bytes = objects.withLock({ $0[key] }) else {
+            throw ObjectStoreError(.missing, at: location, cause: key)
+        }
+        return bytes
+    }
+
     /// One object on each page.
-    func list(from token: String?) async throws -> ObjectPage {
+    func list(prefix: String, from token: String?) async throws -> ObjectPage {
         try await hook.withLock { $0 }(.list)
-        let next = objects.withLock { $0.filter { $0.key > token ?? "" }.min { $0.key < $1.key } }
+        let next = objects.withLock {
+            $0.filter { $0.key > token ?? "" && $0.key.hasPrefix(prefix) }.min { $0.key < $1.key }
+        }
         return ObjectPage(
             objects: next.map { [ObjectPage.Object(key: $0.key, size: $0.value.count)] } ?? [],
             next: next?.key
@@ -46,28 +58,44 @@ final class MemoryBucket: ObjectStore {
     }
 
     func delete(_ keys: [String]) async throws {
+        guard !keys.isEmpty else { return }
         try await hook.withLock { $0 }(.delete)
         objects.withLock { objects in for key in keys { objects[key] = nil } }
     }
 }
 
 extension StoreFixture {
-    /// A mover for which the blocks of ``DayFixture`` are due, and which keeps no unnamed object.
     func mover(
         _ bucket: MemoryBucket,
         change: (inout MovingSettings) -> Void = { _ in }
     ) -> BlockMover {
+        BlockMover(BlockUploader(managed(bucket, change: change)))
+    }
+
+    @discardableResult
+    func sweep(
+        _ bucket: MemoryBucket,
+        change: (inout MovingSettings) -> Void = { _ in }
+    ) async throws -> BucketSweep.Report? {
+        try await BucketSweep(managed(bucket, change: change)).run(onlyIfDue: false)
+    }
+
+    /// A bucket for which the blocks of ``DayFixture`` are due, and which keeps no released object.
+    func managed(
+        _ bucket: MemoryBucket,
+        change: (inout MovingSettings) -> Void = { _ in }
+    ) -> ManagedBucket {
         var settings = MovingSettings()
         settings.age = .seconds(86_400)
         settings.keepingTime = .zero
         change(&settings)
         store.readMovedBlocks(from: bucket)
-        return BlockMover(
+        return ManagedBucket(
             settings: settings,
             compaction: CompactionSettings(),
             catalog: store.objectCatalog,
             leases: store,
-            bucket: bucket,
+            objects: bucket,
             now: { Self.now }
         )
     }
