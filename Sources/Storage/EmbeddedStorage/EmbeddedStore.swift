@@ -2,6 +2,7 @@ import ClusterInterface
 import LocalFiles
 public import SchemaMigrations
 public import StorageSchema
+internal import Synchronization
 
 /// The store in one SQLite file, for a single machine.
 ///
@@ -31,6 +32,8 @@ public final class EmbeddedStore: SQLStore, RoleStore {
             try .reader(of: path, settings),
             foreignChangesWithin: settings.foreignChangesWithin
         )
+        let identity = try DatabaseIdentity(file: path)
+        memory.fileIdentity.withLock { $0 = identity }
     }
 
     public var bodies: any BlockBodies<SQLiteConnection> { SQLiteBodies(store: self) }

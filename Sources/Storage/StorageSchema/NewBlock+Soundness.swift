@@ -6,7 +6,7 @@ extension NewBlock {
     ///
     /// - Throws: ``StoreError/corrupt(_:)``.
     public func requireSoundness() throws(StoreError) {
-        guard record.size == body.count, !record.range.isEmpty else {
+        guard record.size == body.count || record.objectKey != nil, !record.range.isEmpty else {
             throw .corrupt(
                 "block \(record.id) with \(body.count) bytes, \(record.size) expected, "
                     + "and times \(record.range)"

@@ -12,6 +12,8 @@ package protocol RoleStore: BlockMaintenance, RingStore, DistributorStore, Lease
 
     func readMovedBlocks(from bucket: any ObjectStore)
     func totalToMove(endingBy time: Int64, storedFor age: Duration) async throws -> BlockTotal
+    @discardableResult
+    func checkCatalog(onlyIfDue: Bool) async throws -> [DataLoss]
     func clusterID() async throws -> String
     func wallClock() async throws -> Int64
     func departedMembers() async throws -> [RingMember]

@@ -84,6 +84,8 @@ extension SQLConnection {
     /// the table that uses it.
     public func next(_ counter: SQLCounter) throws -> SQLStatement {
         if dialect == .postgres {
+            // Leases and elections are frequent, and wait for the beginning of the term.
+            if counter != .leaseEpochs, counter != .electionVersions { try raiseSequences() }
             return SQLStatement(stringLiteral: "nextval('\(counter.rawValue)')")
         }
         switch counter {
@@ -99,6 +101,11 @@ extension SQLConnection {
             return "(select coalesce(max(version), 0) + 1 from rule_groups)"
         case .deletionNumbers: return "null"  // An integer primary key with autoincrement.
         }
+    }
+
+    /// Raises all sequences above the numbers that are stored, which logical replication does not do.
+    package func raiseSequences() throws {
+        if dialect == .postgres { try execute("select raise_sequences()") }
     }
 
     /// Waits for the lock of this name and keeps it until the transaction ends.

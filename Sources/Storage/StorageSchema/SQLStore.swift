@@ -1,7 +1,7 @@
 public import ClusterInterface
 public import MetricsModel
 public import SchemaMigrations
-import Synchronization
+package import Synchronization
 
 /// A store in an SQL database.
 ///
@@ -57,6 +57,9 @@ public final class StoreMemory: Sendable {
     /// Has the bytes of moved blocks.
     let bucket = Mutex<(any ObjectStore)?>(nil)
 
+    /// The identity of a database that is a file; a server tells its own.
+    package let fileIdentity = Mutex<DatabaseIdentity?>(nil)
+
     public init() {}
 }
 
@@ -65,7 +68,7 @@ extension SQLStore {
     static var tenantTables: [String] {
         [
             "blocks", "block_pages", "deletions", "ha_elections", "leases", "retention_policies",
-            "rule_groups", "rule_states", "tenant_overrides",
+            "recovered_deletions", "rule_groups", "rule_states", "tenant_overrides",
         ]
     }
 

@@ -87,7 +87,7 @@ import Testing
     }
 
     enum Interference: CaseIterable {
-        case anotherMove, retirement, movingBack, anotherBucket, sweep, removal
+        case anotherMove, retirement, movingBack, anotherBucket, sweep
     }
 
     @Test(arguments: StoreKind.available)
@@ -141,38 +141,61 @@ import Testing
             try await store.replace([block.record], with: [], under: lease, grace: Self.hour)
         case .movingBack: try await catalog.setMovedBack(true)
         case .anotherBucket: #expect(try await catalog.adopt("s3://other", hasMovedBlocks: false))
-        case .sweep, .removal:
-            _ = try await catalog.beginSweep("s", found: "")
-            #expect(try await catalog.note([key], in: "s") == 1)
-            if event == .removal { try await catalog.forget([key], in: "s") }
+        case .sweep:
+            _ = try await catalog.beginSweep("s", found: "", isOwner: true)
+            #expect(try await catalog.condemn([key], releasedFor: .zero, in: "s") == [key])
         }
     }
 
     @Test(arguments: StoreKind.available)
-    func `a sweep tells named, unnamed and unseen objects apart`(kind: StoreKind) async throws {
+    func `only objects that the catalog has released are condemned`(kind: StoreKind) async throws {
         try await kind.withStore { store async throws in
             let catalog = store.objectCatalog
-            try await move(try await publish(1, in: store), to: "named", in: store)
+            let named = try await move(try await publish(1, in: store), to: "named", in: store)
             let lost = try await move(
                 try await publish(2, of: "b", in: store),
                 to: "lost",
                 in: store
             )
-            #expect(try await !catalog.beginSweep("1", found: ""))
-            #expect(try await catalog.note(["named", "left", "gone", "left"], in: "1") == 2)
-            #expect(try await catalog.objects(unnamedFor: Self.hour, in: "1", limit: 9).isEmpty)
-            #expect(try await catalog.blocks(unseenBy: "1", limit: 9) == [lost])
-            try await catalog.finishSweep("1", missingCount: 1, example: "lost")
-            let state = try await catalog.state()
-            #expect(state.missingCount == 1 && state.missingExample == "lost")
-            #expect(state.sweepFinishedAge != nil && state.location == Self.location)
-
-            #expect(try await !catalog.beginSweep("2", found: "1"))
-            await #expect(throws: StoreError.leaseLost("sweep 1")) {
-                try await catalog.objects(unnamedFor: .zero, in: "1", limit: 9)
+            let back = try await publish(3, in: store)
+            #expect(try await catalog.moveBack(move(back, to: "back", in: store), body: back.body))
+            try await catalog.beginUpload(of: back.record, to: "abandoned")
+            for key in ["retired", "vanished"] {
+                try await move(try await publish(UInt64(key.count), in: store), to: key, in: store)
             }
-            #expect(try await catalog.note(["named", "left"], in: "2") == 1)
-            #expect(try await catalog.objects(unnamedFor: .zero, in: "2", limit: 9) == ["left"])
+            try await Self.run(
+                "update blocks set state = 'retired', remove_after = \(.now) where object_key = 'retired'",
+                store
+            )
+            try await Self.run(
+                "delete from blocks where object_key in ('retired', 'vanished')",
+                store
+            )
+
+            let keys = ["abandoned", "back", "named", "retired", "unknown", "vanished"]
+            let known = try await catalog.lookUp(keys)
+            #expect(known.named == [named] && known.released == ["abandoned", "back", "retired"])
+            #expect(try await !catalog.beginSweep("1", found: "", isOwner: true))
+            try await catalog.note(keys + ["back"], in: "1")
+            #expect(try await catalog.condemn(keys, releasedFor: Self.hour, in: "1").isEmpty)
+            #expect(try await catalog.condemn(keys, releasedFor: .zero, in: "1") == known.released)
+            #expect(try await catalog.blocks(unseenBy: "1", limit: 9) == [lost])
+            var result = SweepResult()
+            (result.missingCount, result.missingExample, result.unknown.count) = (1, "lost", 2)
+            try await catalog.finishSweep("1", with: result)
+            let state = try await catalog.state()
+            #expect(
+                state.missingCount == 1 && state.missingExample == "lost" && state.unknownCount == 2
+            )
+            #expect(
+                state.sweepFinishedAge != nil && state.location == Self.location
+                    && state.isSweptInTerm
+            )
+
+            #expect(try await !catalog.beginSweep("2", found: "1", isOwner: true))
+            await #expect(throws: StoreError.leaseLost("sweep 1")) {
+                try await catalog.condemn(keys, releasedFor: .zero, in: "1")
+            }
         }
     }
 
@@ -182,19 +205,65 @@ import Testing
     ) async throws {
         try await kind.withStore { store async throws in
             let catalog = store.objectCatalog
-            _ = try await catalog.beginSweep("1", found: "")
-            _ = try await catalog.note(["left"], in: "1")
+            _ = try await catalog.beginSweep("1", found: "", isOwner: true)
+            try await catalog.beginUpload(of: publish(1, in: store).record, to: "left")
             try await Self.run(
-                "update bucket_objects set unnamed_since = \(.ago(Self.hour * 2))",
+                "update released_objects set released_at = \(.ago(Self.hour * 2))",
                 store
             )
             // The sweep "2" ends before it has written its name.
             for (sweep, found, isKnown) in [("2", "1", true), ("3", "1", true), ("4", "x", false)] {
-                #expect(try await catalog.beginSweep(sweep, found: found) == !isKnown)
-                _ = try await catalog.note(["left"], in: sweep)
-                let due = try await catalog.objects(unnamedFor: Self.hour, in: sweep, limit: 9)
+                #expect(
+                    try await catalog.beginSweep(sweep, found: found, isOwner: true) == !isKnown
+                )
+                let due = try await catalog.condemn(["left"], releasedFor: Self.hour, in: sweep)
                 #expect(due == (isKnown ? ["left"] : []))
             }
+        }
+    }
+
+    @Test(arguments: StoreKind.available)
+    func `an object is marked as retired only once its successors are in the bucket`(
+        kind: StoreKind
+    ) async throws {
+        try await kind.withStore { store async throws in
+            let (catalog, block) = (store.objectCatalog, try await publish(1, in: store))
+            #expect(try await catalog.moveBack(move(block, to: "old", in: store), body: block.body))
+            #expect(try await catalog.unmarkedObjects(limit: 9).isEmpty)
+            try await move(block, to: "new", in: store)
+            #expect(
+                try await catalog.unmarkedObjects(limit: 9) == [
+                    RetiredObject(key: "old", successors: ["new"])
+                ]
+            )
+            try await catalog.noteMarked(["old"])
+            #expect(try await catalog.unmarkedObjects(limit: 9).isEmpty)
+        }
+    }
+
+    @Test(arguments: StoreKind.available)
+    func `rows that the catalog has lost are recorded once, for their tenant and day`(
+        kind: StoreKind
+    ) async throws {
+        try await kind.withStore { store async throws in
+            for (number, tenant) in [(1, "a"), (2, "a"), (3, "b")] {
+                try await publish(UInt64(number), of: tenant, in: store)
+            }
+            try await Self.run(
+                "update blocks set state = 'retired', remove_after = \(.now) where tenant_id = 'b'",
+                store
+            )
+            try await Self.run("delete from blocks where tenant_id = 'b'", store)
+            #expect(try await store.checkCatalog(onlyIfDue: true).isEmpty)
+            try await Self.run("delete from blocks where end_time = 2", store)
+            let loss = DataLoss(
+                tenant: try TenantID("a"),
+                range: TimeRange(start: 0, end: 86_400_000),
+                cause: .catalogIncomplete
+            )
+            #expect(try await store.checkCatalog(onlyIfDue: false) == [loss])
+            #expect(try await store.checkCatalog(onlyIfDue: false).isEmpty)
+            #expect(try await store.unacknowledgedLosses().map(\.range) == [loss.range])
         }
     }
 
@@ -213,6 +282,7 @@ import Testing
                 #expect(due.map(\.id) == [block.record.id])
                 #expect(try await store.read(block.record, ranges: [0..<8]) == [block.body])
                 try await move(block, to: "k", in: store)
+                #expect(try await store.checkCatalog(onlyIfDue: false).isEmpty)
                 keys.append(try await store.objectCatalog.state().keys)
                 await store.close()
             }

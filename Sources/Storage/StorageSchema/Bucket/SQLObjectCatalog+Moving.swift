@@ -32,13 +32,30 @@ extension SQLObjectCatalog {
 
     func beginMove(of block: BlockRecord, to key: String) async throws -> Bool {
         try await store.write(.tenant(block.tenant)) { connection in
-            try connection.execute(
+            let found = try connection.query(
                 """
-                insert into bucket_objects (object_key, sweep)
-                select \(key), sweep from bucket
+                select 1 from bucket
                 where is_moved_back = 0 and exists (select 1 from blocks where \(Self.isInDatabase(block)))
                 """
-            ) == 1
+            ) { _ in true }
+            if !found.isEmpty { try Self.announce(key, of: block, connection) }
+            return !found.isEmpty
+        }
+    }
+
+    func beginUpload(of block: BlockRecord, to key: String) async throws {
+        try await store.write(.cluster) { try Self.announce(key, of: block, $0) }
+    }
+
+    func ageOfLateBlocks(of tenant: TenantID, in range: TimeRange) async throws -> Int64? {
+        try await store.read(.tenant(tenant)) { connection in
+            try connection.query(
+                """
+                select \(.age(of: "max(created_at)")) from blocks
+                where tenant_id = \(tenant) and state = 'live' and level < 2
+                    and start_time >= \(range.start) and start_time < \(range.end)
+                """
+            ) { try $0.optionalInteger(0) }[0]
         }
     }
 
@@ -53,13 +70,15 @@ extension SQLObjectCatalog {
         do {
             _ = try await store.bodies.delete { deleteBody in
                 try await store.write(.tenant(block.tenant)) { connection in
-                    let changed = try connection.execute(
-                        "update blocks set object_key = \(key) where \(Self.isInDatabase(block))"
-                    )
-                    guard changed == 1 else { throw MoveRefused() }
+                    let found = try connection.query(
+                        "select 1 from blocks where \(Self.isInDatabase(block)) \(.forUpdate)"
+                    ) { _ in true }
+                    guard !found.isEmpty else { throw MoveRefused() }
                     try deleteBody(body, connection)
                     // Last, so that other moves do not wait while the bytes are deleted.
-                    try Self.requireAnnounced(key, in: location, connection)
+                    guard try Self.lockBucket(if: "location = \(location)", connection),
+                        try Self.nameUpload(key, of: block, connection)
+                    else { throw MoveRefused() }
                     return [body]
                 }
             }
@@ -112,19 +131,43 @@ extension SQLObjectCatalog {
         "tenant_id = \(block.tenant) and block_id = \(block.id) and state = 'live' and object_key is null"
     }
 
-    /// Throws unless the upload may still be named; no sweep judges it until the transaction ends.
-    private static func requireAnnounced(
+    private static func announce(
         _ key: String,
-        in location: String,
+        of block: BlockRecord,
         _ connection: Store.Connection
     ) throws {
-        guard try lockBucket(if: "is_moved_back = 0 and location = \(location)", connection) else {
-            throw MoveRefused()
-        }
-        let found = try connection.query(
-            "select 1 from bucket_objects where object_key = \(key) and unnamed_since is null"
-        ) { _ in true }
-        guard !found.isEmpty else { throw MoveRefused() }
+        try connection.execute(
+            """
+            insert into released_objects (object_key, tenant, start_time, end_time, state, released_at)
+            values (\(key), \(block.tenant), \(block.range.start), \(block.range.end), 'uploading', \(.now))
+            """
+        )
+        // A sweep that is under way does not have to ask whether it is missing.
+        try connection.execute(
+            "insert into bucket_objects (object_key, sweep) select \(key), sweep from bucket"
+        )
+    }
+
+    /// Names an announced, verified and described object in the row of its block.
+    ///
+    /// - Returns: false if blocks are moved back, or if a sweep has taken the upload for abandoned.
+    static func nameUpload(
+        _ key: String,
+        of block: BlockRecord,
+        _ connection: Store.Connection
+    ) throws -> Bool {
+        guard try lockBucket(if: "is_moved_back = 0", connection),
+            try connection.execute(
+                "delete from released_objects where object_key = \(key) and state = 'uploading'"
+            ) == 1
+        else { return false }
+        return try connection.execute(
+            """
+            update blocks set object_key = \(key), described_seen = \(block.deletionsSeen),
+                checked_at = \(.nowMilliseconds), is_damaged = 0
+            where tenant_id = \(block.tenant) and block_id = \(block.id)
+            """
+        ) == 1
     }
 }
 

@@ -1,11 +1,15 @@
-import ClusterInterface
+internal import ClusterInterface
+internal import MetricsModel
 
 extension SQLObjectCatalog {
     private static var isNamed: SQLStatement {
-        "exists (select 1 from blocks where blocks.object_key = bucket_objects.object_key)"
+        "exists (select 1 from blocks where blocks.object_key = released_objects.object_key)"
     }
 
-    func beginSweep(_ sweep: String, found: String) async throws -> Bool {
+    /// How long a released object is remembered after its removal; an upload may appear late.
+    private static var memory: Duration { .seconds(7 * 86_400) }
+
+    func beginSweep(_ sweep: String, found: String, isOwner: Bool) async throws -> Bool {
         try await store.write(.cluster) { connection in
             // The last sweep may have ended before it wrote its name.
             let isUnknown = try Self.lockBucket(
@@ -13,63 +17,66 @@ extension SQLObjectCatalog {
                 connection
             )
             try connection.execute(
-                "update bucket set sweep = \(sweep), sweep_found = \(found), sweep_began_at = \(.now)"
+                """
+                update bucket set sweep = \(sweep), sweep_found = \(found), sweep_began_at = \(.now),
+                    sweep_term = \(try store.identity(connection).term), sweep_by_owner = \(isOwner ? 1 : 0)
+                """
             )
-            guard isUnknown else { return false }
-            try connection.execute(
-                "update bucket_objects set unnamed_since = \(.now) where unnamed_since is not null"
-            )
-            return true
+            if isUnknown {
+                try connection.execute("update released_objects set released_at = \(.now)")
+            }
+            return isUnknown
         }
     }
 
-    func note(_ keys: [String], in sweep: String) async throws -> Int {
-        guard !keys.isEmpty else { return 0 }
-        return try await step(of: sweep) { connection in
+    func lookUp(_ keys: [String]) async throws -> KnownObjects {
+        guard !keys.isEmpty else { return KnownObjects() }
+        return try await store.read(.allTenants) { connection in
+            let isListed: SQLStatement = "object_key in (\(Self.list(keys)))"
+            return KnownObjects(
+                named: try Self.records(
+                    "from blocks where \(isListed) order by object_key",
+                    connection
+                ),
+                released: try connection.query(
+                    """
+                    select object_key from released_objects where \(isListed) and not \(Self.isNamed)
+                    order by object_key
+                    """
+                ) { try $0.text(0) }
+            )
+        }
+    }
+
+    func note(_ keys: [String], in sweep: String) async throws {
+        guard !keys.isEmpty else { return }
+        try await step(of: sweep) { connection in
             let rows = SQLStatement.list(keys.map { "(\($0))" })
             // `where` keeps SQLite from reading `on` as a part of a join.
-            try connection.execute(
+            _ = try connection.execute(
                 """
                 insert into bucket_objects (object_key, sweep)
                 select distinct column1, \(sweep) from (values \(rows)) listed where 1 = 1
                 on conflict (object_key) do update set sweep = excluded.sweep
                 """
             )
-            let isListed: SQLStatement = "object_key in (\(Self.list(keys)))"
-            // `scripts/restore-deleted` names objects again.
-            try connection.execute(
-                """
-                update bucket_objects set unnamed_since = null
-                where \(isListed) and unnamed_since is not null and \(Self.isNamed)
-                """
-            )
-            return try connection.execute(
-                """
-                update bucket_objects set unnamed_since = coalesce(unnamed_since, \(.now))
-                where \(isListed) and not \(Self.isNamed)
-                """
-            )
         }
     }
 
-    func objects(unnamedFor age: Duration, in sweep: String, limit: Int) async throws -> [String] {
-        try await step(of: sweep) { connection in
+    func condemn(
+        _ keys: [String],
+        releasedFor age: Duration,
+        in sweep: String
+    ) async throws -> [String] {
+        guard !keys.isEmpty else { return [] }
+        return try await step(of: sweep) { connection in
             try connection.query(
                 """
-                select object_key from bucket_objects
-                where unnamed_since <= \(.ago(age)) and sweep = \(sweep) and not \(Self.isNamed)
-                order by unnamed_since limit \(limit)
+                update released_objects set state = 'marked'
+                where object_key in (\(Self.list(keys))) and released_at <= \(.ago(age)) and not \(Self.isNamed)
+                returning object_key
                 """
-            ) { try $0.text(0) }
-        }
-    }
-
-    func forget(_ keys: [String], in sweep: String) async throws {
-        guard !keys.isEmpty else { return }
-        try await step(of: sweep) { connection in
-            _ = try connection.execute(
-                "delete from bucket_objects where object_key in (\(Self.list(keys)))"
-            )
+            ) { try $0.text(0) }.sorted()
         }
     }
 
@@ -86,13 +93,45 @@ extension SQLObjectCatalog {
         }
     }
 
-    func finishSweep(_ sweep: String, missingCount: Int, example: String) async throws {
+    func finishSweep(_ sweep: String, with result: SweepResult) async throws {
         try await step(of: sweep) { connection in
             try connection.execute("delete from bucket_objects where sweep <> \(sweep)")
             try connection.execute(
                 """
-                update bucket set sweep_finished_at = \(.now), missing_count = \(missingCount),
-                    missing_example = \(example)
+                delete from released_objects where released_at < \(.ago(Self.memory)) and not exists (
+                    select 1 from bucket_objects where bucket_objects.object_key = released_objects.object_key)
+                """
+            )
+            try connection.execute(
+                """
+                update bucket set sweep_finished_at = \(.now), missing_count = \(result.missingCount),
+                    missing_example = \(result.missingExample)
+                """
+            )
+            try Self.note(result.unknown, connection)
+        }
+    }
+
+    func blocks(uncheckedFor age: Duration, limit: Int) async throws -> [BlockRecord] {
+        try await store.read(.allTenants) { connection in
+            let now = try connection.query("select \(.nowMilliseconds)") { try $0.integer(0) }[0]
+            return try Self.records(
+                """
+                from blocks where state = 'live' and object_key is not null
+                    and checked_at <= \(now - Int64(age / .milliseconds(1)))
+                order by checked_at limit \(limit)
+                """,
+                connection
+            )
+        }
+    }
+
+    func noteChecked(_ block: BlockRecord, isDamaged: Bool) async throws {
+        try await store.write(.tenant(block.tenant)) { connection in
+            _ = try connection.execute(
+                """
+                update blocks set checked_at = \(.nowMilliseconds), is_damaged = \(isDamaged ? 1 : 0)
+                where \(Self.names(block))
                 """
             )
         }
@@ -110,6 +149,4 @@ extension SQLObjectCatalog {
             return try work(connection)
         }
     }
-
-    private static func list(_ keys: [String]) -> SQLStatement { .list(keys.map { "\($0)" }) }
 }

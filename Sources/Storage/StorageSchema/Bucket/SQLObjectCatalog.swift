@@ -11,7 +11,7 @@ extension SQLStore {
     }
 }
 
-/// The tables `bucket` and `bucket_objects`, and the column `object_key` of `blocks`.
+/// The tables `bucket`, `bucket_objects`, `released_objects` and `recovered_deletions`, and the objects of `blocks`.
 struct SQLObjectCatalog<Store: SQLStore>: ObjectCatalog {
     let store: Store
 
@@ -20,27 +20,54 @@ struct SQLObjectCatalog<Store: SQLStore>: ObjectCatalog {
 
     func state() async throws -> BucketState {
         try await store.read(.allTenants) { connection in
+            let identity = try store.identity(connection)
             let rows = try connection.query(
                 """
                 select store_id, location, is_moved_back, \(.age(of: "sweep_began_at")),
-                    \(.age(of: "sweep_finished_at")), missing_count, missing_example
+                    \(.age(of: "sweep_finished_at")), missing_count, missing_example,
+                    former_stores, ownership, unknown_count, sweep_term, \(.nowMilliseconds),
+                    (select \(.milliseconds(of: "min(applied_at)")) from schema_migrations), sweep_by_owner
                 from bucket
                 """
             ) { row in
-                var state = BucketState(keys: ObjectKeys(store: try row.text(0)))
+                var state = BucketState(
+                    keys: ObjectKeys(store: try row.text(0), formerStores: try row.texts(7))
+                )
                 state.location = try row.text(1)
                 state.isMovedBack = try row.integer(2) != 0
                 state.sweepBeganAge = try row.optionalInteger(3)
                 state.sweepFinishedAge = try row.optionalInteger(4)
                 state.missingCount = try row.count(5)
                 state.missingExample = try row.text(6)
+                state.ownership = try row.text(8)
+                state.unknownCount = try row.count(9)
+                state.database = identity
+                state.isSweptByOwner = try row.integer(13) == 1
+                state.isSweptInTerm = try row.text(10) == identity.term
+                (state.now, state.createdAt) = (try row.integer(11), try row.integer(12))
                 return state
             }
             guard var state = rows.first else { throw StoreError.missing("the row of bucket") }
             state.movedBlock = try Self.movedBlocks(after: "", limit: 1, connection).first
+            state.damagedBlocks = try Self.records(
+                """
+                from blocks where state = 'live' and object_key is not null and is_damaged = 1
+                order by object_key limit 1000
+                """,
+                connection
+            )
             return state
         }
     }
+
+    func setOwnership(_ ownership: String, replacing old: String) async throws -> Bool {
+        try await store.write(.cluster) {
+            try $0.execute("update bucket set ownership = \(ownership) where ownership = \(old)")
+                == 1
+        }
+    }
+
+    func movedTotal() async throws -> BlockTotal { try await store.movedTotal() }
 
     func readFromDatabase(_ wanted: [BlockRead]) async throws -> [[[UInt8]]] {
         try await store.bodies.read(wanted)
@@ -80,6 +107,13 @@ struct SQLObjectCatalog<Store: SQLStore>: ObjectCatalog {
         try connection.query("select \(BlockRecord.columns), blocks.tenant_id \(source)") {
             try BlockRecord($0, of: try $0.tenant(11))
         }
+    }
+
+    static func list(_ keys: [String]) -> SQLStatement { .list(keys.map { "\($0)" }) }
+
+    /// The condition for the row of a block, as long as it names the same object.
+    static func names(_ block: BlockRecord) -> SQLStatement {
+        "tenant_id = \(block.tenant) and block_id = \(block.id) and object_key = \(block.objectKey ?? "")"
     }
 
     /// Locks the row of `bucket` until the transaction ends, if it meets a condition.

@@ -6,12 +6,29 @@ extension SQLStore {
     @discardableResult
     public func publish(_ block: NewBlock) async throws -> Bool {
         try block.requireSoundness()
-        return try await bodies.put(block) { insertBody in
+        return try await putBody(of: block) { insertBody in
             try await write(.tenant(block.record.tenant)) { connection in
                 guard let seen = block.deletionsSeen else {
                     return try Self.publish(block, connection, insertBody)
                 }
                 return try Self.publish(block, seen: seen, connection, insertBody)
+            }
+        }
+    }
+
+    /// Stores the bytes of a block around the transaction that lists it, unless they were uploaded to the bucket.
+    func putBody<Value>(
+        of block: NewBlock,
+        transaction: (_ step: @escaping @Sendable (Connection) throws -> Void) async throws -> Value
+    ) async throws -> Value {
+        guard let key = block.record.objectKey else {
+            return try await bodies.put(block, transaction: transaction)
+        }
+        return try await transaction { connection in
+            guard try SQLObjectCatalog<Self>.nameUpload(key, of: block.record, connection) else {
+                throw StoreError.refused(
+                    "blocks are moved back, or the upload of \(key) took too long"
+                )
             }
         }
     }
@@ -59,7 +76,7 @@ extension SQLStore {
         return false
     }
 
-    private static func publish(
+    static func publish(
         _ block: NewBlock,
         seen: Int64,
         _ connection: Connection,
@@ -79,6 +96,16 @@ extension SQLStore {
             )
             guard changed == 1 else { return false }
         }
+        try reopenDeletions(unseenBy: record, seen: seen, connection)
+        return true
+    }
+
+    /// Puts the processed deletions into force again that a block has not seen.
+    static func reopenDeletions(
+        unseenBy record: BlockRecord,
+        seen: Int64,
+        _ connection: Connection
+    ) throws {
         // This also updates rows that are 'stored' already. So a transaction that is about to finish such a deletion
         // waits, and then sees the block.
         try connection.execute(
@@ -88,7 +115,6 @@ extension SQLStore {
                 and end_time > \(record.range.start) and start_time < \(record.range.end)
             """
         )
-        return true
     }
 
     /// Whether a row of `blocks` may have samples of a deletion that it has not seen.

@@ -195,12 +195,12 @@ extension SQLStore {
 }
 
 extension SeriesDeletion {
-    fileprivate static let columns: SQLStatement = """
+    static let columns: SQLStatement = """
         number, start_time, end_time, phase, \(.milliseconds(of: "requested_at")),
         \(.milliseconds(of: "finished_at")), removed_samples, selectors
         """
 
-    fileprivate init(_ row: any SQLRow, of tenant: TenantID) throws {
+    init(_ row: any SQLRow, of tenant: TenantID) throws {
         let name = try row.text(3)
         guard let phase = Phase(rawValue: name) else {
             throw StoreError.corrupt("a deletion has the unknown phase \"\(name)\"")

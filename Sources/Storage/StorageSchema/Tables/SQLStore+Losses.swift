@@ -36,6 +36,7 @@ extension SQLStore {
                 """
             )
         } else {
+            try connection.raiseSequences()
             try connection.execute(
                 """
                 insert into data_losses (tenant, start_time, end_time, cause, noticed_at)

@@ -4,7 +4,7 @@ public import MetricsModel
 extension SQLStore {
     public func stage(_ block: NewBlock, under lease: Lease) async throws {
         try block.requireSoundness()
-        try await bodies.put(block) { insertBody in
+        try await putBody(of: block) { insertBody in
             try await write(.tenant(block.record.tenant)) { connection in
                 try Self.require(lease, connection)
                 if try Self.stageRow(block, connection) { try insertBody(connection) }

@@ -6,6 +6,7 @@ extension SQLStore {
     public func skipKnownNumbers() async throws {
         try await write(.allTenants) { connection in
             guard connection.dialect == .postgres else { return }
+            try connection.raiseSequences()
             try connection.execute("select skip_known_numbers()")
             try connection.execute("delete from ha_elections")
         }
