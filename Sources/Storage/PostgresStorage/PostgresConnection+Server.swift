@@ -1,14 +1,13 @@
 import ClusterInterface
+internal import StorageSchema
 
 /// What a connection finds out about its server.
 extension PostgresConnection {
     /// Selects the term, and whether the server is closed for writes.
     ///
-    /// A restart, a promoted standby and a base backup have another start time; a restored dump or a copy
-    /// has the table in another file. Neither is read from disk, so every transaction can ask, which it must behind a pooler.
+    /// Every transaction asks, which it must behind a pooler.
     private static let termQuery = """
-        select concat((extract(epoch from pg_postmaster_start_time()) * 1000000)::bigint, '/',
-                pg_relation_filepath(to_regclass('store_terms'))),
+        select \(SQLDialect.postgresTerm),
             pg_is_in_recovery() or current_setting('default_transaction_read_only') = 'on'
         """
 

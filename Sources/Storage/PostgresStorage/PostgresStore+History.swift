@@ -150,6 +150,7 @@ extension PostgresStore: StoreHistory {
         guard try !exists() else { return false }
         try connection.lock(historyLock)
         guard try !exists() else { return false }
+        try connection.raiseSequences()
         try connection.execute("delete from unchecked_ingesters where not went_back")
         try connection.execute("update unchecked_ingesters set since = \(now), end_time = \(now)")
         try connection.execute(

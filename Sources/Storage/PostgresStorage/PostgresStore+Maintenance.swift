@@ -4,7 +4,8 @@ import StorageSchema
 extension PostgresStore {
     private static let week: Int64 = 604_800_000
 
-    /// Creates the partitions of this week and the next, and removes old empty partitions and old leases.
+    /// Creates the partitions of this week and the next, removes old leases and old empty partitions, and shrinks
+    /// sparse ones.
     public func maintain() async throws {
         let now = try await write(.cluster) { connection in
             try connection.query(
@@ -16,26 +17,58 @@ extension PostgresStore {
             ) { try $0.integer(0) }[0]
         }
         try await removeOldLeases()
-        while try await dropEmptyPartition(before: now - Self.week) {}
+        // If another transaction uses a partition, a later call will drop it.
+        while try await step(
+            "select (drop_empty_block_pages_partition(\(now - Self.week)) <> '')::integer"
+        ) == true {}
+        try await shrinkPartitions()
     }
 
-    /// Drops one partition.
+    /// Copies sparse partitions while the tables take more than 1.4 times the bytes of their blocks.
     ///
-    /// If another transaction uses it, a later call will do it.
-    private func dropEmptyPartition(before time: Int64) async throws -> Bool {
-        do {
-            return try await write(.cluster) { connection in
-                try connection.run("set local lock_timeout = '200ms'")
-                let names = try connection.query(
-                    "select drop_empty_block_pages_partition(\(time))"
-                ) { try $0.text(0) }
-                return names != [""]
+    /// A later call continues the copy, so that merges do not wait for a large one.
+    private func shrinkPartitions() async throws {
+        let end = ContinuousClock.now + Self.shrinkingTime
+        var lockAttempts = 0
+        guard let space = try await space() else { return }
+        guard space.tableSize > space.blockSize + space.blockSize * 2 / 5 else {
+            _ = try await step(
+                "select shrink_block_pages(true)::integer where to_regclass('block_pages_copy') is not null"
+            )
+            return
+        }
+        while .now < end, lockAttempts < Self.maximumLockAttempts {
+            do {
+                let isUnfinished = try await step("select shrink_block_pages(false)::integer")
+                if isUnfinished == false { return }
+                guard isUnfinished == nil else { continue }
+            } catch StoreError.unavailable(let cause) where cause.contains(Self.diskFull) {
+                _ = try await step("select shrink_block_pages(true)::integer")
+                throw StoreError.unavailable(cause)
             }
-        } catch StoreError.unavailable(let cause) where cause.contains(Self.lockNotAvailable) {
-            return false
+            lockAttempts += 1
+            try await Task.sleep(for: .milliseconds(500))
         }
     }
 
+    /// Runs a statement that may lock out all readers for a moment, and does not queue behind a long one.
+    ///
+    /// - Returns: Whether it selects 1; nil if it has not got its lock.
+    private func step(_ statement: SQLStatement) async throws -> Bool? {
+        do {
+            return try await write(.cluster) { connection in
+                try connection.run("set local lock_timeout = '200ms'")
+                return try connection.query(statement) { try $0.integer(0) } == [1]
+            }
+        } catch StoreError.unavailable(let cause) where cause.contains(Self.lockNotAvailable) {
+            return nil
+        }
+    }
+
+    private static let shrinkingTime = Duration.seconds(120)
+    private static let maximumLockAttempts = 4
+    /// The SQLSTATE if the server has no space left.
+    private static let diskFull = "53100"
     /// The SQLSTATE if a lock was not available in time.
     private static let lockNotAvailable = "55P03"
 }

@@ -70,6 +70,62 @@ struct PartitionTests {
         }
     }
 
+    @Test func `the space of deleted blocks is given back while the others are read and written`()
+        async throws
+    {
+        try await TestDatabase.withStore { database, store in
+            @Sendable func large(_ number: Int64) -> NewBlock {
+                var block = block(start: 1_420_070_400_000 + number)
+                block.body = [UInt8](repeating: UInt8(number), count: 300_000)
+                block.record.size = block.body.count
+                return block
+            }
+            for number in 0..<40 as Range<Int64> { try await store.publish(large(number)) }
+            let lease = try #require(
+                try await store.acquireLease(
+                    "l",
+                    of: .anonymous,
+                    holder: "h",
+                    lasting: .seconds(60)
+                )
+            )
+            func remove(_ numbers: Range<Int64>) async throws {
+                try await store.replace(
+                    numbers.map { large($0).record },
+                    with: [],
+                    under: lease,
+                    grace: .seconds(-1)
+                )
+                #expect(
+                    try await store.removeRetiredBlocks(of: .anonymous, limit: 99).count
+                        == numbers.count
+                )
+            }
+            try await remove(10..<40)
+            // A copy begins, and rows before and after its last one change before it ends.
+            for _ in 0..<2 {
+                #expect(try database.query("select shrink_block_pages(false)") == "t")
+            }
+            #expect(throws: (any Error).self) {
+                try database.query(
+                    "set application_name = pg_dump; select shrink_block_pages(false)"
+                )
+            }
+            try await remove(0..<3)
+            for number: Int64 in [1, 41] { try await store.publish(large(number)) }
+            try await store.maintain()
+
+            let space = try #require(try await store.space())
+            #expect(space.blockSize == 9 * 300_000 && space.tableSize < space.blockSize * 3 / 2)
+            for block in ([1, 41] + (3..<10)).map(large) {
+                #expect(try await store.read(block.record, ranges: [0..<300_000]) == [block.body])
+            }
+            try await store.publish(large(42))
+            #expect(try database.query("select count(*) from block_pages_20150101") == "0")
+            #expect(try database.query("select shrink_block_pages(false)") == "f")
+        }
+    }
+
     @Test func `a partition that is being read is dropped later`() async throws {
         try await TestDatabase.withStore { database, store in
             try await store.maintain()

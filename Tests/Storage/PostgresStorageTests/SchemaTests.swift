@@ -35,7 +35,8 @@ struct SchemaTests {
                 where i.indisunique and c.relnamespace = 'public'::regnamespace
                     and c.relname not in ('access_tokens', 'distributors', 'ring_members',
                         'ring_epochs', 'schema_migrations', 'cluster', 'data_losses', 'store_terms',
-                        'unchecked_ingesters', 'bucket', 'bucket_objects')
+                        'unchecked_ingesters', 'bucket', 'bucket_objects', 'access_token_changes',
+                        'catalog_totals', 'released_objects')
                 order by 1
                 """
             ).split(separator: "\n")
@@ -52,8 +53,8 @@ struct SchemaTests {
             )
             #expect(
                 clusterTables
-                    == "access_token_changes access_tokens bucket bucket_objects cluster data_losses "
-                    + "distributors ring_epochs ring_members schema_migrations store_terms unchecked_ingesters"
+                    == "access_token_changes access_tokens bucket bucket_objects catalog_totals cluster data_losses "
+                    + "distributors released_objects ring_epochs ring_members schema_migrations store_terms unchecked_ingesters"
             )
         }
     }
@@ -194,6 +195,20 @@ struct SchemaTests {
                 return
             }
             await other.close()
+        }
+    }
+
+    @Test func `every table has a primary key, and every sequence can be raised`() async throws {
+        try await TestDatabase.withStore { database, _ in
+            let lacking = try database.query(
+                """
+                select relname from pg_class c where relnamespace = 'public'::regnamespace and (
+                    relkind in ('r', 'p') and not exists (select from pg_index where indrelid = c.oid and indisprimary)
+                    or relkind = 'S' and strpos(pg_get_functiondef('raise_sequences'::regproc),
+                        quote_literal(replace(relname, '_number_seq', ''))) = 0)
+                """
+            )
+            #expect(lacking == "")
         }
     }
 }
