@@ -1,0 +1,84 @@
+internal import ClusterInterface
+internal import MetricsModel
+
+/// Writes into the bucket what a recovery needs besides the bytes of blocks.
+///
+/// That is the deletion requests, a description of each object, and a mark for each object that was replaced.
+package struct BucketDescriber: Sendable {
+    private let bucket: ManagedBucket
+
+    package init(_ bucket: ManagedBucket) { self.bucket = bucket }
+
+    /// Writes the deletion requests that the bucket lacks, which takes no request to it if there is none.
+    ///
+    /// - Throws: `StoreError`, `ObjectStoreError`, `BlockElsewhere`, ``NotOwner``.
+    package func describeDeletions() async throws {
+        while true {
+            let deletions = try await bucket.catalog.undescribedDeletions(
+                limit: ManagedBucket.pageSize
+            )
+            guard !deletions.isEmpty else { return }
+            try await BucketOwner(bucket).require()
+            let keys = try await bucket.catalog.state().keys
+            _ = try await deletions.mapTogether { deletion in
+                try await describe(deletion, in: keys)
+                try await bucket.catalog.noteDescribed(deletion)
+            }
+        }
+    }
+
+    /// Writes all that the bucket lacks, unless another process does.
+    ///
+    /// - Throws: As ``describeDeletions()``.
+    package func describeAll() async throws {
+        try await describeDeletions()
+        let catalog = bucket.catalog
+        // Most rounds find nothing, and in SQLite the lease would have to wait for other writes.
+        var isDue = try await !catalog.undescribedBlocks(limit: 1).isEmpty
+        if !isDue { isDue = try await !catalog.unmarkedObjects(limit: 1).isEmpty }
+        guard isDue else { return }
+        _ = try await bucket.underLease("descriptions") { _ in
+            while try await describeBlocks() {}
+            while try await markRetiredObjects() {}
+        }
+    }
+
+    func describe(_ block: BlockRecord, as key: String) async throws {
+        let deletions = try await bucket.catalog.deletions(
+            of: block.tenant,
+            overlapping: block.range
+        )
+        let description = ObjectDescription(of: block, deletions: deletions)
+        try await bucket.objects.put(description.bytes, as: ObjectKeys.description(of: key))
+    }
+
+    func describe(_ deletion: SeriesDeletion, in keys: ObjectKeys) async throws {
+        try await bucket.objects.put(deletion.bytes, as: keys.deletion(named: deletion.name))
+    }
+
+    /// - Returns: Whether there may be more.
+    private func describeBlocks() async throws -> Bool {
+        let blocks = try await bucket.catalog.undescribedBlocks(limit: ManagedBucket.pageSize)
+        guard !blocks.isEmpty else { return false }
+        try await BucketOwner(bucket).require()
+        _ = try await blocks.mapTogether { block in
+            try await describe(block, as: block.objectKey ?? "")
+            try await bucket.catalog.noteDescribed(block)
+        }
+        return blocks.count == ManagedBucket.pageSize
+    }
+
+    /// - Returns: Whether there may be more.
+    private func markRetiredObjects() async throws -> Bool {
+        let limit = 100
+        let retired = try await bucket.catalog.unmarkedObjects(limit: limit)
+        guard !retired.isEmpty else { return false }
+        try await BucketOwner(bucket).require()
+        _ = try await retired.mapTogether { object in
+            let mark = RetirementMark(successors: object.successors)
+            try await bucket.objects.put(mark.bytes, as: ObjectKeys.retirement(of: object.key))
+        }
+        try await bucket.catalog.noteMarked(retired.map(\.key))
+        return retired.count == limit
+    }
+}

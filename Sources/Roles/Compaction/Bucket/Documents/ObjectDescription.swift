@@ -1,0 +1,81 @@
+internal import ClusterInterface
+internal import JSONCoding
+internal import MetricsModel
+
+/// What the row of a block has and its bytes do not tell.
+struct ObjectDescription: BucketDocument, Equatable {
+    let tenant: TenantID
+    let level: Int
+    /// The names of the deletion requests that overlap the block and do not concern its samples.
+    ///
+    /// Their numbers would not do, because a restored or a new database gives the same numbers to other requests.
+    let seenDeletions: [String]
+
+    /// - Parameter deletions: At least those of the tenant that overlap the block.
+    init(of block: BlockRecord, deletions: [SeriesDeletion]) {
+        tenant = block.tenant
+        level = block.level
+        seenDeletions = deletions.filter {
+            $0.number <= block.deletionsSeen && $0.range.overlaps(block.range)
+        }.map(\.name)
+    }
+
+    /// For an object without a description, to which every deletion applies.
+    init(guessing tenant: TenantID) {
+        self.tenant = tenant
+        level = CompactionPlan.dayLevel
+        seenDeletions = []
+    }
+
+    init?(_ json: JSON) {
+        guard let name = json["tenant"]?.string, let tenant = try? TenantID(name),
+            let level = json["level"]?.integer,
+            (0...Int64(CompactionPlan.dayLevel)).contains(level),
+            let seen = json["seenDeletions"]?.strings
+        else { return nil }
+        self.tenant = tenant
+        self.level = Int(level)
+        seenDeletions = seen
+    }
+
+    var json: JSON { ["tenant": tenant.name, "level": level, "seenDeletions": seenDeletions] }
+}
+
+/// Says that the samples of an object are in other objects, or were deleted or have expired.
+struct RetirementMark: BucketDocument, Equatable {
+    /// The keys of the objects that had the samples of its time then.
+    let successors: [String]
+
+    init(successors: [String]) { self.successors = successors }
+
+    init?(_ json: JSON) {
+        guard let successors = json["replacedBy"]?.strings else { return nil }
+        self.successors = successors
+    }
+
+    var json: JSON { ["replacedBy": successors] }
+}
+
+extension SeriesDeletion: BucketDocument {
+    init?(_ json: JSON) {
+        guard let name = json["tenant"]?.string, let tenant = try? TenantID(name),
+            let selectors = json["selectors"]?.strings, let start = json["start"]?.integer,
+            let end = json["end"]?.integer, start < end, let time = json["requestedAt"]?.integer
+        else { return nil }
+        self.init(
+            tenant: tenant,
+            number: 0,
+            selectors: selectors,
+            range: TimeRange(start: start, end: end),
+            phase: .done,
+            requestedAt: time
+        )
+    }
+
+    var json: JSON {
+        [
+            "tenant": tenant.name, "selectors": selectors, "start": range.start, "end": range.end,
+            "requestedAt": requestedAt,
+        ]
+    }
+}

@@ -1,0 +1,120 @@
+package import ClusterInterface
+internal import MetricsModel
+
+/// A bucket with its catalog, and what all work on the two needs of its process.
+package struct ManagedBucket: Sendable {
+    package let settings: MovingSettings
+    package let catalog: any ObjectCatalog
+    package let objects: any ObjectStore
+    /// The time between two rounds of the work.
+    let interval: Duration
+    let now: @Sendable () -> Int64
+    let random: @Sendable () -> UInt64
+    private let holder: String
+    private let keeper: LeaseKeeper
+
+    /// Most blocks or objects in one call.
+    static let pageSize = 1000
+
+    /// - Parameters:
+    ///   - compaction: Says how leases are held.
+    ///   - now: Milliseconds since the Unix epoch.
+    ///   - clock: Measures the time until leases are renewed.
+    package init(
+        settings: MovingSettings,
+        compaction: CompactionSettings,
+        catalog: any ObjectCatalog,
+        leases: any LeaseStore,
+        objects: any ObjectStore,
+        now: @escaping @Sendable () -> Int64,
+        clock: any Clock<Duration> = ContinuousClock(),
+        random: @escaping @Sendable () -> UInt64 = { .random(in: 0 ... .max) }
+    ) {
+        self.settings = settings
+        self.catalog = catalog
+        self.objects = objects
+        self.now = now
+        self.random = random
+        interval = compaction.interval
+        holder = compaction.holder
+        keeper = LeaseKeeper(store: leases, duration: compaction.leaseDuration, clock: clock)
+    }
+
+    /// - Parameter tenant: Every lease has one, even if its work concerns all tenants.
+    /// - Returns: nil if another process has the lease.
+    func underLease<Value: Sendable>(
+        _ name: String,
+        of tenant: TenantID = .anonymous,
+        _ work: @escaping @Sendable (Lease) async throws -> Value
+    ) async throws -> Value? {
+        let leases = keeper.store
+        guard
+            let lease = try await leases.acquireLease(
+                name,
+                of: tenant,
+                holder: holder,
+                lasting: keeper.duration
+            )
+        else { return nil }
+        do {
+            let value = try await keeper.keep(lease) { try await work(lease) }
+            // Otherwise it ends by itself.
+            try? await leases.releaseLease(lease)
+            return value
+        } catch {
+            try? await leases.releaseLease(lease)
+            throw error
+        }
+    }
+
+    /// All bytes of a block in the bucket.
+    ///
+    /// - Throws: ``CompactionError`` if they are not those of the block.
+    func verifiedBody(of block: BlockRecord) async throws -> [UInt8] {
+        let body = try await objects.read([BlockRead(block, ranges: [0..<block.size])], for: nil)[
+            0
+        ][0]
+        try block.verify(body, in: "the bucket")
+        return body
+    }
+}
+
+extension BlockRecord {
+    func verify(_ body: [UInt8], in place: String) throws(CompactionError) {
+        guard BlockID(of: body, tenant: tenant) != id else { return }
+        throw .damaged(block: id, cause: "its bytes in \(place) have another hash")
+    }
+}
+
+extension Error {
+    /// Whether a block is lost or damaged, so that work on other blocks can go on.
+    var concernsOneBlock: Bool {
+        switch self as any Error {
+        case StoreError.missing, StoreError.corrupt, is CompactionError, is DamagedDocument: true
+        case let error as ObjectStoreError: error.kind == .missing
+        default: false
+        }
+    }
+}
+
+extension Collection where Element: Sendable {
+    /// Does requests to the bucket for all elements, several at a time.
+    ///
+    /// - Returns: The results in the order of the elements.
+    func mapTogether<Value: Sendable>(
+        _ work: @escaping @Sendable (Element) async throws -> Value
+    ) async throws -> [Value] {
+        try await withThrowingTaskGroup(of: (index: Int, value: Value).self) { group in
+            var results: [(index: Int, value: Value)] = []
+            for (index, element) in enumerated() {
+                if index >= 8, let result = try await group.next() { results.append(result) }
+                group.addTask {
+                    let value = try await work(element)
+                    return (index, value)
+                }
+            }
+            for try await result in group { results.append(result) }
+            return results.sorted { $0.index < $1.index }.map(\.value)
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package import ClusterInterface
+
+/// Reads and writes the owner mark, and does what ``Ownership`` decides.
+package struct BucketOwner: Sendable {
+    private let bucket: ManagedBucket
+
+    /// Each attempt but the last has met a change by another process of the same database.
+    private static let maximumAttempts = 8
+    private static let checkedTogether = 16
+
+    package init(_ bucket: ManagedBucket) { self.bucket = bucket }
+
+    /// Finds out whether the database may change the bucket, and renews or claims the mark if that is due.
+    ///
+    /// - Throws: `StoreError`, `ObjectStoreError`, `BlockElsewhere`.
+    package func claim() async throws -> BucketRight {
+        try await change { state, ownership in
+            do {
+                return ownership.look(at: try await mark(of: state.keys), as: fresh(state))
+            } catch is DamagedDocument {
+                return .stay(.copy(.damagedMark))
+            }
+        }
+    }
+
+    /// - Throws: As ``claim()``, and ``NotOwner``.
+    package func require() async throws {
+        let right = try await claim()
+        guard right == .owner else { throw NotOwner(right) }
+    }
+
+    /// What ``claim()`` would find, without a change.
+    package func right(in state: BucketState) async throws -> BucketRight {
+        var ownership = Ownership(state.ownership)
+        do {
+            let step = ownership.look(at: try await mark(of: state.keys), as: fresh(state))
+            return if case .stay(let right) = step { right } else { .owner }
+        } catch is DamagedDocument {
+            return .copy(.damagedMark)
+        }
+    }
+
+    /// Makes the database the owner, whatever the mark says; the former owner stops when it reads the new mark.
+    ///
+    /// - Returns: Why the mark could not be written, as in a full bucket; the database is the owner all the same.
+    package func takeOver() async throws -> ObjectStoreError? {
+        do {
+            _ = try await change { state, ownership in
+                .claim(
+                    ownership.takeOver(from: try await intactMark(of: state.keys), as: fresh(state))
+                )
+            }
+            return nil
+        } catch let error as ObjectStoreError {
+            guard try await claim() == .owner else { throw error }
+            return error
+        }
+    }
+
+    /// Makes the database the successor of the owner of some keys, which become its own.
+    func succeed(to keys: ObjectKeys) async throws {
+        var state = try await bucket.catalog.state()
+        var ownership = Ownership(keys.store == state.keys.store ? state.ownership : "")
+        state.keys = keys
+        ownership.succeed(try await intactMark(of: keys), as: fresh(state))
+        try await bucket.catalog.setKeys(
+            keys,
+            location: bucket.objects.location,
+            ownership: ownership.text
+        )
+    }
+
+    func intactMark(of keys: ObjectKeys) async throws -> OwnerMark? {
+        do { return try await mark(of: keys) } catch is DamagedDocument { return nil }
+    }
+
+    private func change(
+        _ decide: (BucketState, inout Ownership) async throws -> Ownership.Step
+    ) async throws -> BucketRight {
+        for _ in 0..<Self.maximumAttempts {
+            let state = try await bucket.catalog.state()
+            try await adoptLocation(state)
+            let before = Ownership(state.ownership)
+            var ownership = before
+            let step = try await decide(state, &ownership)
+            if ownership != before,
+                try await !bucket.catalog.setOwnership(ownership.text, replacing: state.ownership)
+            {
+                continue
+            }
+            switch step {
+            case .stay(let right): return right
+            // A full bucket takes no mark, and its owner has to be able to empty it.
+            case .renew(let mark):
+                try? await bucket.objects.put(mark.bytes, as: state.keys.ownerMark)
+            case .claim(let mark):
+                try await bucket.objects.put(mark.bytes, as: state.keys.ownerMark)
+            }
+            return .owner
+        }
+        throw StoreError.refused("other processes keep changing the owner of the bucket")
+    }
+
+    private func mark(of keys: ObjectKeys) async throws -> OwnerMark? {
+        try await bucket.objects.document(OwnerMark.self, at: keys.ownerMark)
+    }
+
+    private func fresh(_ state: BucketState) -> OwnerMark {
+        OwnerMark(state, interval: Int64(bucket.interval / .milliseconds(1)))
+    }
+
+    /// Keeps blocks from being spread over two buckets, of which a process can read only one.
+    private func adoptLocation(_ state: BucketState) async throws {
+        let location = bucket.objects.location
+        let isKnown = state.location == location
+        if !isKnown || state.movedBlock != nil { try await state.check(bucket.objects) }
+        guard !isKnown else { return }
+        if state.movedBlock != nil { try await requireCopy(of: state.location) }
+        guard try await bucket.catalog.adopt(location, hasMovedBlocks: state.movedBlock != nil)
+        else {
+            throw StoreError.refused("another process moves blocks into another bucket")
+        }
+    }
+
+    /// Throws unless the bucket has the objects of all blocks.
+    private func requireCopy(of location: String) async throws {
+        var last = ""
+        while true {
+            let blocks = try await bucket.catalog.movedBlocks(
+                after: last,
+                limit: Self.checkedTogether
+            )
+            guard let key = blocks.last?.objectKey else { return }
+            last = key
+            try await withThrowingTaskGroup(of: Void.self) { [objects = bucket.objects] group in
+                for block in blocks {
+                    group.addTask {
+                        guard try await !objects.has(block.objectKey ?? "", size: block.size) else {
+                            return
+                        }
+                        throw BlockElsewhere(block, in: location, configured: objects.location)
+                    }
+                }
+                try await group.waitForAll()
+            }
+        }
+    }
+}

@@ -1,0 +1,35 @@
+/// Whether a database may change its bucket.
+package enum BucketRight: Sendable, Equatable {
+    /// Why a database only reads the bucket until an operator hands it over.
+    package enum Reason: String, Sendable {
+        case otherDatabase = "this one is a copy, or was restored or moved"
+        case behind = "this one is an older copy, or was restored"
+        case rival = "a database that has the same origin as this one uses the bucket"
+        case handedOver = "an operator has handed the bucket over"
+        case damagedMark = "the object that names the owner is damaged"
+    }
+
+    case owner
+    /// The database has begun a new term, and watches for so long whether the former one goes on.
+    case waiting(milliseconds: Int64)
+    case copy(Reason)
+}
+
+/// A change of the bucket was asked of a database that may not make it.
+package struct NotOwner: Error, Equatable, CustomStringConvertible {
+    package let right: BucketRight
+
+    package init(_ right: BucketRight) { self.right = right }
+
+    package var description: String {
+        switch right {
+        case .owner: "this database owns the bucket"
+        case .waiting(let milliseconds):
+            "after a restart, failover or restore, this database waits \(milliseconds / 1000 + 1) s more for signs "
+                + "of another one that uses the bucket; engram blocks take-over ends the wait"
+        case .copy(let reason):
+            "the bucket belongs to another database, because \(reason.rawValue); "
+                + "nothing moves or is removed until engram blocks recover or engram blocks take-over"
+        }
+    }
+}

@@ -1,0 +1,137 @@
+internal import ClusterInterface
+internal import JSONCoding
+
+/// Decides whether a database may change its bucket; `docs/decisions/bucket.md` has the reasons.
+///
+/// A dump or a copied file knows that it is a copy. A promoted standby looks like a snapshot that runs beside the original,
+/// so in each new term a database first watches the owner mark, and claims it only if nobody renews it.
+struct Ownership: Equatable, Sendable {
+    /// The mark that a database in a new term has found.
+    struct Watch: Equatable, Sendable {
+        var term: String
+        /// When the watch began, by the clock of the database.
+        var began: Int64
+        var mark: OwnerMark
+        /// Since when it has been the same, by the clock of the database.
+        var since: Int64
+    }
+
+    /// What follows from a look at the mark.
+    enum Step: Equatable {
+        case stay(BucketRight)
+        /// The database is the owner, also if the mark cannot be written.
+        case renew(OwnerMark)
+        /// The database is the owner once the mark is written.
+        case claim(OwnerMark)
+    }
+
+    /// The newest mark that this database has written, or has tried to write.
+    private(set) var own: OwnerMark?
+    private(set) var watch: Watch?
+    /// Whether another database has renewed the mark while this one watched.
+    private(set) var hasRival = false
+
+    /// How much the clocks of two servers may differ, in milliseconds.
+    private static let clockTolerance: Int64 = 10_000
+
+    /// - Parameter text: ``BucketState/ownership``.
+    init(_ text: String) {
+        guard let json = try? JSONReader.read(Array(text.utf8)) else { return }
+        own = json["own"].flatMap { OwnerMark($0) }
+        hasRival = json["hasRival"] == .boolean(true)
+        guard let term = json["term"]?.string, let began = json["began"]?.integer,
+            let mark = json["watched"].flatMap({ OwnerMark($0) }),
+            let since = json["since"]?.integer
+        else { return }
+        watch = Watch(term: term, began: began, mark: mark, since: since)
+    }
+
+    var text: String {
+        let json: JSON = [
+            "own": own?.json, "hasRival": hasRival, "term": watch?.term,
+            "began": watch?.began, "watched": watch?.mark.json, "since": watch?.since,
+        ]
+        return json.text()
+    }
+
+    /// - Parameters:
+    ///   - found: The mark in the bucket.
+    ///   - fresh: A mark of this database and this moment.
+    mutating func look(at found: OwnerMark?, as fresh: OwnerMark) -> Step {
+        let database = fresh.database
+        if hasRival { return .stay(.copy(.rival)) }
+        if let own, own.database.origin != database.origin { return .stay(.copy(.otherDatabase)) }
+        guard let found else { return .claim(write(fresh, after: nil)) }
+        let generation = own?.generation ?? 0
+        guard found.generation <= generation else { return .stay(.copy(.handedOver)) }
+        if found.database == database || own?.database == database && found.generation < generation
+        {
+            watch = nil
+            let age = abs(fresh.time - (own?.time ?? 0))
+            guard age >= fresh.interval * 3 / 4 || found.formerStores != fresh.formerStores else {
+                return .stay(.owner)
+            }
+            return .renew(write(fresh, after: found))
+        }
+        guard found.database.origin == database.origin || found.generation < generation else {
+            return .stay(.copy(.otherDatabase))
+        }
+        return watch(found, as: fresh)
+    }
+
+    /// Makes this database the owner at once, on the word of an operator.
+    mutating func takeOver(from found: OwnerMark?, as fresh: OwnerMark) -> OwnerMark {
+        var mark = write(fresh, after: found)
+        mark.generation += 1
+        (own, watch, hasRival) = (mark, nil, false)
+        return mark
+    }
+
+    /// Makes this database the successor of the owner, on the word of an operator, unless the owner proves to be alive.
+    mutating func succeed(_ found: OwnerMark?, as fresh: OwnerMark) {
+        _ = takeOver(from: found, as: fresh)
+        guard let found, fresh.time - found.time < found.silence else { return }
+        own?.database.term = ""
+        // The time since the last renewal counts as watched.
+        let since = min(found.time, fresh.time)
+        watch = Watch(term: fresh.database.term, began: fresh.time, mark: found, since: since)
+    }
+
+    private mutating func watch(_ found: OwnerMark, as fresh: OwnerMark) -> Step {
+        guard found.count <= (own?.count ?? 0) + found.toleratedLag else {
+            return .stay(.copy(.behind))
+        }
+        let begun = Watch(
+            term: fresh.database.term,
+            began: fresh.time,
+            mark: found,
+            since: fresh.time
+        )
+        var watch = watch.flatMap { $0.term == begun.term ? $0 : nil } ?? begun
+        // A renewal of the former term may arrive late, but was written before this term began.
+        hasRival = found != watch.mark && found.time > watch.began + Self.clockTolerance
+        if found != watch.mark || watch.since > fresh.time {
+            (watch.mark, watch.since) = (found, fresh.time)
+        }
+        self.watch = watch
+        if hasRival { return .stay(.copy(.rival)) }
+        let left = watch.since + found.silence - fresh.time
+        return left > 0
+            ? .stay(.waiting(milliseconds: left))
+            : .claim(write(fresh, after: found, isOwner: false))
+    }
+
+    /// - Parameter isOwner: Whether the database keeps its right if the mark does not reach the bucket.
+    private mutating func write(
+        _ fresh: OwnerMark,
+        after found: OwnerMark?,
+        isOwner: Bool = true
+    ) -> OwnerMark {
+        var mark = fresh
+        mark.generation = max(own?.generation ?? 0, found?.generation ?? 0)
+        mark.count = max(found?.count ?? 0, own?.count ?? 0) + 1
+        own = mark
+        if !isOwner { own?.database.term = "" }
+        return mark
+    }
+}

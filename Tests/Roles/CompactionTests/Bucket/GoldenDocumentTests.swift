@@ -1,0 +1,45 @@
+import ClusterInterface
+import MetricsModel
+import Testing
+
+@testable import Compaction
+
+/// Version 1 of `docs/formats/bucket.md`; these bytes never change.
+@Suite struct GoldenDocumentTests {
+    private func read<Document: BucketDocument>(_ text: String) throws -> Document {
+        let bytes = Array((text + "\n").utf8)
+        let document = try #require(Document(bytes: bytes))
+        #expect(document.bytes == bytes)
+        for index in bytes.indices.dropLast() {
+            var damaged = bytes
+            damaged[index] ^= 1
+            #expect(Document(bytes: damaged) == nil, "byte \(index)")
+        }
+        return document
+    }
+
+    @Test func `a description names a deletion request by its content`() throws {
+        let deletion: SeriesDeletion = try read(
+            #"{"version":1,"tenant":"team.a","selectors":["up{job=\"é\"}"],"start":1000,"end":2000,"requestedAt":3000,"checksum":"311dd0abecf33b15db2e36a77724ed46"}"#
+        )
+        let description: ObjectDescription = try read(
+            #"{"version":1,"tenant":"team.a","level":2,"seenDeletions":["965d5dcabf4559b28a75a0d3e552d7e3"],"checksum":"ce87497d7b5f2772c2c7d60845c3cadf"}"#
+        )
+        #expect(
+            deletion.selectors == [#"up{job="é"}"#]
+                && deletion.range == TimeRange(start: 1000, end: 2000)
+        )
+        #expect(description.tenant.name == "team.a" && description.seenDeletions == [deletion.name])
+    }
+
+    @Test func `the marks of a replaced object and of the owner keep their bytes`() throws {
+        let retired: RetirementMark = try read(
+            #"{"version":1,"replacedBy":["a","b"],"checksum":"38fc39c064262f5fea2cde4e50302b25"}"#
+        )
+        let owner: OwnerMark = try read(
+            #"{"version":1,"origin":"1/2","term":"t","generation":3,"count":4,"interval":5,"time":6,"formerStores":["s"],"checksum":"15e8131cb149fff6e2767624a05a9d51"}"#
+        )
+        #expect(retired.successors == ["a", "b"])
+        #expect([owner.generation, owner.count, owner.interval, owner.time] == [3, 4, 5, 6])
+    }
+}
