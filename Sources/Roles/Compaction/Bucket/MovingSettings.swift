@@ -6,6 +6,10 @@ package struct MovingSettings: Sendable, Equatable {
     package var age = Duration.seconds(3 * 86_400)
     /// How long an object stays after the catalog has ceased to name it: the age of the oldest backup that can be restored.
     package var keepingTime = Duration.seconds(35 * 86_400)
+    /// Each object is read and compared with its hash about this often; never if it is zero.
+    package var checkingTime = Duration.seconds(30 * 86_400)
+    /// Late samples of a day in the bucket wait in the database until none has come for this long.
+    package var quietTime = Duration.seconds(6 * 3600)
     package var movesBlocks = true
     package var removesObjects = true
 
@@ -23,9 +27,9 @@ package struct MovingSettings: Sendable, Equatable {
     /// The latest end of a block that is due at a time; both in milliseconds since the Unix epoch.
     package func dueEnd(at now: Int64) -> Int64 { now - Int64(age / .milliseconds(1)) }
 
-    /// A sweep that did not finish is repeated sooner.
+    /// A sweep that did not finish is repeated sooner, and a database in a new term may have gone back.
     package func isSweepDue(_ state: BucketState) -> Bool {
-        guard let began = state.sweepBeganAge else { return true }
+        guard let began = state.sweepBeganAge, state.isSweptInTerm else { return true }
         let hasFinished = state.sweepFinishedAge.map { $0 <= began } ?? false
         // An age is negative if the clock was set back.
         return .milliseconds(abs(began)) >= (hasFinished ? sweepInterval : sweepInterval / 24)

@@ -1,0 +1,64 @@
+internal import ClusterInterface
+
+/// Lists a bucket page by page, and puts the keys that belong to one block together.
+///
+/// S3 lists them side by side. With a service that does not, a block appears in several parts, each without the others.
+struct BucketListing {
+    /// The objects of one upload of a block.
+    struct Block: Sendable {
+        let store: String
+        let key: String
+        /// Bytes of the block's own object; nil if the list lacks it.
+        var size: Int?
+        var isDescribed = false
+        var isRetired = false
+
+        /// In the order for their removal: no step of it leaves a block that looks live.
+        var keys: [String] {
+            (size == nil ? [] : [key]) + (isDescribed ? [ObjectKeys.description(of: key)] : [])
+                + (isRetired ? [ObjectKeys.retirement(of: key)] : [])
+        }
+    }
+
+    /// A part of the list; keys that Engram does not write are left out.
+    struct Page {
+        var blocks: [Block] = []
+        var deletions: [(store: String, name: String, key: String)] = []
+        var probes: [(store: String, key: String)] = []
+    }
+
+    private let objects: any ObjectStore
+    private var token: String?
+    private var isAtEnd = false
+    /// The last block of a page, of which the next page may have more.
+    private var unfinished: Block?
+
+    init(_ objects: any ObjectStore) { self.objects = objects }
+
+    /// nil after the last page.
+    mutating func next() async throws -> Page? {
+        guard !isAtEnd else { return nil }
+        let list = try await objects.list(prefix: "", from: token)
+        (token, isAtEnd) = (list.next, list.next == nil)
+        var page = Page(blocks: unfinished.take().map { [$0] } ?? [])
+        for object in list.objects.sorted(by: { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
+        ) {
+            guard let (store, kind) = ObjectKeys.parse(object.key) else { continue }
+            func change(_ key: String, _ body: (inout Block) -> Void) {
+                if page.blocks.last?.key != key {
+                    page.blocks.append(Block(store: store, key: key))
+                }
+                body(&page.blocks[page.blocks.count - 1])
+            }
+            switch kind {
+            case .block: change(object.key) { $0.size = object.size }
+            case .description(let key): change(key) { $0.isDescribed = true }
+            case .retirement(let key): change(key) { $0.isRetired = true }
+            case .deletion(let name): page.deletions.append((store, name, object.key))
+            case .probe: page.probes.append((store, object.key))
+            }
+        }
+        if !isAtEnd { unfinished = page.blocks.popLast() }
+        return page
+    }
+}

@@ -1,0 +1,176 @@
+package import ClusterInterface
+internal import MetricsModel
+
+/// Counts what a bucket has that the catalog has never known, page by page, and changes nothing.
+package struct BucketSurvey {
+    /// The objects of another database.
+    struct OtherStore: Sendable {
+        let name: String
+        var unknown = UnknownObjects()
+        var mark: OwnerMark?
+    }
+
+    /// The blocks of a page that belong to this store, by what the catalog knows of them.
+    struct SortedPage {
+        var named: [(listed: BucketListing.Block, record: BlockRecord)] = []
+        var released: [BucketListing.Block] = []
+        var unknown: [BucketListing.Block] = []
+    }
+
+    private let bucket: ManagedBucket
+    private let state: BucketState
+    /// Of this store, without deletion requests.
+    private(set) var own = UnknownObjects()
+    private(set) var others: [OtherStore] = []
+    /// The deletion requests of all stores.
+    private(set) var deletions: [(store: String, name: String, key: String)] = []
+    private(set) var blockCount = 0
+
+    /// Beyond this many, unknown objects are not compared with the blocks of the catalog.
+    private static let maximumCompared = 100
+
+    init(_ bucket: ManagedBucket, _ state: BucketState) {
+        self.bucket = bucket
+        self.state = state
+    }
+
+    /// Looks at the first pages of the list.
+    package static func unknownObjects(
+        in bucket: ManagedBucket,
+        pages: Int
+    ) async throws -> UnknownObjects {
+        var survey = BucketSurvey(bucket, try await bucket.catalog.state())
+        var listing = BucketListing(bucket.objects)
+        for _ in 0..<pages {
+            guard let page = try await listing.next() else { break }
+            _ = try await survey.add(page)
+        }
+        return try await survey.finish()
+    }
+
+    static func sort(
+        _ blocks: [BucketListing.Block],
+        by catalog: any ObjectCatalog
+    ) async throws -> SortedPage {
+        let known = try await catalog.lookUp(blocks.map(\.key))
+        let named = Dictionary(known.named.map { (ByteString($0.objectKey ?? ""), $0) }) {
+            first,
+            _ in first
+        }
+        let released = Set(known.released.map { ByteString($0) })
+        var page = SortedPage()
+        for block in blocks {
+            if let record = named[ByteString(block.key)] {
+                page.named.append((block, record))
+            } else if released.contains(ByteString(block.key)) {
+                page.released.append(block)
+            } else {
+                page.unknown.append(block)
+            }
+        }
+        return page
+    }
+
+    mutating func add(_ page: BucketListing.Page) async throws -> SortedPage {
+        deletions += page.deletions
+        blockCount += page.blocks.count
+        for block in page.blocks where block.size != nil && !state.keys.owns(store: block.store) {
+            if !others.contains(where: { $0.name == block.store }) {
+                others.append(OtherStore(name: block.store))
+            }
+            for index in others.indices where others[index].name == block.store {
+                others[index].unknown.add(block, isLacking: !block.isRetired)
+            }
+        }
+        let sorted = try await Self.sort(
+            page.blocks.filter { state.keys.owns(store: $0.store) },
+            by: bucket.catalog
+        )
+        for block in sorted.unknown where block.size != nil {
+            var isLacking = block.isDescribed && !block.isRetired
+            if isLacking, own.count < Self.maximumCompared {
+                isLacking = try await !hasSameBlock(block.key)
+            }
+            own.add(block, isLacking: isLacking)
+        }
+        return sorted
+    }
+
+    /// All that a recovery could enter: of this store, and of databases that have been silent since this one exists.
+    mutating func finish() async throws -> UnknownObjects {
+        for index in others.indices {
+            others[index].mark = try await BucketOwner(bucket).intactMark(
+                of: ObjectKeys(store: others[index].name)
+            )
+        }
+        var unknown = own
+        // Read after the list, so that a request that was made meanwhile is known.
+        let known = Set(
+            try await bucket.catalog.deletions(of: nil, overlapping: .all).map {
+                ByteString($0.name)
+            }
+        )
+        unknown.count += deletions.count {
+            state.keys.owns(store: $0.store) && !known.contains(ByteString($0.name))
+        }
+        for other in others where !isNeighbour(other) { unknown.add(other.unknown) }
+        return unknown
+    }
+
+    /// The store whose mark names another as a former one, or else that one itself.
+    func heir(of other: OtherStore) -> OtherStore {
+        others.first { $0.mark?.formerStores.contains(other.name) == true } ?? other
+    }
+
+    /// Whether another database has been at work beside this one.
+    func isNeighbour(_ other: OtherStore) -> Bool {
+        heir(of: other).mark?.time ?? .min > state.createdAt
+    }
+
+    /// Whether the catalog has the block of an object elsewhere, as after a move that a failover has undone.
+    private func hasSameBlock(_ key: String) async throws -> Bool {
+        do {
+            let description = try await bucket.objects.document(
+                ObjectDescription.self,
+                at: ObjectKeys.description(of: key)
+            )
+            guard let tenant = description?.tenant, let id = ObjectKeys.block(in: key)?.id else {
+                return false
+            }
+            return try await !bucket.catalog.currentRecords(of: [BlockRecord(id, of: tenant)])
+                .isEmpty
+        } catch is DamagedDocument {
+            return false
+        }
+    }
+}
+
+extension UnknownObjects {
+    mutating func add(_ block: BucketListing.Block, isLacking: Bool) {
+        var one = UnknownObjects()
+        one.count = 1
+        one.times = isLacking ? ObjectKeys.block(in: block.key)?.times : nil
+        add(one)
+    }
+
+    mutating func add(_ other: UnknownObjects) {
+        count += other.count
+        if let more = other.times { times = times?.union(more) ?? more }
+    }
+}
+
+extension BlockRecord {
+    /// A record that only names a block.
+    init(_ id: BlockID, of tenant: TenantID, range: TimeRange = .all) {
+        self.init(
+            tenant: tenant,
+            id: id,
+            range: range,
+            level: 0,
+            seriesCount: 0,
+            sampleCount: 0,
+            size: 0,
+            directory: 0..<0
+        )
+    }
+}

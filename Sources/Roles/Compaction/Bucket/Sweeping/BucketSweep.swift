@@ -1,0 +1,157 @@
+package import ClusterInterface
+internal import MetricsModel
+
+/// Compares the bucket with the catalog, and removes the objects that the catalog has released.
+///
+/// An object is deleted only after the keeping time, so every backup of that age names only objects that exist. The times
+/// are in the database, and an old backup brings back old ones. So each sweep leaves its name in the bucket, and the times
+/// begin anew if the next one finds a name that its database does not know.
+package struct BucketSweep: Sendable {
+    /// The result of a sweep, in numbers of objects of blocks.
+    package struct Report: Sendable, Equatable {
+        /// Of this store.
+        package var listed = 0
+        /// Among those, the ones that no block names, before any was removed.
+        package var unnamed = 0
+        package var removed = 0
+        package var result = SweepResult()
+        /// Only the owner writes or removes anything.
+        package var right = BucketRight.owner
+        /// Whether the bucket was last swept with another state of the database.
+        package var isRestarted = false
+
+        /// What ``isRestarted`` means for an operator.
+        package static let restartReason =
+            "the database was restored, or a copy of it uses the same bucket; "
+            + "the keeping time of unnamed objects begins anew"
+    }
+
+    /// What the bucket says otherwise than the catalog.
+    private struct Repairs {
+        var undescribed: [BlockRecord] = []
+        /// Retirement marks of objects that the catalog names.
+        var staleMarks: [String] = []
+    }
+
+    private let bucket: ManagedBucket
+
+    private var catalog: any ObjectCatalog { bucket.catalog }
+
+    package init(_ bucket: ManagedBucket) { self.bucket = bucket }
+
+    /// - Parameter onlyIfDue: Whether to heed ``MovingSettings/sweepInterval``.
+    /// - Returns: nil if it is not due, or if another process sweeps.
+    /// - Throws: `StoreError`, `ObjectStoreError`, `BlockElsewhere`.
+    package func run(onlyIfDue: Bool) async throws -> Report? {
+        if onlyIfDue, try await !isDue(catalog.state()) { return nil }
+        return try await bucket.underLease("sweep") { _ -> Report? in
+            let state = try await catalog.state()
+            if onlyIfDue, try await !isDue(state) { return nil }
+            return try await sweep(ObjectKeys.sweepName(random: bucket.random()), state)
+        } ?? nil
+    }
+
+    private func isDue(_ state: BucketState) async throws -> Bool {
+        if bucket.settings.isSweepDue(state) { return true }
+        // Otherwise a database that restarts every day would never remove an object.
+        return try await state.isSweptByOwner
+            ? false : BucketOwner(bucket).right(in: state) == .owner
+    }
+
+    private func sweep(_ name: String, _ state: BucketState) async throws -> Report {
+        var report = Report(right: try await BucketOwner(bucket).claim())
+        let isOwner = report.right == .owner
+        report.isRestarted =
+            try await catalog.beginSweep(name, found: lastSweep(state.keys), isOwner: isOwner)
+            && isOwner
+        // A full bucket takes no name, and the next sweep knows the one that this one has found.
+        if isOwner { try? await bucket.objects.put(Array(name.utf8), as: state.keys.sweepMark) }
+        var (listing, survey) = (BucketListing(bucket.objects), BucketSurvey(bucket, state))
+        var repairs = Repairs()
+        while let page = try await listing.next() {
+            let sorted = try await survey.add(page)
+            let present = page.blocks.filter { $0.size != nil && state.keys.owns(store: $0.store) }
+            try await catalog.note(present.map(\.key), in: name)
+            report.listed += present.count
+            report.unnamed += (sorted.released + sorted.unknown).count { $0.size != nil }
+            for (listed, record) in sorted.named {
+                if !listed.isDescribed, repairs.undescribed.count < ManagedBucket.pageSize {
+                    repairs.undescribed.append(record)
+                }
+                if listed.isRetired {
+                    repairs.staleMarks.append(ObjectKeys.retirement(of: listed.key))
+                }
+            }
+            guard isOwner, bucket.settings.removesObjects else { continue }
+            report.removed += try await remove(sorted.released, in: name)
+            try await bucket.objects.delete(
+                page.probes.filter { state.keys.owns(store: $0.store) }.map(\.key)
+            )
+        }
+        report.result.unknown = try await survey.finish()
+        try await findMissing(name, &report.result)
+        try await catalog.finishSweep(name, with: report.result)
+        // A recovery needs the marks of objects that a restored catalog still names.
+        if survey.own.count > 0 || !bucket.settings.removesObjects { repairs.staleMarks = [] }
+        if isOwner { try await repair(repairs, survey, state.keys) }
+        return report
+    }
+
+    private func lastSweep(_ keys: ObjectKeys) async throws -> String {
+        do {
+            let range = 0..<ObjectKeys.sweepNameSize
+            return ObjectKeys.sweepName(
+                in: try await bucket.objects.read(keys.sweepMark, range: range, for: nil)
+            )
+        } catch let error as ObjectStoreError where error.kind == .missing {
+            return ""
+        }
+    }
+
+    /// - Returns: The number of blocks whose bytes were removed.
+    private func remove(_ released: [BucketListing.Block], in sweep: String) async throws -> Int {
+        let keys = try await catalog.condemn(
+            released.map(\.key),
+            releasedFor: bucket.settings.keepingTime,
+            in: sweep
+        )
+        guard !keys.isEmpty else { return 0 }
+        // A long sweep must not outlast a hand-over.
+        try await BucketOwner(bucket).require()
+        let due = released.filter { keys.contains($0.key) }
+        for step in 0..<3 {
+            try await bucket.objects.delete(due.compactMap { $0.keys.dropFirst(step).first })
+        }
+        return due.count { $0.size != nil }
+    }
+
+    /// Asks for each object that the list lacks, because it may have been uploaded meanwhile.
+    private func findMissing(_ sweep: String, _ result: inout SweepResult) async throws {
+        for block in try await catalog.blocks(unseenBy: sweep, limit: ManagedBucket.pageSize) {
+            guard let key = block.objectKey, try await !bucket.objects.has(key, size: block.size)
+            else { continue }
+            result.missingCount += 1
+            result.missingExample = "block \(block.id) of tenant \(block.tenant), object \(key)"
+        }
+    }
+
+    /// Leaves to the next round of descriptions what is lost or has not been copied into a new bucket.
+    private func repair(_ repairs: Repairs, _ survey: BucketSurvey, _ keys: ObjectKeys) async throws
+    {
+        try await bucket.objects.delete(repairs.staleMarks)
+        for var block in repairs.undescribed {
+            block.deletionsSeen = -1
+            try await catalog.noteDescribed(block)
+        }
+        let listed = Set(
+            survey.deletions.filter { keys.owns(store: $0.store) }.map { ByteString($0.name) }
+        )
+        for deletion in try await catalog.deletions(of: nil, overlapping: .all)
+        where !listed.contains(ByteString(deletion.name)) {
+            // A full bucket takes nothing, and the next sweep tries again.
+            guard (try? await BucketDescriber(bucket).describe(deletion, in: keys)) != nil else {
+                return
+            }
+        }
+    }
+}

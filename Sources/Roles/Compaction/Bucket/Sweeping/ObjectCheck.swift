@@ -1,0 +1,59 @@
+package import ClusterInterface
+
+/// Reads the objects of all blocks over time, so that damage is found before a query needs their bytes.
+package struct ObjectCheck: Sendable {
+    /// A block whose object is lost or has other bytes.
+    package typealias Damage = (block: BlockRecord, cause: String)
+
+    private let bucket: ManagedBucket
+
+    package init(_ bucket: ManagedBucket) { self.bucket = bucket }
+
+    /// Checks the objects that are due, but at most twice the share of one round, so that those of an import are spread.
+    ///
+    /// - Throws: `StoreError`, `ObjectStoreError`, `BlockElsewhere`.
+    package func checkDueObjects() async throws -> [Damage] {
+        let period = bucket.settings.checkingTime
+        guard period > .zero,
+            try await !bucket.catalog.blocks(uncheckedFor: period, limit: 1).isEmpty
+        else {
+            return []
+        }
+        return try await bucket.underLease("check") { _ in
+            var left =
+                Double(try await bucket.catalog.movedTotal().size) * 2 * (bucket.interval / period)
+            let due = try await bucket.catalog.blocks(
+                uncheckedFor: period,
+                limit: ManagedBucket.pageSize
+            )
+            return try await check(
+                due.prefix { block in
+                    defer { left -= Double(block.size) }
+                    return left > 0
+                }
+            )
+        } ?? []
+    }
+
+    /// Checks the damaged objects again, which an operator may have put back.
+    package func checkDamagedObjects() async throws -> [Damage] {
+        try await check(bucket.catalog.state().damagedBlocks[...])
+    }
+
+    private func check(_ blocks: ArraySlice<BlockRecord>) async throws -> [Damage] {
+        guard !blocks.isEmpty else { return [] }
+        // In another bucket, all objects would seem to be lost.
+        try await bucket.catalog.state().check(bucket.objects)
+        var found: [Damage] = []
+        for block in blocks {
+            do {
+                _ = try await bucket.verifiedBody(of: block)
+                try await bucket.catalog.noteChecked(block, isDamaged: false)
+            } catch let error where error.concernsOneBlock {
+                try await bucket.catalog.noteChecked(block, isDamaged: true)
+                found.append((block, "\(error)"))
+            }
+        }
+        return found
+    }
+}
