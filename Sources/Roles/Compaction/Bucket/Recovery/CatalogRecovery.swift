@@ -1,0 +1,146 @@
+package import ClusterInterface
+internal import MetricsModel
+
+/// Enters the objects of a bucket into a catalog that lacks them; `docs/decisions/bucket.md` has the reasons.
+///
+/// It can run beside servers, and can be stopped and repeated: no block becomes live with samples that the bucket or the
+/// database knows to be deleted, and none is retired before its successors are live.
+package struct CatalogRecovery: Sendable {
+    /// How far the work is: a number from 0 to 1, and words.
+    package typealias Progress = @Sendable (Double, String) -> Void
+
+    let bucket: ManagedBucket
+    let store: any BlockMaintenance & DeletionStore
+    let workers: any WorkerPool
+    let settings: CompactionSettings
+    let parse: @Sendable (String) throws -> [LabelMatcher]
+    let options: RecoveryOptions
+
+    package init(
+        _ bucket: ManagedBucket,
+        store: any BlockMaintenance & DeletionStore,
+        workers: any WorkerPool,
+        settings: CompactionSettings,
+        deletions: DeletionSupport,
+        options: RecoveryOptions
+    ) {
+        self.bucket = bucket
+        self.store = store
+        self.workers = workers
+        var settings = settings
+        // An operator waits for the samples, and a restored database is seldom the owner at once.
+        settings.uploader = BlockUploader(bucket, waitsForRight: false)
+        self.settings = settings
+        parse = deletions.parse
+        self.options = options
+    }
+
+    /// - Throws: ``RecoveryRefusal``, `StoreError`, `ObjectStoreError`, `BlockElsewhere`.
+    package func run(onProgress: @escaping Progress = { _, _ in }) async throws -> RecoveryReport {
+        guard !options.isDryRun else { return try await recover(onProgress) }
+        guard
+            let report = try await bucket.underLease(
+                "recovery",
+                { _ in try await recover(onProgress) }
+            )
+        else {
+            throw RecoveryRefusal(
+                description:
+                    "another process recovers the catalog, or did so a moment ago; try again"
+            )
+        }
+        return report
+    }
+
+    private func recover(_ onProgress: @escaping Progress) async throws -> RecoveryReport {
+        let state = try await bucket.catalog.state()
+        try await state.check(bucket.objects)
+        var (listing, survey) = (BucketListing(bucket.objects), BucketSurvey(bucket, state))
+        while let page = try await listing.next() {
+            _ = try await survey.add(page)
+            onProgress(0, "\(survey.blockCount) objects listed")
+        }
+        _ = try await survey.finish()
+        var report = RecoveryReport()
+        let keys = try chooseKeys(survey, state, &report)
+        let deletions = try await RecoveredDeletions(
+            survey.deletions.filter { keys.owns(store: $0.store) },
+            ownKeys: state.keys,
+            areUndone: options.undoesDeletions,
+            in: bucket
+        )
+        var run = RecoveryRun(self, keys: keys, deletions: deletions, report: report)
+        if !options.isDryRun, keys == state.keys { try await reclaim(state) }
+        try await run.repeatDeletions(onProgress)
+        // Only now, because a repeated recovery would take the requests of the other store for those of this one.
+        if !options.isDryRun, keys != state.keys { try await adopt(keys) }
+        try await run.enterObjects(of: survey.blockCount, onProgress)
+        report = run.report
+        guard !options.isDryRun else { return report }
+        try await bucket.catalog.noteUnknown(BucketSurvey.unknownObjects(in: bucket, pages: .max))
+        guard !bucket.settings.isReadOnly else { return report }
+        // What is entered stays usable if the bucket takes no mark; servers try again.
+        report.right = try? await BucketOwner(bucket).claim()
+        return report
+    }
+
+    /// The keys that the store has after the recovery.
+    private func chooseKeys(
+        _ survey: BucketSurvey,
+        _ state: BucketState,
+        _ report: inout RecoveryReport
+    ) throws -> ObjectKeys {
+        let heirs = survey.others.filter { survey.heir(of: $0).name == $0.name }
+        let gone = heirs.filter { !survey.isNeighbour($0) }
+        var chosen: BucketSurvey.OtherStore?
+        switch options.source {
+        case .none: break
+        case .predecessor: chosen = gone.count == 1 && survey.own.times == nil ? gone[0] : nil
+        case .store(let name) where state.keys.owns(store: name): break
+        case .store(let name):
+            guard let other = survey.others.first(where: { $0.name == name }) else {
+                let names = ([state.keys.store] + heirs.map(\.name)).joined(separator: ", ")
+                throw RecoveryRefusal(
+                    description:
+                        "the bucket has no blocks of the store \(name); stores are \(names)"
+                )
+            }
+            chosen = survey.heir(of: other)
+        }
+        report.otherStores = (chosen == nil && state.movedBlock == nil ? heirs : gone).map(\.name)
+            .filter { $0 != chosen?.name }
+        guard let chosen else { return state.keys }
+        if survey.isNeighbour(chosen), let mark = chosen.mark, state.now - mark.time < mark.silence,
+            !bucket.settings.isReadOnly
+        {
+            throw RecoveryRefusal(
+                description:
+                    "the database of the store \(chosen.name) used the bucket \((state.now - mark.time) / 1000) s "
+                    + "ago; stop it first, or set objects.move and objects.remove to false to only read its objects"
+            )
+        }
+        report.adoptedStore = chosen.name
+        let former = Set(
+            ((chosen.mark?.formerStores ?? []) + state.keys.formerStores + [state.keys.store]).map {
+                ByteString($0)
+            }
+        )
+        return ObjectKeys(store: chosen.name, formerStores: former.map(\.description).sorted())
+    }
+
+    /// Lets a restored database succeed its own later state as the owner.
+    private func reclaim(_ state: BucketState) async throws {
+        let owner = BucketOwner(bucket)
+        guard !bucket.settings.isReadOnly, try await owner.right(in: state) != .owner else {
+            return
+        }
+        try await owner.succeed(to: state.keys)
+    }
+
+    private func adopt(_ keys: ObjectKeys) async throws {
+        guard bucket.settings.isReadOnly else {
+            return try await BucketOwner(bucket).succeed(to: keys)
+        }
+        try await bucket.catalog.setKeys(keys, location: bucket.objects.location, ownership: "")
+    }
+}

@@ -1,0 +1,93 @@
+internal import BlockFormat
+internal import ClusterInterface
+internal import MetricsModel
+
+/// The row of a block, as its object and its description tell it.
+struct FoundBlock: Sendable {
+    var block: NewBlock
+    let description: ObjectDescription
+    let isDescribed: Bool
+
+    /// Bytes of the first request, which has the whole directory of most blocks.
+    private static let firstReadSize = 64 << 10
+
+    /// - Parameter tenants: Those to try for an object without a description, besides the one in its key; nil to try none.
+    /// - Returns: nil if the tenant is not known.
+    /// - Throws: An error that concerns one block if the object is lost or damaged.
+    static func read(
+        _ key: String,
+        size: Int,
+        guessing tenants: [TenantID]?,
+        in objects: any ObjectStore
+    ) async throws -> FoundBlock? {
+        guard let (folder, _, id) = ObjectKeys.block(in: key) else { return nil }
+        var description: ObjectDescription?
+        do {
+            description = try await objects.document(
+                ObjectDescription.self,
+                at: ObjectKeys.description(of: key)
+            )
+        } catch let error as DamagedDocument {
+            guard tenants != nil else { throw error }
+        }
+        let isDescribed = description != nil
+        guard size > 0 else { throw CompactionError.damaged(block: id, cause: "\(key) is empty") }
+        if !isDescribed, let tenants {
+            // The id is a hash of the bytes and the tenant, so a match proves both.
+            var record = BlockRecord(id, of: .anonymous)
+            (record.objectKey, record.size) = (key, size)
+            let body = try await objects.read([BlockRead(record, ranges: [0..<size])], for: nil)[0][
+                0
+            ]
+            let spelled = [folder, folder.replacing("_", with: ".")].compactMap {
+                try? TenantID($0)
+            }
+            guard
+                let tenant = (spelled + tenants).first(where: {
+                    BlockID(of: body, tenant: $0) == id
+                })
+            else {
+                throw CompactionError.damaged(
+                    block: id,
+                    cause:
+                        "\(key) has other bytes, or belongs to a tenant that --tenants has to name"
+                )
+            }
+            description = ObjectDescription(guessing: tenant)
+        }
+        guard let description else { return nil }
+        do {
+            let bytes = try await directory(of: key, size: size, in: objects)
+            let directory = try BlockDirectory(decoding: bytes)
+            guard directory.bodySize == size else {
+                throw CompactionError.damaged(
+                    block: id,
+                    cause: "\(key) has \(size) bytes, not \(directory.bodySize)"
+                )
+            }
+            let block = NewBlock(
+                object: key,
+                id: id,
+                size: size,
+                directory: directory,
+                directorySize: bytes.count,
+                of: description.tenant,
+                level: description.level
+            )
+            return FoundBlock(block: block, description: description, isDescribed: isDescribed)
+        } catch let error as BlockFormatError {
+            throw CompactionError.damaged(block: id, cause: "\(key): \(error)")
+        }
+    }
+
+    private static func directory(
+        of key: String,
+        size: Int,
+        in objects: any ObjectStore
+    ) async throws -> [UInt8] {
+        let first = try await objects.read(key, range: 0..<min(size, firstReadSize), for: nil)
+        let end = min(size, BlockDirectory.size(ofBlockBeginning: first))
+        guard end > first.count else { return Array(first[..<end]) }
+        return first + (try await objects.read(key, range: first.count..<end, for: nil))
+    }
+}

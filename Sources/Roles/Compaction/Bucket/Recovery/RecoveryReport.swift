@@ -1,0 +1,68 @@
+package import ClusterInterface
+package import MetricsModel
+
+/// What an operator asks of a recovery.
+package struct RecoveryOptions: Sendable {
+    /// What becomes of unknown objects without a description, which only an earlier version leaves whole.
+    package enum Undescribed: String, Sendable, CaseIterable {
+        case leave, enter, discard
+    }
+
+    /// Which objects of other databases are entered.
+    package enum Source: Sendable, Equatable {
+        case none
+        /// Those of the only database that is gone, unless this one has lost blocks of its own.
+        case predecessor
+        case store(String)
+    }
+
+    package var isDryRun = false
+    package var source = Source.predecessor
+    /// Whether deletion requests that the database lacks stay undone.
+    package var undoesDeletions = false
+    package var undescribed = Undescribed.leave
+    /// Tenants whose names the keys of undescribed objects do not spell.
+    package var tenants: [TenantID] = []
+
+    package init() {}
+}
+
+/// What a recovery has done, or would do.
+package struct RecoveryReport: Sendable, Equatable {
+    /// The store of another database whose objects this one has taken.
+    package var adoptedStore: String?
+    /// Stores of further databases that seem to be gone.
+    package var otherStores: [String] = []
+    /// Deletion requests that the database lacked.
+    package var deletionCount = 0
+    package var entered = BlockTotal()
+    /// The times of their samples.
+    package var times: TimeRange?
+    /// Blocks that deletions may concern; in a real run, those that have lost samples.
+    package var rewrittenCount = 0
+    /// Blocks of the catalog that entered ones had replaced.
+    package var replacedCount = 0
+    /// Objects that are not needed, and are removed after the keeping time.
+    package var releasedCount = 0
+    package var undescribedCount = 0
+    /// One line for each object that could not be entered, up to a hundred.
+    package var failures: [String] = []
+    package var failedCount = 0
+    /// nil if the bucket is only read.
+    package var right: BucketRight?
+
+    mutating func add(_ block: BlockRecord) {
+        entered.add(block)
+        times = times?.union(block.range) ?? block.range
+    }
+
+    mutating func fail(_ cause: String) {
+        failedCount += 1
+        if failures.count < 100 { failures.append(cause) }
+    }
+}
+
+/// A recovery cannot begin or go on; nothing is lost.
+package struct RecoveryRefusal: Error, Equatable, CustomStringConvertible {
+    package let description: String
+}

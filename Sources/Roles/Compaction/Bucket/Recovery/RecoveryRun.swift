@@ -1,0 +1,344 @@
+internal import ClusterInterface
+internal import MetricsModel
+
+/// The steps of one recovery that change the catalog; a dry run only counts.
+struct RecoveryRun {
+    private let recovery: CatalogRecovery
+    private let keys: ObjectKeys
+    private let deletions: RecoveredDeletions
+    private(set) var report: RecoveryReport
+    /// The blocks that this run has entered, or has entered what deletions left of them.
+    private var entered: Set<BlockID> = []
+
+    private var bucket: ManagedBucket { recovery.bucket }
+    private var options: RecoveryOptions { recovery.options }
+
+    init(
+        _ recovery: CatalogRecovery,
+        keys: ObjectKeys,
+        deletions: RecoveredDeletions,
+        report: RecoveryReport
+    ) {
+        self.recovery = recovery
+        self.keys = keys
+        self.deletions = deletions
+        self.report = report
+    }
+
+    // MARK: Blocks of the catalog
+
+    /// Applies the requests that a restored database lacks to its blocks, and records all that it lacks.
+    mutating func repeatDeletions(_ onProgress: CatalogRecovery.Progress) async throws {
+        let lacking = deletions.all.filter { !$0.isKnown }
+        report.deletionCount = lacking.count
+        let repeated = options.undoesDeletions ? [] : lacking.filter(\.isOwn)
+        for tenant in Set(repeated.map(\.deletion.tenant)).sorted() {
+            var done: Set<BlockID> = []
+            // A compactor may replace a block meanwhile.
+            while true {
+                let blocks = try await recovery.store.blocks(of: tenant, overlapping: .all)
+                    .filter { done.insert($0.id).inserted }
+                guard !blocks.isEmpty else { break }
+                for (index, block) in blocks.enumerated() {
+                    onProgress(
+                        0,
+                        "deletions of tenant \(tenant), block \(index + 1) of \(blocks.count)"
+                    )
+                    guard
+                        deletions.unseen(by: block, nil).contains(where: { !$0.isKnown && $0.isOwn }
+                        )
+                    else { continue }
+                    // If its successors are in the bucket, they take its place below.
+                    if let key = block.objectKey,
+                        try await bucket.objects.has(ObjectKeys.retirement(of: key), size: 1)
+                    {
+                        continue
+                    }
+                    done.formUnion(try await repeatDeletions(on: block) { !$0.isKnown && $0.isOwn })
+                }
+            }
+        }
+        guard !options.isDryRun else { return }
+        for found in lacking { try await bucket.catalog.noteRecovered(found.deletion) }
+    }
+
+    /// - Returns: The blocks that have replaced it.
+    private mutating func repeatDeletions(
+        on block: BlockRecord,
+        where applies: (RecoveredDeletions.Found) -> Bool
+    ) async throws -> [BlockID] {
+        let unseen = deletions.unseen(by: block, try await description(of: block)).filter(applies)
+            .map(\.deletion)
+        guard !unseen.isEmpty else { return [] }
+        guard !options.isDryRun else {
+            report.rewrittenCount += 1
+            return []
+        }
+        do {
+            let children = try await stage(block, without: unseen) { [recovery] children, lease in
+                try await recovery.store.replace(
+                    [block],
+                    with: children,
+                    under: lease,
+                    grace: recovery.settings.grace
+                )
+            }
+            if children != nil { report.rewrittenCount += 1 }
+            return children?.map(\.id) ?? []
+        } catch StoreError.notLive {
+            return []
+        } catch let error where error.concernsOneBlock {
+            throw RecoveryRefusal(
+                description:
+                    "a deletion cannot be repeated: \(error); put the block back or drop it, and try again"
+            )
+        }
+    }
+
+    /// Retires a block of the catalog whose object is marked as retired, if this run has entered its successors.
+    private mutating func retireIfReplaced(_ block: BlockRecord) async throws {
+        let live = try await recovery.store.blocks(of: block.tenant, overlapping: block.range)
+        guard let block = live.first(where: { $0.objectKey == block.objectKey }),
+            let key = block.objectKey
+        else { return }
+        let successors = try await successors(of: key) ?? []
+        let isNew = successors.contains {
+            ObjectKeys.block(in: $0).map { entered.contains($0.id) } ?? false
+        }
+        let known = try await bucket.catalog.lookUp(successors)
+        let areKnown =
+            options.isDryRun || known.named.count + known.released.count == successors.count
+        let isUndone =
+            options.undoesDeletions
+            ? !deletions.unseen(by: block, try await description(of: block)).isEmpty : false
+        // The same block may have been moved back, and then into a new object.
+        guard isNew, areKnown, !isUndone, !entered.contains(block.id) else {
+            if !options.undoesDeletions { _ = try await repeatDeletions(on: block) { _ in true } }
+            return
+        }
+        report.replacedCount += 1
+        guard !options.isDryRun else { return }
+        try await underLease(of: block.tenant) { [recovery] lease in
+            do {
+                try await recovery.store.replace(
+                    [block],
+                    with: [],
+                    under: lease,
+                    grace: recovery.settings.grace
+                )
+            } catch StoreError.notLive {}
+        }
+    }
+
+    // MARK: Objects
+
+    /// Enters the live objects first, and then deals with those that they have replaced.
+    ///
+    /// - Parameter count: About how many blocks the list has.
+    mutating func enterObjects(of count: Int, _ onProgress: CatalogRecovery.Progress) async throws {
+        var marked: [BlockRecord] = []
+        for isRetired in [false, true] {
+            var (listing, passed) = (BucketListing(bucket.objects), 0)
+            while let page = try await listing.next() {
+                let own = page.blocks.filter {
+                    keys.owns(store: $0.store) && $0.isRetired == isRetired
+                }
+                let sorted = try await BucketSurvey.sort(own, by: bucket.catalog)
+                if isRetired { marked += sorted.named.map(\.record) }
+                for first in stride(from: 0, to: sorted.unknown.count, by: 16) {
+                    try await enter(sorted.unknown[first...].prefix(16))
+                    let share = min(1, Double(passed + first) / Double(max(1, count)))
+                    onProgress(
+                        isRetired ? 0.9 + share / 10 : share * 0.9,
+                        "\(report.entered.count) blocks entered"
+                    )
+                }
+                passed += page.blocks.count
+            }
+        }
+        for block in marked { try await retireIfReplaced(block) }
+    }
+
+    private mutating func enter(_ listed: ArraySlice<BucketListing.Block>) async throws {
+        let guessed = options.undescribed == .enter ? options.tenants : nil
+        let read: @Sendable (BucketListing.Block) async throws -> Result<FoundBlock?, any Error> = {
+            [objects = bucket.objects] listed in
+            do {
+                guard let size = listed.size else { return .success(nil) }
+                return .success(
+                    try await FoundBlock.read(
+                        listed.key,
+                        size: size,
+                        guessing: guessed,
+                        in: objects
+                    )
+                )
+            } catch let error where error.concernsOneBlock {
+                return .failure(error)
+            }
+        }
+        // An object without a description is read whole, so one at a time.
+        var results = guessed == nil ? try await listed.mapTogether(read)[...] : []
+        for object in listed {
+            do {
+                let result =
+                    if let first = results.popFirst() { first } else { try await read(object) }
+                try await enter(object, try result.get())
+            } catch let error where error.concernsOneBlock {
+                if options.undescribed == .discard || object.isRetired {
+                    try await release(object)
+                } else {
+                    report.fail("\(error)")
+                }
+            }
+        }
+    }
+
+    private mutating func enter(_ object: BucketListing.Block, _ found: FoundBlock?) async throws {
+        guard var found else { return try await leave(object) }
+        let record = found.block.record
+        if object.isRetired, try await isReplaced(object.key),
+            !options.undoesDeletions || deletions.unseen(by: record, found.description).isEmpty
+        {
+            return try await release(object, as: record)
+        }
+        let stored = try await bucket.catalog.deletions(of: record.tenant, overlapping: .all)
+        let (unseen, seen) = deletions.toApply(to: found, stored: stored)
+        found.block.record.deletionsSeen = seen
+        entered.insert(record.id)
+        var children: [BlockRecord]?
+        if !unseen.isEmpty, !options.isDryRun {
+            children = try await stage(found.block.record, without: unseen) {
+                [catalog = bucket.catalog] children, _ in
+                try await catalog.release(record, for: children)
+            }
+        }
+        if children != nil || options.isDryRun && !unseen.isEmpty { report.rewrittenCount += 1 }
+        if let children {
+            for child in children { report.add(child) }
+            return
+        }
+        let same = try await bucket.catalog.currentRecords(of: [record]).first
+        var lostKey: String?
+        if let key = same?.objectKey, try await !bucket.objects.has(key, size: record.size) {
+            lostKey = key
+        }
+        if same == nil || lostKey != nil { report.add(record) } else { report.releasedCount += 1 }
+        guard !options.isDryRun else { return }
+        // A description that lacks a request which stays undone would let the next recovery apply it.
+        let isRight = found.isDescribed && !options.undoesDeletions
+        try await bucket.catalog.enter(found.block, isDescribed: isRight, insteadOf: lostKey)
+    }
+
+    /// Deals with an object whose bytes or description are not there.
+    private mutating func leave(_ object: BucketListing.Block) async throws {
+        if object.isRetired || options.undescribed == .discard { return try await release(object) }
+        guard object.size == nil else {
+            report.undescribedCount += 1
+            return
+        }
+        // A service that lists in another order gives the description apart from its object.
+        guard try await !bucket.objects.has(object.key, size: 1) else { return }
+        report.fail("the bucket has the description of \(object.key), but the object is lost")
+    }
+
+    private mutating func release(
+        _ object: BucketListing.Block,
+        as record: BlockRecord? = nil
+    ) async throws {
+        guard let (_, times, id) = ObjectKeys.block(in: object.key) else { return }
+        var record = record ?? BlockRecord(id, of: .anonymous, range: times)
+        record.objectKey = object.key
+        if object.size != nil { report.releasedCount += 1 }
+        if !options.isDryRun { try await bucket.catalog.release(record, for: []) }
+    }
+
+    /// Whether the objects that have replaced one are usable, or were replaced in their turn.
+    private func isReplaced(_ key: String) async throws -> Bool {
+        guard let successors = try await successors(of: key) else { return false }
+        let known = try await bucket.catalog.lookUp(successors)
+        for successor in successors
+        where !known.released.contains(successor)
+            && !known.named.contains(where: { $0.objectKey == successor })
+        {
+            if let id = ObjectKeys.block(in: successor)?.id, entered.contains(id) { continue }
+            guard try await bucket.objects.has(ObjectKeys.retirement(of: successor), size: 1) else {
+                return false
+            }
+        }
+        return true
+    }
+
+    // MARK: Steps
+
+    /// Writes a block again without deleted samples, and lets `replace` make the result live.
+    ///
+    /// - Returns: The new blocks; nil if the block loses nothing.
+    private func stage(
+        _ block: BlockRecord,
+        without unseen: [SeriesDeletion],
+        replace: @escaping @Sendable ([BlockRecord], Lease) async throws -> Void
+    ) async throws -> [BlockRecord]? {
+        let numbered = unseen.enumerated().map { index, deletion in
+            var deletion = deletion
+            deletion.number = Int64(index) + 1
+            return deletion
+        }
+        let rules = try DeletionRules(numbered, parse: recovery.parse)
+        return try await underLease(of: block.tenant) { [recovery] lease in
+            var children: [BlockRecord] = []
+            if !unseen.contains(where: { $0.removesAll(of: block) }) {
+                let deletion = BlockDeletion(
+                    store: recovery.store,
+                    workers: recovery.workers,
+                    settings: recovery.settings,
+                    lease: lease
+                )
+                children = try await deletion.stage(block, without: rules, in: .block(seen: 0))
+                    .children
+            }
+            guard children.reduce(0, { $0 + $1.sampleCount }) < block.sampleCount else {
+                return nil
+            }
+            try await replace(children, lease)
+            return children
+        }
+    }
+
+    private func underLease<Value: Sendable>(
+        of tenant: TenantID,
+        _ work: @escaping @Sendable (Lease) async throws -> Value
+    ) async throws -> Value {
+        guard let value = try await bucket.underLease("recovery/blocks", of: tenant, work) else {
+            throw RecoveryRefusal(
+                description: "a recovery of tenant \(tenant) was stopped a moment ago; try again"
+            )
+        }
+        return value
+    }
+
+    /// nil for a block in the database, and if the description is lost or damaged.
+    private func description(of block: BlockRecord) async throws -> ObjectDescription? {
+        guard let key = block.objectKey else { return nil }
+        do {
+            return try await bucket.objects.document(
+                ObjectDescription.self,
+                at: ObjectKeys.description(of: key)
+            )
+        } catch is DamagedDocument {
+            return nil
+        }
+    }
+
+    /// nil if the mark is lost or damaged.
+    private func successors(of key: String) async throws -> [String]? {
+        do {
+            return try await bucket.objects.document(
+                RetirementMark.self,
+                at: ObjectKeys.retirement(of: key)
+            )?.successors
+        } catch is DamagedDocument {
+            return nil
+        }
+    }
+}

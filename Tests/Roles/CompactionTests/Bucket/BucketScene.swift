@@ -1,0 +1,151 @@
+import ClusterInterface
+import EmbeddedStorage
+import Foundation
+import MetricsModel
+import PromQL
+import Querying
+import StorageSchema
+import Synchronization
+import TestSupport
+import Testing
+
+@testable import Compaction
+@testable import StorageFixtures
+
+/// A store with a bucket, and the samples that queries of it must return.
+struct BucketScene {
+    let place: StoreFixture
+    let bucket: MemoryBucket
+    var expected: [Labels: SampleColumns] = [:]
+
+    static let deletions = DeletionSupport(
+        parse: { try Parser.parseSelector($0).matchers },
+        storeSamples: { _ in }
+    )
+
+    /// Late samples do not wait, and released objects stay.
+    var managed: ManagedBucket {
+        place.managed(bucket) { ($0.quietTime, $0.keepingTime) = (.zero, .seconds(3600)) }
+    }
+
+    var blocks: [BlockRecord] {
+        get async throws { try await place.store.blocks(of: .anonymous, overlapping: .all) }
+    }
+
+    var faults: [String] {
+        get async throws {
+            place.store.readMovedBlocks(from: bucket)
+            return try await place.faults(expected.filter { !$0.value.isEmpty }, place.querier())
+        }
+    }
+
+    static func with(_ body: (inout BucketScene) async throws -> Void) async throws {
+        try await StoreFixture.with { place in
+            var scene = BucketScene(place: place, bucket: MemoryBucket())
+            try await body(&scene)
+        }
+    }
+
+    /// Flushes samples of some series into one of the first two days of ``DayFixture``.
+    mutating func write(
+        _ series: some Sequence<Int>,
+        day: Int64 = 0,
+        offset: Int64 = 0,
+        count: Int = 20
+    ) async throws {
+        var fixture = DayFixture(expected: expected)
+        let start = DayFixture.day + day * 24 * DayFixture.hour + offset
+        try fixture.add(
+            from: start,
+            series.map {
+                (DayFixture.labels($0), DayFixture.samples($0, from: start, count: count))
+            }
+        )
+        expected = fixture.expected
+        var block = fixture.blocks[0]
+        do {
+            try await place.store.publish(block)
+        } catch StoreError.deleted(_, let newest) {
+            block.deletionsSeen = newest
+            try await place.store.publish(block)
+        }
+    }
+
+    /// - Parameter series: nil for the whole tenant.
+    mutating func delete(_ series: Int?, in range: TimeRange = .all) async throws {
+        let selectors = series.map { [#"{instance="host-\#($0)"}"#] } ?? []
+        let deletion = try await place.store.order(selectors, of: .anonymous, in: range)
+        try await place.store.advance(deletion, to: .stored)
+        for labels in expected.keys where series.map({ DayFixture.labels($0) == labels }) ?? true {
+            expected[labels]?.removeAll(where: range.contains)
+        }
+        // Two requests of one millisecond would be the same.
+        try await place.store.write(.allTenants) {
+            _ = try $0.execute(
+                "update deletions set requested_at = requested_at + number where number = \(deletion.number)"
+            )
+        }
+    }
+
+    @discardableResult
+    func compact(_ bucket: ManagedBucket? = nil) async throws -> CompactionPassReport {
+        let uploader = BlockUploader(bucket ?? managed)
+        return try await place.compactor(
+            deletions: Self.deletions,
+            change: { $0.uploader = uploader }
+        ).runPass()
+    }
+
+    /// Does all that servers would do in time.
+    func settle() async throws {
+        #expect(try await compact().failures == [])
+        _ = try await BlockMover(BlockUploader(managed)).moveDueBlocks { _ in }
+        try await removeRetiredBlocks()
+        try await BucketDescriber(managed).describeAll()
+    }
+
+    func removeRetiredBlocks() async throws {
+        try await place.store.write(.allTenants) {
+            _ = try $0.execute("update blocks set remove_after = 0 where state = 'retired'")
+        }
+        _ = try await place.store.removeRetiredBlocks(of: .anonymous, limit: 1000)
+    }
+
+    /// Copies the file of the store.
+    func backUp() throws -> String {
+        let path = "\(place.folder)/\(UUID().uuidString).db"
+        try EmbeddedStore.copy(place.folder + "/engram.db", to: path)
+        return path
+    }
+
+    /// Runs `body` with the same bucket and a backup, or an empty store.
+    func withSuccessor(
+        _ backup: String?,
+        _ body: (inout BucketScene) async throws -> Void
+    ) async throws {
+        let store = try EmbeddedStore(path: backup ?? "\(place.folder)/\(UUID().uuidString).db")
+        try await store.migrate()
+        var scene = BucketScene(
+            place: StoreFixture(store: store, folder: place.folder),
+            bucket: bucket,
+            expected: expected
+        )
+        try await body(&scene)
+        await store.close()
+    }
+
+    @discardableResult
+    func recover(change: (inout RecoveryOptions) -> Void = { _ in }) async throws -> RecoveryReport
+    {
+        var options = RecoveryOptions()
+        change(&options)
+        return try await CatalogRecovery(
+            managed,
+            store: place.store,
+            workers: InlineWorkers(),
+            settings: CompactionSettings(),
+            deletions: Self.deletions,
+            options: options
+        ).run()
+    }
+}
