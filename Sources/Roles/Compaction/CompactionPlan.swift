@@ -28,6 +28,8 @@ public struct CompactionPlan: Sendable, Equatable {
     static let smallCount = 4
     /// The number of blocks with late samples that makes a merge with the day's blocks worthwhile.
     static let lateCount = 8
+    /// Bytes of late samples of a day in the bucket that may wait in the database.
+    static let largestWaitingSize = 1 << 30
 
     /// In order of time.
     ///
@@ -45,6 +47,18 @@ public struct CompactionPlan: Sendable, Equatable {
         now: Int64,
         settings: CompactionSettings
     ) {
+        self.init(day: day, blocks: blocks, held: held, isQuiet: true, now: now, settings: settings)
+    }
+
+    /// - Parameter isQuiet: Whether the late samples of a day in the bucket have stopped coming.
+    init(
+        day: CompactionDay,
+        blocks: [BlockRecord],
+        held: [BlockRecord],
+        isQuiet: Bool,
+        now: Int64,
+        settings: CompactionSettings
+    ) {
         let range = day.range
         let own = blocks.filter { $0.tenant == day.tenant && range.contains($0.range.start) }
         let fresh = own.filter { $0.level < Self.dayLevel }
@@ -52,12 +66,15 @@ public struct CompactionPlan: Sendable, Equatable {
         let isDayHeld = held.contains {
             $0.level >= Self.dayLevel && range.contains($0.range.start)
         }
-        if isDayHeld {
-            // The held block stays, so the day cannot become one block yet.
+        let isMoved = merged.contains { $0.objectKey != nil }
+        if isDayHeld || isMoved && !isQuiet && Self.size(fresh) < Self.largestWaitingSize {
+            // The held block stays, or more late samples will come, so the day's blocks are left alone.
             jobs =
                 fresh.count >= Self.lateCount
                 ? [.merge(Array(fresh.prefix(settings.maximumInputs)), level: Self.windowLevel)]
                 : []
+        } else if isMoved {
+            jobs = Self.late(fresh, beside: merged, isQuiet: isQuiet, settings)
         } else if Self.isOver(range.end, now, settings.delay) {
             jobs = Self.whole(
                 fresh,
@@ -92,6 +109,33 @@ public struct CompactionPlan: Sendable, Equatable {
         guard isSettled || isMuch else { return [] }
         let all = (fresh + merged).sorted { ($0.range.start, $0.id) < ($1.range.start, $1.id) }
         return [.merge(all, level: dayLevel)]
+    }
+
+    /// The jobs of a day in the bucket; at most one.
+    ///
+    /// Replaced objects stay for weeks. So late samples take along only as many bytes of the day as they have themselves,
+    /// and otherwise become a small block beside the others.
+    private static func late(
+        _ fresh: [BlockRecord],
+        beside merged: [BlockRecord],
+        isQuiet: Bool,
+        _ settings: CompactionSettings
+    ) -> [Job] {
+        guard let first = fresh.first else { return [] }
+        guard fresh.count <= settings.maximumInputs else {
+            return [.merge(smallest(settings.maximumInputs, of: fresh), level: windowLevel)]
+        }
+        // Many small blocks are worth a little more.
+        let spare = merged.count > lateCount ? min(smallSize, size(merged) / 16) : 0
+        var left = isQuiet ? max(size(fresh), spare) : 0
+        let taken = merged.sorted { ($0.size, $0.id) < ($1.size, $1.id) }
+            .prefix(settings.maximumInputs - fresh.count)
+            .prefix { block in
+                left -= block.size
+                return left >= 0
+            }
+        let all = (fresh + taken).sorted { ($0.range.start, $0.id) < ($1.range.start, $1.id) }
+        return [all.count > 1 ? .merge(all, level: dayLevel) : .promote(first)]
     }
 
     /// The jobs of a day that is not over yet.

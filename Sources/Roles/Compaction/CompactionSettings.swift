@@ -33,6 +33,8 @@ public struct CompactionSettings: Sendable {
     package var noteMemory: @Sendable (Int, TenantID) -> Void = { _, _ in }
     /// Sets a merge aside that has ended the process twice.
     package var crashGuard = CrashGuard.none
+    /// Takes the new blocks of days that belong in a bucket; nil without one.
+    package var uploader: BlockUploader?
     /// The zstd level for pages of merged blocks.
     ///
     /// Merged blocks are written once and kept long, so the level is higher than for flushes. Levels above 6 gain

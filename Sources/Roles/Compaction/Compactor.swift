@@ -19,11 +19,11 @@ public final class Compactor: Sendable {
     /// nil if only whole blocks are retired, as soon as the retention says so.
     let retentionSupport: RetentionSupport?
     private let filter: SampleFilter
-    private let deletions: DeletionSupport?
+    let deletions: DeletionSupport?
     private let now: @Sendable () -> Int64
     private let clock: any Clock<Duration>
     private let order: @Sendable ([CompactionDay]) -> [CompactionDay]
-    private let onEvent: @Sendable (CompactionEvent) -> Void
+    let onEvent: @Sendable (CompactionEvent) -> Void
     private let board = StatusBoard()
     let metrics = CompactionMetrics()
 
@@ -112,6 +112,10 @@ public final class Compactor: Sendable {
             try await delete(tally)
             try await compact(tally)
             try await clean(tally)
+            // Gives back the space of what was just removed.
+            if tally.report.removed > 0 {
+                try await cleaning(tally) { try await self.store.maintain() }
+            }
         } catch {
             if !(error is CancellationError) { note("\(error)") }
             throw error
@@ -132,43 +136,6 @@ public final class Compactor: Sendable {
         let tally = PassTally()
         try await compact(tally)
         return tally.report
-    }
-
-    // MARK: Deletions
-
-    /// Processes deletion requests before anything is merged, because a block that has not seen a request is not
-    /// merged with others.
-    private func delete(_ tally: PassTally) async throws {
-        guard let deletions else { return }
-        for tenant in try await store.tenantsWithDeletions() {
-            try Task.checkCancellation()
-            try await cleaning(tally, deletionOf: tenant) {
-                let lease = try await self.store.acquireLease(
-                    "deletions",
-                    of: tenant,
-                    holder: self.settings.holder,
-                    lasting: self.settings.leaseDuration
-                )
-                guard let lease else { return }
-                let pass = DeletionPass(
-                    store: self.store,
-                    workers: self.workers,
-                    settings: self.settings,
-                    deletions: deletions,
-                    lease: lease
-                )
-                let keeper = self.leaseKeeper
-                do {
-                    let done = try await keeper.keep(lease) { try await pass.run() }
-                    self.metrics.samplesDeleted.increment(by: done.samples)
-                    self.onEvent(.deleted(tenant, blocks: done.blocks, samples: done.samples))
-                } catch {
-                    try? await self.store.releaseLease(lease)
-                    throw error
-                }
-                try await self.store.releaseLease(lease)
-            }
-        }
     }
 
     // MARK: Merging
@@ -308,9 +275,19 @@ public final class Compactor: Sendable {
             day: day,
             blocks: found.filter { !isMeant($0) },
             held: found.filter(isMeant),
+            isQuiet: try await isQuiet(day, found),
             now: now(),
             settings: settings
         ).jobs
+    }
+
+    /// Whether no late samples have come lately for a day in the bucket.
+    private func isQuiet(_ day: CompactionDay, _ blocks: [BlockRecord]) async throws -> Bool {
+        guard let bucket = settings.uploader?.bucket,
+            blocks.contains(where: { $0.objectKey != nil }),
+            let age = try await bucket.catalog.ageOfLateBlocks(of: day.tenant, in: day.range)
+        else { return true }
+        return .milliseconds(abs(age)) >= bucket.settings.quietTime
     }
 
     @discardableResult

@@ -1,7 +1,5 @@
-internal import BlockFormat
 internal import ClusterInterface
 public import MetricsModel
-internal import Synchronization
 
 /// Processes the deletion requests of one tenant.
 ///
@@ -17,9 +15,11 @@ struct DeletionPass {
     let settings: CompactionSettings
     let deletions: DeletionSupport
     let lease: Lease
+    /// Whether blocks in the bucket are left for the next pass, unless they can go unread.
+    var isBucketAway = false
 
-    /// Most blocks in one call to the catalog.
-    private static let pageSize = 64
+    /// After so many refusals of the bucket, a pass reads no further block in it.
+    private static let maximumRefusals = 8
 
     /// The result of a pass.
     struct Report: Sendable, Equatable {
@@ -28,32 +28,65 @@ struct DeletionPass {
         /// Blocks that were written again, or removed because nothing was left of them.
         var blocks = 0
         var samples = 0
+        /// Why blocks are left; the requests that do not overlap them are finished all the same.
+        var failure: String?
+        var isBucketAway = false
     }
 
-    /// - Throws: ``CompactionError``, ``StoreError``, `CancellationError`, and the errors of asking ingesters to
+    /// - Throws: ``StoreError``, `CancellationError`, and the errors of asking ingesters to
     ///   flush.
     func run() async throws -> Report {
         try await storeWhatIsInMemory()
         let stored = try await store.deletionsInForce(of: lease.tenant, overlapping: .all)
             .filter { $0.phase == .stored }
-        var report = Report()
+        var report = Report(isBucketAway: isBucketAway)
         guard let newest = stored.last else { return report }
         let rules = try DeletionRules(stored, parse: deletions.parse)
         let range = stored.reduce(TimeRange(start: 0, end: 0)) { $0.union($1.range) }
-        while true {
-            let blocks = try await store.blocks(
-                of: lease.tenant,
-                overlapping: range,
-                notSeen: newest.number,
-                limit: Self.pageSize
-            )
-            for block in blocks {
-                try Task.checkCancellation()
-                let removed = try await rewrite(block, rules, seen: newest.number)
+        let blocks = try await store.blocks(
+            of: lease.tenant,
+            overlapping: range,
+            notSeen: newest.number,
+            limit: .max
+        )
+        var (leftCount, refusals) = (0, 0)
+        // Those in the database first, because they need no bucket.
+        for block in blocks.filter({ $0.objectKey == nil }) + blocks.filter({ $0.objectKey != nil })
+        {
+            try Task.checkCancellation()
+            let unseen = stored.filter {
+                $0.number > block.deletionsSeen && $0.range.overlaps(block.range)
+            }
+            let mayRead =
+                block.objectKey == nil || !report.isBucketAway && refusals < Self.maximumRefusals
+            do {
+                guard
+                    let removed = try await apply(
+                        unseen,
+                        rules,
+                        to: block,
+                        newest.number,
+                        mayRead: mayRead
+                    )
+                else {
+                    leftCount += 1
+                    continue
+                }
                 report.blocks += removed > 0 ? 1 : 0
                 report.samples += removed
+            } catch let error
+                where error.concernsOneBlock || !(error is StoreError || error is CancellationError)
+            {
+                leftCount += 1
+                report.failure = report.failure ?? "\(error)"
+                let kind = (error as? ObjectStoreError)?.kind
+                if kind == .unavailable || kind == .throttled { report.isBucketAway = true }
+                if !error.concernsOneBlock, block.objectKey != nil { refusals += 1 }
             }
-            guard blocks.count == Self.pageSize else { break }
+        }
+        if leftCount > 0 {
+            let cause = report.failure ?? "the bucket does not answer"
+            report.failure = leftCount == 1 ? cause : "\(cause); \(leftCount) blocks are left"
         }
         // A request that a late block has not seen stays for the next pass.
         for deletion in stored where try await store.advance(deletion, to: .done) {
@@ -70,90 +103,42 @@ struct DeletionPass {
         for deletion in ordered { try await store.advance(deletion, to: .stored) }
     }
 
-    /// - Returns: The number of samples that were removed from the block.
-    private func rewrite(
-        _ block: BlockRecord,
+    /// - Parameter unseen: The requests that concern the block.
+    /// - Returns: The number of samples that were removed from the block; nil if it would have to be read and may not.
+    private func apply(
+        _ unseen: [SeriesDeletion],
         _ rules: DeletionRules,
-        seen: Int64
-    ) async throws -> Int {
-        let place = DeletionRules.Place.block(seen: block.deletionsSeen)
-        guard try await isMeant(block, rules, place) else {
-            try await show([block], for: block, seen, [:])
-            return 0
-        }
-        let removed = Tally()
-        let job = MergeJob(
-            store: store,
-            workers: workers,
-            settings: settings,
-            filter: SampleFilter { labels, _ in
-                rules.hidden(of: labels, in: place)
-            } onDrop: { labels, columns in
-                for (number, range) in rules.orders(on: labels, in: place) {
-                    removed.add(columns.count(in: range), to: number)
-                }
-            },
-            parents: [block],
-            level: block.level,
-            lease: lease
-        )
-        let children = try await job.stageChildren { _ in }.children
-        try await show(children, for: block, seen, removed.counts)
-        return block.sampleCount - children.reduce(0) { $0 + $1.sampleCount }
-    }
-
-    private func show(
-        _ children: [BlockRecord],
-        for block: BlockRecord,
+        to block: BlockRecord,
         _ seen: Int64,
-        _ removed: [Int64: Int]
-    ) async throws {
+        mayRead: Bool
+    ) async throws -> Int? {
+        var result = BlockDeletion.Result(children: [block])
+        if let whole = unseen.first(where: { $0.removesAll(of: block) }) {
+            result = BlockDeletion.Result(children: [], removed: [whole.number: block.sampleCount])
+        } else if !unseen.isEmpty {
+            guard mayRead else { return nil }
+            let deletion = BlockDeletion(
+                store: store,
+                workers: workers,
+                settings: settings,
+                lease: lease
+            )
+            result = try await deletion.stage(
+                block,
+                without: rules,
+                in: .block(seen: block.deletionsSeen)
+            )
+        }
         try await store.rewrite(
             block,
-            as: children,
+            as: result.children,
             seen: seen,
-            removed: removed,
+            removed: result.removed,
             under: lease,
             grace: settings.grace
         )
+        return result.children.reduce(block.sampleCount) { $0 - $1.sampleCount }
     }
-
-    /// Whether the requests match any series of the block.
-    ///
-    /// Most blocks have none and need not be written again.
-    private func isMeant(
-        _ block: BlockRecord,
-        _ rules: DeletionRules,
-        _ place: DeletionRules.Place
-    ) async throws -> Bool {
-        do {
-            let bytes = try await store.read(block, ranges: [block.directory])
-            let directory = try BlockDirectory(decoding: bytes.first ?? [])
-            for matchers in rules.selectors(in: place) {
-                var selection = BlockSelection(
-                    directory: directory,
-                    matchers: matchers,
-                    seed: TenantSeed(lease.tenant)
-                )
-                if !selection.need.isEmpty {
-                    try selection.supply(try await store.read(block, ranges: selection.need))
-                }
-                if !selection.series.isEmpty { return true }
-            }
-            return false
-        } catch let error as BlockFormatError {
-            throw CompactionError.damaged(block: block.id, cause: "\(error)")
-        }
-    }
-}
-
-/// The number of removed samples by deletion request.
-private final class Tally: Sendable {
-    private let state = Mutex<[Int64: Int]>([:])
-
-    var counts: [Int64: Int] { state.withLock { $0 } }
-
-    func add(_ count: Int, to number: Int64) { state.withLock { $0[number, default: 0] += count } }
 }
 
 /// What processing deletion requests needs besides a store.

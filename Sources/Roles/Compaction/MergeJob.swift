@@ -108,6 +108,10 @@ struct MergeJob {
             child.record.deletionsSeen = seen
             peakMemory = max(peakMemory, memory + 2 * child.body.count)
             if !parents.contains(where: { $0.id == child.record.id }) {
+                let isMoved = parents.contains { $0.objectKey != nil }
+                child =
+                    try await settings.uploader?.place(child, from: isMoved ? .bucket : .database)
+                    ?? child
                 try await store.stage(child, under: lease)
             }
             children.append(child.record)

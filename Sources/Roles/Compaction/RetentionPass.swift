@@ -79,10 +79,8 @@ struct RetentionPass {
             } catch StoreError.notLive {
                 // A merge or a deletion came first; the next pass finds what it has left.
                 report.isCut = true
-            } catch let error as CompactionError {
+            } catch let error where error.concernsOneBlock {
                 report.failures.append("\(error)")
-            } catch StoreError.missing(let what) {
-                report.failures.append("\(StoreError.missing(what))")
             }
         }
         return report

@@ -1,10 +1,10 @@
 package import ClusterInterface
 internal import MetricsModel
 
-/// Moves the bytes of old blocks into a bucket and back, and removes objects that no block names.
+/// Moves the bytes of old blocks into a bucket and back.
 ///
 /// Any number of movers may share a store, and each may die at any step: bytes leave the database in the transaction that
-/// names their verified object, and whatever else an upload leaves is found by a sweep. A mover holds one block in memory.
+/// names their verified object, and an upload that is never named is removed by a sweep. A mover holds one block in memory.
 package struct BlockMover: Sendable {
     /// What happens during a pass.
     package enum Event: Sendable {
@@ -19,46 +19,16 @@ package struct BlockMover: Sendable {
         package var failedCount = 0
     }
 
-    package let settings: MovingSettings
-    let catalog: any ObjectCatalog
-    let bucket: any ObjectStore
-    let random: @Sendable () -> UInt64
-    private let compaction: CompactionSettings
-    private let leases: any LeaseStore
-    private let now: @Sendable () -> Int64
-    private let clock: any Clock<Duration>
+    private let uploader: BlockUploader
 
-    /// Most blocks or objects in one call.
-    static let pageSize = 1000
-    private static let checkedTogether = 16
+    private var bucket: ManagedBucket { uploader.bucket }
+    private var catalog: any ObjectCatalog { bucket.catalog }
 
-    /// - Parameters:
-    ///   - compaction: Says how leases are held.
-    ///   - now: Milliseconds since the Unix epoch.
-    ///   - clock: Measures the time until leases are renewed.
-    package init(
-        settings: MovingSettings,
-        compaction: CompactionSettings,
-        catalog: any ObjectCatalog,
-        leases: any LeaseStore,
-        bucket: any ObjectStore,
-        now: @escaping @Sendable () -> Int64,
-        clock: any Clock<Duration> = ContinuousClock(),
-        random: @escaping @Sendable () -> UInt64 = { .random(in: 0 ... .max) }
-    ) {
-        self.settings = settings
-        self.compaction = compaction
-        self.catalog = catalog
-        self.leases = leases
-        self.bucket = bucket
-        self.now = now
-        self.clock = clock
-        self.random = random
-    }
+    package init(_ uploader: BlockUploader) { self.uploader = uploader }
 
     /// Moves all blocks that are due, unless blocks were moved back.
     ///
-    /// - Throws: `StoreError`, `ObjectStoreError` or `BlockElsewhere` if no other block would fare better.
+    /// - Throws: `StoreError`, `ObjectStoreError`, `BlockElsewhere` or ``NotOwner`` if no other block would fare better.
     package func moveDueBlocks(onEvent: (Event) -> Void) async throws -> Report {
         var report = Report()
         var failed: Set<BlockID> = []
@@ -66,103 +36,39 @@ package struct BlockMover: Sendable {
             let state = try await catalog.state()
             guard !state.isMovedBack else { return report }
             let due = try await catalog.blocksToMove(
-                endingBy: settings.dueEnd(at: now()),
-                limit: Self.pageSize
+                endingBy: bucket.settings.dueEnd(at: bucket.now()),
+                limit: ManagedBucket.pageSize
             )
-            guard !due.isEmpty else { return report }
-            try await adoptBucket(state)
             let before = report.moved
             for block in due where !failed.contains(block.id) {
                 let hasFailed = try await attempt(block, &report, onEvent) {
-                    try await underLease("move/\(block.id)", of: block.tenant) {
-                        try await move(block, to: state.keys.key(for: block, random: random()))
+                    try await bucket.underLease("move/\(block.id)", of: block.tenant) { _ in
+                        try await move(block, state.keys)
                     } ?? false
                 }
                 if hasFailed { failed.insert(block.id) }
             }
-            guard due.count == Self.pageSize, report.moved != before else { return report }
+            guard due.count == ManagedBucket.pageSize, report.moved != before else { return report }
         }
     }
 
-    /// Stops all moves, and brings the bytes of all blocks back into the database; their objects become unnamed.
+    /// Stops all moves, and brings the bytes of all blocks back into the database; their objects are released.
     ///
     /// - Throws: As ``moveDueBlocks(onEvent:)``. Another call continues.
     package func moveAllBack(onEvent: (Event) -> Void) async throws -> Report {
-        try await catalog.state().check(bucket)
+        try await catalog.state().check(bucket.objects)
         try await catalog.setMovedBack(true)
         var report = Report()
         var last = ""
         while true {
-            let blocks = try await catalog.movedBlocks(after: last, limit: Self.pageSize)
+            let blocks = try await catalog.movedBlocks(after: last, limit: ManagedBucket.pageSize)
             for block in blocks {
                 _ = try await attempt(block, &report, onEvent) {
-                    let whole = BlockRead(block, ranges: [0..<block.size])
-                    let body = try await bucket.read([whole], for: nil)[0][0]
-                    try Self.verify(body, of: block, in: "the bucket")
-                    return try await catalog.moveBack(block, body: body)
+                    try await catalog.moveBack(block, body: bucket.verifiedBody(of: block))
                 }
             }
             guard let key = blocks.last?.objectKey else { return report }
             last = key
-        }
-    }
-
-    /// Keeps blocks from being spread over two buckets, of which a process can read only one.
-    func adoptBucket(_ state: BucketState) async throws {
-        let isKnown = state.location == bucket.location
-        if !isKnown || state.movedBlock != nil { try await state.check(bucket) }
-        guard !isKnown else { return }
-        if state.movedBlock != nil { try await requireCopy(of: state.location) }
-        guard try await catalog.adopt(bucket.location, hasMovedBlocks: state.movedBlock != nil)
-        else {
-            throw StoreError.refused("another process moves blocks into another bucket")
-        }
-    }
-
-    /// Throws unless the bucket has the objects of all blocks.
-    private func requireCopy(of location: String) async throws {
-        var last = ""
-        while true {
-            let blocks = try await catalog.movedBlocks(after: last, limit: Self.checkedTogether)
-            guard let key = blocks.last?.objectKey else { return }
-            last = key
-            try await withThrowingTaskGroup(of: Void.self) { group in
-                for block in blocks {
-                    group.addTask {
-                        guard try await !bucket.has(block.objectKey ?? "", size: block.size) else {
-                            return
-                        }
-                        throw BlockElsewhere(block, in: location, configured: bucket.location)
-                    }
-                }
-                try await group.waitForAll()
-            }
-        }
-    }
-
-    /// - Returns: nil if another process has the lease.
-    func underLease<Value: Sendable>(
-        _ name: String,
-        of tenant: TenantID,
-        _ work: @escaping @Sendable () async throws -> Value
-    ) async throws -> Value? {
-        let duration = compaction.leaseDuration
-        let lease = try await leases.acquireLease(
-            name,
-            of: tenant,
-            holder: compaction.holder,
-            lasting: duration
-        )
-        guard let lease else { return nil }
-        let keeper = LeaseKeeper(store: leases, duration: duration, clock: clock)
-        do {
-            let value = try await keeper.keep(lease, during: work)
-            // Otherwise it ends by itself.
-            try? await leases.releaseLease(lease)
-            return value
-        } catch {
-            try? await leases.releaseLease(lease)
-            throw error
         }
     }
 
@@ -180,48 +86,30 @@ package struct BlockMover: Sendable {
             report.moved.add(block)
             onEvent(.moved(block))
             return false
-        } catch let error where Self.concernsOneBlock(error) {
+        } catch let error where error.concernsOneBlock || Self.isLostLease(error) {
             report.failedCount += 1
             onEvent(.failed(block, cause: "\(error)"))
             return true
         }
     }
 
-    private func move(_ block: BlockRecord, to key: String) async throws -> Bool {
+    private func move(_ block: BlockRecord, _ keys: ObjectKeys) async throws -> Bool {
+        try await BucketOwner(bucket).require()
+        try await uploader.probe(keys)
+        let key = keys.key(for: block, random: bucket.random())
         guard try await catalog.beginMove(of: block, to: key) else { return false }
         // In pieces, so that no transaction is long and the block is in memory only once.
-        let pieces = RangeRequests.plan([0..<block.size]).map(\.bytes)
         var body: [UInt8] = []
         body.reserveCapacity(block.size)
-        for piece in pieces {
+        for piece in RangeRequests.plan([0..<block.size]).map(\.bytes) {
             body += try await catalog.readFromDatabase([BlockRead(block, ranges: [piece])])[0][0]
         }
-        try Self.verify(body, of: block, in: "the database")
-        try await bucket.put(body, as: key)
-        for piece in pieces {
-            guard try await bucket.read(key, range: piece, for: nil)[...] == body[piece] else {
-                throw CompactionError.damaged(
-                    block: block.id,
-                    cause: "the bucket returns other bytes than were uploaded as \(key)"
-                )
-            }
-        }
-        return try await catalog.finishMove(of: block, to: key, in: bucket.location)
+        try block.verify(body, in: "the database")
+        try await uploader.write(body, of: block, as: key)
+        return try await catalog.finishMove(of: block, to: key, in: bucket.objects.location)
     }
 
-    private static func verify(_ body: [UInt8], of block: BlockRecord, in place: String) throws {
-        guard BlockID(of: body, tenant: block.tenant) != block.id else { return }
-        throw CompactionError.damaged(
-            block: block.id,
-            cause: "its bytes in \(place) have another hash"
-        )
-    }
-
-    private static func concernsOneBlock(_ error: any Error) -> Bool {
-        switch error {
-        case StoreError.missing, StoreError.corrupt, StoreError.leaseLost, is CompactionError: true
-        case let error as ObjectStoreError: error.kind == .missing
-        default: false
-        }
+    private static func isLostLease(_ error: any Error) -> Bool {
+        if case StoreError.leaseLost = error { true } else { false }
     }
 }

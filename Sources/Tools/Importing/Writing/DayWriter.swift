@@ -39,6 +39,8 @@ struct DayWriter {
             block.deletionsSeen = state.deletionsSeen
             if !settings.isDryRun {
                 try await lease?.renew()
+                block = try await settings.compaction.uploader?.place(block, from: .import) ?? block
+                try await lease?.renew()
                 try await store?.publish(block)
             }
             state.blocks.removeAll { $0.id == block.record.id }

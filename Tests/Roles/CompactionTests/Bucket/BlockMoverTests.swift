@@ -42,7 +42,7 @@ import Testing
 
             #expect(try await place.mover(bucket).moveAllBack { _ in }.moved.count == 1)
             #expect(try await move(place) == BlockMover.Report())
-            #expect(try await place.mover(bucket).sweep(onlyIfDue: false)?.removed == 1)
+            #expect(try await place.sweep(bucket)?.removed == 1)
             #expect(bucket.keys.isEmpty)
             #expect(try await place.faults(day.expected, place.querier()).isEmpty)
         }
@@ -56,7 +56,7 @@ import Testing
             let inBucket = try await blocks(place)[0]
             #expect(try await place.store.read(inDatabase, ranges: [3..<99]) == expected)
             _ = try await place.mover(bucket).moveAllBack { _ in }
-            _ = try await place.mover(bucket).sweep(onlyIfDue: false)
+            _ = try await place.sweep(bucket)
             #expect(try await place.store.read(inBucket, ranges: [3..<99]) == expected)
         }
     }
@@ -75,7 +75,7 @@ import Testing
             for block in day.blocks where block.record.seriesCount == 1 {
                 try await place.store.publish(block)
             }
-            #expect(try await place.compactor().runPass().merges == 1)
+            #expect(try await place.compactor().runPass().promoted == 1)
             #expect(try await move(place).moved.count == 1)
 
             _ = try await place.store.order([#"{instance="host-1"}"#], of: .anonymous, in: .all)
@@ -89,18 +89,18 @@ import Testing
             #expect(try await place.faults(day.expected, place.querier()).isEmpty)
 
             let retention = Retention(now: { StoreFixture.now }) { _ in 1000 }
-            #expect(try await place.compactor(retention: retention).runPass().expired == 1)
+            // The late samples are a block of their own.
+            #expect(try await place.compactor(retention: retention).runPass().expired == 2)
             // Retired blocks are removed a moment later.
             while try await place.store.rowCounts(of: .anonymous)["blocks"] != 0 {
                 _ = try await place.compactor().runPass()
             }
-            let keeping = place.mover(bucket) { $0.keepingTime = .seconds(3600) }
-            for mover in [keeping, place.mover(bucket) { $0.removesObjects = false }] {
-                #expect(try await mover.sweep(onlyIfDue: false)?.unnamed == 3)
-                #expect(bucket.keys.count == 3)
-            }
-            #expect(try await keeping.sweep(onlyIfDue: true) == nil)
-            #expect(try await place.mover(bucket).sweep(onlyIfDue: false)?.removed == 3)
+            #expect(try await place.sweep(bucket) { $0.keepingTime = .seconds(3600) }?.unnamed == 3)
+            #expect(try await place.sweep(bucket) { $0.removesObjects = false }?.unnamed == 3)
+            #expect(bucket.keys.count == 3)
+            let keeping = BucketSweep(place.managed(bucket) { $0.keepingTime = .seconds(3600) })
+            #expect(try await keeping.run(onlyIfDue: true) == nil)
+            #expect(try await place.sweep(bucket)?.removed == 3)
             #expect(bucket.keys.isEmpty)
         }
     }
@@ -147,7 +147,7 @@ import Testing
             let key = try await catalog.state().keys.key(for: block, random: 1)
             #expect(try await catalog.beginMove(of: block, to: key))
             try await bucket.put([1], as: key)
-            #expect(try await place.mover(bucket).sweep(onlyIfDue: false)?.removed == 1)
+            #expect(try await place.sweep(bucket)?.removed == 1)
             #expect(try await !catalog.finishMove(of: block, to: key, in: bucket.location))
             #expect(try await place.faults(day.expected, place.querier()).isEmpty)
         }
@@ -158,10 +158,11 @@ import Testing
             try await move(place)
             try await bucket.put([1], as: "notes.txt")
             try await StoreFixture.with { empty async throws in
-                #expect(try await empty.mover(bucket).sweep(onlyIfDue: false) == .init())
+                let report = try await empty.sweep(bucket)
+                #expect(report?.listed == 0 && report?.result.unknown.count == 1)
             }
-            #expect(try await place.mover(bucket).sweep(onlyIfDue: false)?.listed == 1)
-            #expect(bucket.keys.count == 2)
+            #expect(try await place.sweep(bucket)?.listed == 1)
+            #expect(bucket.keys.count == 1 && bucket.objects.withLock { $0["notes.txt"] } == [1])
         }
     }
 
@@ -174,7 +175,7 @@ import Testing
                 try await place.faults(day.expected, place.querier())
             }
             #expect(error?.kind == .missing && error?.cause.contains("\(block.id)") == true)
-            #expect(try await place.mover(bucket).sweep(onlyIfDue: false)?.missing == 1)
+            #expect(try await place.sweep(bucket)?.result.missingCount == 1)
             #expect(
                 try await place.store.objectCatalog.state().missingExample.contains("\(block.id)")
             )
@@ -197,7 +198,7 @@ import Testing
             }
             for day in 1...2 as ClosedRange<Int64> { try await publish(day: day) }
             try await move(place)
-            _ = try await place.mover(bucket).sweep(onlyIfDue: false)
+            _ = try await place.sweep(bucket)
             try await publish(day: 3)
             let (other, first) = (MemoryBucket(location), bucket.keys[0])
             let copied = location == bucket.location ? nil : bucket.objects.withLock { $0[first] }
@@ -206,7 +207,7 @@ import Testing
                 try await place.mover(other).moveDueBlocks { _ in }
             }
             await #expect(throws: BlockElsewhere.self) {
-                try await place.mover(other).sweep(onlyIfDue: false)
+                try await place.sweep(other)
             }
             #expect(other.objects.withLock { $0.count } == (copied == nil ? 0 : 1))
             #expect(try await place.mover(bucket).moveDueBlocks { _ in }.moved.count == 1)
@@ -224,13 +225,13 @@ import Testing
                 configured: "s3://other"
             )
             await #expect(throws: error) { try await place.faults(day.expected, place.querier()) }
-            await #expect(throws: error) { try await mover.sweep(onlyIfDue: false) }
+            await #expect(throws: error) { try await place.sweep(other) }
             await #expect(throws: error) { try await mover.moveAllBack { _ in } }
 
             let objects = bucket.objects.withLock { $0 }
             other.objects.withLock { $0 = objects }
             #expect(try await place.faults(day.expected, place.querier()).isEmpty)
-            #expect(try await mover.sweep(onlyIfDue: false)?.missing == 0)
+            #expect(try await place.sweep(other)?.result.missingCount == 0)
             #expect(try await place.store.objectCatalog.state().location == "s3://other")
         }
     }

@@ -1,0 +1,91 @@
+internal import BlockFormat
+internal import ClusterInterface
+internal import MetricsModel
+internal import Synchronization
+
+/// Writes one block again without deleted samples.
+struct BlockDeletion {
+    /// What is to replace a block.
+    struct Result {
+        /// Staged blocks, or the block itself if it loses nothing.
+        var children: [BlockRecord]
+        /// The number of samples by deletion request.
+        var removed: [Int64: Int] = [:]
+    }
+
+    let store: any BlockMaintenance
+    let workers: any WorkerPool
+    let settings: CompactionSettings
+    let lease: Lease
+
+    /// - Throws: ``CompactionError``, and the errors of the store and the bucket.
+    func stage(
+        _ block: BlockRecord,
+        without rules: DeletionRules,
+        in place: DeletionRules.Place
+    ) async throws -> Result {
+        guard try await isMeant(block, rules, place) else { return Result(children: [block]) }
+        let removed = Tally()
+        let job = MergeJob(
+            store: store,
+            workers: workers,
+            settings: settings,
+            filter: SampleFilter { labels, _ in
+                rules.hidden(of: labels, in: place)
+            } onDrop: { labels, columns in
+                for (number, range) in rules.orders(on: labels, in: place) {
+                    removed.add(columns.count(in: range), to: number)
+                }
+            },
+            parents: [block],
+            level: block.level,
+            lease: lease
+        )
+        let children = try await job.stageChildren { _ in }.children
+        return Result(children: children, removed: removed.counts)
+    }
+
+    /// Whether the requests match any series of the block.
+    ///
+    /// Most blocks have none and need not be written again.
+    private func isMeant(
+        _ block: BlockRecord,
+        _ rules: DeletionRules,
+        _ place: DeletionRules.Place
+    ) async throws -> Bool {
+        do {
+            let bytes = try await store.read(block, ranges: [block.directory])
+            let directory = try BlockDirectory(decoding: bytes.first ?? [])
+            for matchers in rules.selectors(in: place) {
+                var selection = BlockSelection(
+                    directory: directory,
+                    matchers: matchers,
+                    seed: TenantSeed(lease.tenant)
+                )
+                if !selection.need.isEmpty {
+                    try selection.supply(try await store.read(block, ranges: selection.need))
+                }
+                if !selection.series.isEmpty { return true }
+            }
+            return false
+        } catch let error as BlockFormatError {
+            throw CompactionError.damaged(block: block.id, cause: "\(error)")
+        }
+    }
+}
+
+extension SeriesDeletion {
+    /// Whether no sample of a block is left, so that it need not be read.
+    func removesAll(of block: BlockRecord) -> Bool {
+        selectors.isEmpty && range.start <= block.range.start && block.range.end <= range.end
+    }
+}
+
+/// The number of removed samples by deletion request.
+private final class Tally: Sendable {
+    private let state = Mutex<[Int64: Int]>([:])
+
+    var counts: [Int64: Int] { state.withLock { $0 } }
+
+    func add(_ count: Int, to number: Int64) { state.withLock { $0[number, default: 0] += count } }
+}

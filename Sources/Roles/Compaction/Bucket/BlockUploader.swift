@@ -1,0 +1,139 @@
+package import ClusterInterface
+internal import MetricsModel
+internal import Synchronization
+
+/// Puts the bytes of blocks into the bucket, verified and described, once the bucket has proved to be usable.
+package final class BlockUploader: Sendable {
+    /// Where the samples of a new block come from.
+    package enum Source {
+        /// Blocks in the database, which has room for the new one too if the bucket fails.
+        case database
+        /// At least one block in the bucket.
+        case bucket
+        case `import`
+    }
+
+    private struct State {
+        var isProbed = false
+        /// When an upload last failed, in milliseconds since the Unix epoch.
+        var failedAt = Int64.min
+    }
+
+    package let bucket: ManagedBucket
+    private let waitsForRight: Bool
+    private let state = Mutex(State())
+
+    /// For so many milliseconds after a failure, work that can do without the bucket does not wait for it.
+    private static let pause: Int64 = 60_000
+
+    /// - Parameter waitsForRight: Whether work on blocks in the bucket fails while the database waits to become the
+    ///   owner, instead of storing its results in the database.
+    package init(_ bucket: ManagedBucket, waitsForRight: Bool = true) {
+        self.bucket = bucket
+        self.waitsForRight = waitsForRight
+    }
+
+    /// Writes, reads, lists and deletes a small object, unless that has worked since the last failure.
+    ///
+    /// - Throws: `ObjectStoreError` with the step that has failed.
+    package func probe(_ keys: ObjectKeys) async throws {
+        guard !state.withLock(\.isProbed) else { return }
+        let (objects, key) = (bucket.objects, keys.probe(random: bucket.random()))
+        let bytes = Array(key.utf8)
+        var step = "write"
+        do {
+            try await objects.put(bytes, as: key)
+            step = "read"
+            var isRight = try await objects.read(key, range: 0..<bytes.count, for: nil) == bytes
+            if isRight {
+                step = "list"
+                isRight = try await objects.list(prefix: key, from: nil).objects.map(\.key) == [key]
+            }
+            guard isRight else {
+                throw ObjectStoreError(
+                    .refused,
+                    at: objects.location,
+                    cause: "the response lacks what was written"
+                )
+            }
+            step = "delete"
+            if bucket.settings.removesObjects { try await objects.delete([key]) }
+        } catch var error as ObjectStoreError {
+            if step == "read" || step == "list" { try? await objects.delete([key]) }
+            if error.kind == .missing { error.kind = .refused }
+            error.cause = "a probe cannot \(step) \(key): \(error.cause)"
+            throw error
+        }
+        state.withLock { $0.isProbed = true }
+    }
+
+    /// Uploads a new block if its day belongs in the bucket.
+    ///
+    /// - Returns: The block with the key of its object, or unchanged if it is to be stored in the database.
+    /// - Throws: `StoreError`; unless the source is the database, also the errors of the bucket and ``NotOwner``.
+    package func place(_ block: NewBlock, from source: Source) async throws -> NewBlock {
+        let now = bucket.now()
+        guard bucket.settings.movesBlocks, block.record.range.end <= bucket.settings.dueEnd(at: now)
+        else {
+            return block
+        }
+        guard source == .database else {
+            return try await upload(block, waits: source == .bucket && waitsForRight)
+        }
+        guard block.record.level >= CompactionPlan.dayLevel,
+            state.withLock(\.failedAt) < now - Self.pause
+        else { return block }
+        do {
+            return try await upload(block, waits: false)
+        } catch let error where !(error is StoreError || error is CancellationError) {
+            // The mover meets the same failure, and reports it.
+            state.withLock { $0.failedAt = bucket.now() }
+            return block
+        }
+    }
+
+    /// Stores, verifies and describes the object of an announced upload.
+    func write(_ body: [UInt8], of block: BlockRecord, as key: String) async throws {
+        do {
+            try await bucket.objects.put(body, as: key)
+            for piece in RangeRequests.plan([0..<block.size]).map(\.bytes) {
+                guard try await bucket.objects.read(key, range: piece, for: nil)[...] == body[piece]
+                else {
+                    throw CompactionError.damaged(
+                        block: block.id,
+                        cause: "the bucket returns other bytes than were uploaded as \(key)"
+                    )
+                }
+            }
+        } catch {
+            state.withLock { $0.isProbed = false }
+            throw error
+        }
+        // Last, so that an object with a description is known to be whole.
+        try await BucketDescriber(bucket).describe(block, as: key)
+    }
+
+    /// - Parameter waits: Whether to throw while the database waits for its right.
+    private func upload(_ block: NewBlock, waits: Bool) async throws -> NewBlock {
+        let state = try await bucket.catalog.state()
+        // The catalog keeps the bytes of a block that it has already.
+        guard !state.isMovedBack,
+            try await bucket.catalog.currentRecords(of: [block.record]).isEmpty
+        else {
+            return block
+        }
+        switch try await BucketOwner(bucket).claim() {
+        case .owner: break
+        case .waiting(let time) where waits: throw NotOwner(.waiting(milliseconds: time))
+        case .waiting, .copy: return block
+        }
+        try await probe(state.keys)
+        var block = block
+        block.record.deletionsSeen = block.deletionsSeen ?? block.record.deletionsSeen
+        let key = state.keys.key(for: block.record, random: bucket.random())
+        try await bucket.catalog.beginUpload(of: block.record, to: key)
+        try await write(block.body, of: block.record, as: key)
+        block.record.objectKey = key
+        return block
+    }
+}
