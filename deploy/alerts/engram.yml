@@ -170,6 +170,28 @@ groups:
           summary: "The bucket lacks {{ $value }} objects that the catalog names"
           runbook_url: docs/alerts.md#engramobjectsmissing
 
+      - alert: EngramObjectsDamaged
+        expr: max(engram_objects_damaged) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} objects in the bucket have failed their check"
+          runbook_url: docs/alerts.md#engramobjectsdamaged
+
+      - alert: EngramObjectsUnknown
+        expr: max(engram_objects_unknown) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The bucket has {{ $value }} objects that the catalog has never known"
+          runbook_url: docs/alerts.md#engramobjectsunknown
+
+      - alert: EngramBucketNotOwned
+        expr: max(engram_objects_owner) == 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: The database does not own its bucket
+          runbook_url: docs/alerts.md#engrambucketnotowned
+
       - alert: EngramMovingBehind
         expr: max(engram_objects_overdue_blocks) > 0
         for: 1h

@@ -17,6 +17,7 @@ package struct ServerBuilder: Sendable {
     package let storedOverrides: StoredOverrides
     package let readiness = Readiness()
     private let bucket: (any ObjectStore)?
+    private let requests: BackgroundRequests?
     private let moving: MovingSettings
 
     /// - Parameter bucket: Has the bytes of old blocks; nil without `store.objects`, and in roles that read none.
@@ -30,8 +31,18 @@ package struct ServerBuilder: Sendable {
         logger: Logger
     ) {
         var settings = settings
-        if let bucket {
-            store.readMovedBlocks(from: bucket)
+        requests = bucket.map { BackgroundRequests($0, clock: environment.clock) }
+        if let requests {
+            store.readMovedBlocks(from: requests)
+            settings.compactor.uploader = BlockUploader(
+                ManagedBucket(
+                    moving,
+                    settings.compactor,
+                    store: store,
+                    objects: requests,
+                    in: environment
+                )
+            )
             settings.querying.bucketAge = moving.age.milliseconds
         }
         let limits = LimitsInForce(overrides)
@@ -64,8 +75,8 @@ package struct ServerBuilder: Sendable {
         [storedOverrides] + roles.storeWatches(hasChecked: hasChecked)
     }
 
-    /// Watches the bucket; a process that compacts also moves blocks and sweeps.
+    /// Watches the catalog and the bucket; a process that compacts also moves blocks and sweeps.
     package func bucketServices(compacts: Bool) -> [any Service] {
-        roles.services(of: bucket, moving, compacts: compacts)
+        roles.services(of: bucket, requests: requests, moving, compacts: compacts)
     }
 }

@@ -10,6 +10,7 @@ extension ObjectSettings {
         var settings = MovingSettings()
         settings.age = moveAfter
         settings.keepingTime = removeAfter
+        settings.checkingTime = checkEvery
         settings.movesBlocks = movesBlocks
         settings.removesObjects = removesObjects
         return settings

@@ -73,6 +73,8 @@ package struct Store: Sendable {
         for attempt in 1... {
             do {
                 if migrating { try await kind.migrate() } else { try await check() }
+                // So that the first query warns already; `CatalogWatch` tries again, and reports a failure.
+                _ = try? await kind.checkCatalog(onlyIfDue: true)
                 return
             } catch StoreError.unavailable(let cause) {
                 logger.warning("waiting for the store", metadata: ["error": "\(cause)"])

@@ -1,4 +1,6 @@
 internal import ClusterInterface
+internal import Compaction
+internal import MetricsModel
 
 /// What is wrong with the bucket, and with the moves into it.
 enum BucketChecks {
@@ -7,12 +9,17 @@ enum BucketChecks {
     /// Milliseconds; sweeps are at most a day apart.
     private static let sweepPatience: Int64 = 3 * 86_400_000
 
-    /// By the database, and by a request of this command if it has the bucket in its configuration.
-    static func problems(_ state: BucketState, asking bucket: (any ObjectStore)?) async -> [Problem]
-    {
-        var problems: [Problem] = []
+    /// Pages of a thousand keys that the command looks at; a sweep looks at all.
+    private static let listedPages = 20
+
+    /// By the database, and by requests of this command if it has the bucket in its configuration.
+    static func problems(_ state: BucketState, asking bucket: ManagedBucket?) async -> [Problem] {
+        var (problems, state) = ([Problem](), state)
         do {
-            if let bucket { try await state.check(bucket) }
+            if let bucket {
+                try await state.check(bucket.objects)
+                problems = await self.problems(changing: bucket, &state)
+            }
         } catch {
             problems.append(
                 Problem(
@@ -27,9 +34,70 @@ enum BucketChecks {
         return problems + self.problems(state)
     }
 
+    /// Whether the database may change the bucket, and can; also looks for unknown objects.
+    private static func problems(
+        changing bucket: ManagedBucket,
+        _ state: inout BucketState
+    ) async -> [Problem] {
+        guard !bucket.settings.isReadOnly else { return [] }
+        do {
+            let unknown = try await BucketSurvey.unknownObjects(in: bucket, pages: listedPages)
+            state.unknownCount = max(state.unknownCount, unknown.count)
+            let right = try await BucketOwner(bucket).right(in: state)
+            if case .copy(let reason) = right {
+                return [
+                    Problem(
+                        .warning,
+                        "The bucket \(bucket.objects.location) belongs to another database, because \(reason.rawValue).",
+                        remedy:
+                            "No block moves and no object is removed. After a restore, run engram blocks recover; after "
+                            + "a move, engram blocks take-over. In a copy, set objects.move and objects.remove to false.",
+                        page: "docs/objects.md#the-owner"
+                    )
+                ]
+            }
+            if right == .owner, bucket.settings.movesBlocks {
+                try await BlockUploader(bucket).probe(state.keys)
+            }
+            return []
+        } catch {
+            return [
+                Problem(
+                    .critical,
+                    "No block can move into the bucket: \(error).",
+                    remedy:
+                        "Correct objects.endpoint or the permissions, or make room in the bucket.",
+                    page: page
+                )
+            ]
+        }
+    }
+
     static func problems(_ state: BucketState) -> [Problem] {
-        guard state.movedBlock != nil else { return [] }
         var problems: [Problem] = []
+        if state.unknownCount > 0 {
+            problems.append(
+                Problem(
+                    .critical,
+                    "The bucket has \(Words.count(state.unknownCount, "object")) that the catalog has never known.",
+                    remedy:
+                        "Queries may lack their samples. Run engram blocks recover, first with --dry-run.",
+                    page: "docs/backup.md#recover-from-the-bucket"
+                )
+            )
+        }
+        guard state.movedBlock != nil else { return problems }
+        if let block = state.damagedBlocks.first {
+            problems.append(
+                Problem(
+                    .critical,
+                    "The bucket \(state.location) has \(Words.count(state.damagedBlocks.count, "object")) that failed "
+                        + "the last check, such as that of block \(block.id) of tenant \(block.tenant).",
+                    remedy: "Put them back or drop their blocks, and run engram blocks sweep.",
+                    page: page
+                )
+            )
+        }
         if state.missingCount > 0 {
             problems.append(
                 Problem(

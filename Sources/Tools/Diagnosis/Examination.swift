@@ -1,4 +1,5 @@
-package import ClusterInterface
+internal import ClusterInterface
+package import Compaction
 internal import Foundation
 internal import HashRing
 internal import Machine
@@ -17,7 +18,7 @@ public struct Examination: Sendable {
     /// nil asks the processes.
     public var replicationFactor: Int?
     /// The bucket in the configuration of the command, if there is one.
-    package var bucket: (any ObjectStore)?
+    package var bucket: ManagedBucket?
     /// Called with what is being done.
     public var onProgress: @Sendable (String) -> Void = { _ in }
 
@@ -46,6 +47,8 @@ public struct Examination: Sendable {
             try await store.check()
             let members = try await store.members()
             let backlog = try await store.backlog()
+            try await store.checkCatalog(onlyIfDue: false)
+            let space = try await store.space().map(StoreChecks.problems) ?? []
             let lost =
                 LossChecks.problems(try await store.unacknowledgedLosses())
                 + LossChecks.problems(gapsOf: members)
@@ -56,7 +59,7 @@ public struct Examination: Sendable {
                 ? await examineSingle(isFile: server == nil) : try await examine(members)
             return Diagnosis(
                 (server.map(StoreChecks.problems) ?? []) + lost + processes.problems
-                    + StoreChecks.problems(backlog) + failover + moved,
+                    + StoreChecks.problems(backlog) + failover + moved + space,
                 of: processes.scope
             )
         } catch let error as StoreError {

@@ -8,6 +8,8 @@ enum LossChecks {
     private static let maximumListed = 10
 
     static func problems(_ losses: [DataLoss]) -> [Problem] {
+        // `BucketChecks` has the remedy for these.
+        let losses = losses.filter { $0.cause != .objectsUnknown }
         let rest = losses.count - maximumListed
         let texts =
             losses.prefix(maximumListed).map { "Data loss \($0.number): \($0.sentence)." }

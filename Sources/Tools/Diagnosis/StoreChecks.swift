@@ -52,7 +52,7 @@ enum StoreChecks {
                 .critical,
                 "The store cannot be read: \(error).",
                 remedy: "Restore a backup if the database is damaged.",
-                page: "docs/operations.md#restore"
+                page: "docs/backup.md"
             )
         }
     }
@@ -105,6 +105,23 @@ enum StoreChecks {
             )
         }
         return problems
+    }
+
+    static func problems(_ space: StoreSpace) -> [Problem] {
+        // Empty partitions and the blocks of the last hours take some space too.
+        guard space.tableSize > space.blockSize + space.blockSize / 2 + (16 << 20) else {
+            return []
+        }
+        return [
+            Problem(
+                .notice,
+                "The tables of blocks take \(space.tableSize >> 20) MiB for \(space.blockSize >> 20) MiB of blocks.",
+                remedy: space.isPublished
+                    ? "Compactors give the rest back once no publication has these tables."
+                    : "Compactors give the rest back, unless long transactions hold them up; engram compact does it now.",
+                page: "docs/postgresql.md#disk-space"
+            )
+        ]
     }
 
     static func problems(_ backlog: StoreBacklog) -> [Problem] {

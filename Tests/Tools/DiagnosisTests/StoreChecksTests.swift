@@ -103,4 +103,12 @@ import Testing
         )
         #expect(Diagnosis([], of: "it runs").text == "All is well: it runs.\n")
     }
+
+    @Test func `tables that are much larger than their blocks are reported`() {
+        #expect(StoreChecks.problems(StoreSpace(blockSize: 100 << 20, tableSize: 150 << 20)) == [])
+        let problems = StoreChecks.problems(StoreSpace(blockSize: 100 << 20, tableSize: 200 << 20))
+        #expect(
+            problems.map(\.text) == ["The tables of blocks take 200 MiB for 100 MiB of blocks."]
+        )
+    }
 }

@@ -176,6 +176,9 @@ tests:
       - {series: 'engram_objects_failures_total{instance="b", reason="throttled"}', values: 0x200 1x398 1+1x600}
       - {series: 'engram_objects_failures_total{instance="c", reason="missing"}', values: 0+1x1200}
       - {series: 'engram_objects_missing{instance="a"}', values: 0x600 2x600}
+      - {series: 'engram_objects_damaged{instance="a"}', values: 0x600 1x600}
+      - {series: 'engram_objects_unknown{instance="a"}', values: 0x600 3x600}
+      - {series: 'engram_objects_owner{instance="a"}', values: 0x30 1x570 0x600}
       - {series: 'engram_objects_overdue_blocks{instance="a"}', values: 5x30 0x570 5x600}
       - {series: 'engram_objects_last_sweep_timestamp_seconds{instance="a"}', values: -136000x1200}
     promql_expr_test:
@@ -185,6 +188,9 @@ tests:
         exp_samples:
           - {labels: '{alertname="EngramBucketFails"}', value: 1}
           - {labels: '{alertname="EngramObjectsMissing"}', value: 1}
+          - {labels: '{alertname="EngramObjectsDamaged"}', value: 1}
+          - {labels: '{alertname="EngramObjectsUnknown"}', value: 1}
+          - {labels: '{alertname="EngramBucketNotOwned"}', value: 1}
           - {labels: '{alertname="EngramMovingBehind"}', value: 1}
           - {labels: '{alertname="EngramSweepStands"}', value: 1}
     alert_rule_test:

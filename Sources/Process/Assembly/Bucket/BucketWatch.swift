@@ -62,6 +62,14 @@ struct BucketWatch: Service {
             label: "engram_objects_missing",
             help: "Objects that the catalog names and the last sweep did not find, up to 1000."
         ).record(state.movedBlock == nil ? 0 : state.missingCount)
+        Gauge(
+            label: "engram_objects_damaged",
+            help: "Objects that were lost or had other bytes at their last check, up to 1000."
+        ).record(state.damagedBlocks.count)
+        Gauge(
+            label: "engram_objects_unknown",
+            help: "Objects that the last sweep found and that the catalog has never known."
+        ).record(state.unknownCount)
         guard let moving, !moving.isReadOnly else { return }
         let now = clock.wallClock
         Gauge(

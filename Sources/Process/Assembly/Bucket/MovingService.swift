@@ -7,9 +7,11 @@ internal import MetricsModel
 internal import ServiceLifecycle
 internal import Telemetry
 
-/// Moves blocks and sweeps the bucket, apart from each other and from all work that a slow bucket must not hold up.
+/// Looks after the bucket, in loops that do not wait for each other or hold up other work if the bucket is slow.
 struct MovingService: Service {
-    let mover: BlockMover
+    let bucket: ManagedBucket
+    /// Whether the first sweep runs even if the database remembers a recent one.
+    let sweepsAtStart: Bool
     let interval: Duration
     let clock: any ProcessClock
     let logger: Logger
@@ -20,22 +22,43 @@ struct MovingService: Service {
     )
     private let removed = Counter(
         label: "engram_objects_removed_total",
-        help: "Objects that this process has removed because no block named them."
+        help: "Objects that this process has removed because the catalog had released them."
     )
 
+    /// A deletion request reaches the bucket within this time.
+    private static let deletionInterval = Duration.seconds(5)
+    private static let reminderInterval = Duration.seconds(3600)
+
     func run() async throws {
+        let uploader = BlockUploader(bucket)
         await withDiscardingTaskGroup { group in
-            if mover.settings.movesBlocks {
-                group.addTask {
-                    await repeatedly(failure: "moving blocks failed, trying again later", move)
+            guard !bucket.settings.isReadOnly else { return }
+            group.addTask { await claim(uploader) }
+            group.addTask { await describeDeletions() }
+            group.addTask {
+                await repeatedly(failure: "describing objects failed, trying again later") {
+                    try await BucketDescriber(bucket).describeAll()
                 }
             }
-            if !mover.settings.isReadOnly {
-                group.addTask {
-                    await repeatedly(
-                        failure: "sweep of the bucket failed, trying again later",
-                        sweep
-                    )
+            group.addTask {
+                var isFirst = sweepsAtStart
+                await repeatedly(
+                    failure: "sweep of the bucket failed, trying again later",
+                    startsAtOnce: true
+                ) {
+                    try await sweep(onlyIfDue: !isFirst)
+                    isFirst = false
+                }
+            }
+            // In one loop, because both hold a whole block in memory.
+            group.addTask {
+                await PeriodicJob(every: interval, jitter: 0.75...1.25, on: clock).run {
+                    await attempt(failure: "moving blocks failed, trying again later") {
+                        if bucket.settings.movesBlocks { try await move(BlockMover(uploader)) }
+                    }
+                    await attempt(failure: "check of objects failed, trying again later") {
+                        report(try await ObjectCheck(bucket).checkDueObjects())
+                    }
                 }
             }
         }
@@ -44,18 +67,78 @@ struct MovingService: Service {
 
     private func repeatedly(
         failure: Logger.Message,
+        startsAtOnce: Bool = false,
         _ work: @escaping () async throws -> Void
     ) async {
-        await PeriodicJob(every: interval, jitter: 0.75...1.25, on: clock).run {
-            do {
-                try await work()
-            } catch {
-                if !Task.isCancelled { logger.warning(failure, metadata: ["error": "\(error)"]) }
-            }
+        await PeriodicJob(
+            every: interval,
+            jitter: 0.75...1.25,
+            startsAtOnce: startsAtOnce,
+            on: clock
+        ).run {
+            await attempt(failure: failure, work)
         }
     }
 
-    private func move() async throws {
+    private func attempt(failure: Logger.Message, _ work: () async throws -> Void) async {
+        do {
+            try await work()
+        } catch is NotOwner {
+            // `claim(_:)` reports it.
+        } catch {
+            if !Task.isCancelled { logger.warning(failure, metadata: ["error": "\(error)"]) }
+        }
+    }
+
+    /// Keeps the owner mark up to date, and finds a bucket that cannot be used before a block is due.
+    private func claim(_ uploader: BlockUploader) async {
+        var (waiting, copy) = (false, Reminder(every: Self.reminderInterval, on: clock))
+        await repeatedly(
+            failure: "the bucket cannot be used, trying again later",
+            startsAtOnce: true
+        ) {
+            let right = try await BucketOwner(bucket).claim()
+            let wasWaiting = waiting
+            let isCopy = if case .copy = right { true } else { false }
+            waiting = right != .owner && !isCopy
+            Gauge(
+                label: "engram_objects_owner",
+                help: "1 while the database of this process may change the bucket, else 0."
+            ).record(right == .owner ? 1 : 0)
+            if copy.isDue(while: isCopy) {
+                logger.error("the bucket is only read", metadata: ["error": "\(NotOwner(right))"])
+            } else if waiting, !wasWaiting {
+                logger.info(
+                    "the bucket is only read for now",
+                    metadata: ["cause": "\(NotOwner(right))"]
+                )
+            }
+            guard right == .owner, bucket.settings.movesBlocks else { return }
+            try await uploader.probe(bucket.catalog.state().keys)
+        }
+    }
+
+    private func describeDeletions() async {
+        var pause = min(interval, Self.deletionInterval)
+        await PeriodicJob(every: pause, jitter: 0.75...1.25, on: clock).run {
+            // The loop of all descriptions reports a failure.
+            let isDone = (try? await BucketDescriber(bucket).describeDeletions()) != nil
+            pause = min(interval, isDone ? Self.deletionInterval : pause * 2)
+        }
+    }
+
+    private func report(_ damage: [ObjectCheck.Damage]) {
+        for (block, cause) in damage {
+            logger.error(
+                "an object in the bucket is lost or damaged",
+                metadata: [
+                    "tenant": "\(block.tenant)", "block": "\(block.id)", "error": "\(cause)",
+                ]
+            )
+        }
+    }
+
+    private func move(_ mover: BlockMover) async throws {
         _ = try await mover.moveDueBlocks { event in
             switch event {
             case .moved(let block):
@@ -78,8 +161,8 @@ struct MovingService: Service {
         }
     }
 
-    private func sweep() async throws {
-        guard let report = try await mover.sweep(onlyIfDue: true) else { return }
+    private func sweep(onlyIfDue: Bool) async throws {
+        guard let report = try await BucketSweep(bucket).run(onlyIfDue: onlyIfDue) else { return }
         removed.increment(by: report.removed)
         logger.info(
             "swept the bucket",
@@ -88,11 +171,20 @@ struct MovingService: Service {
                 "removed": "\(report.removed)",
             ]
         )
-        if report.isRestarted { logger.warning("\(BlockMover.SweepReport.restartReason)") }
-        guard report.missing > 0 else { return }
+        if report.isRestarted { logger.warning("\(BucketSweep.Report.restartReason)") }
+        if report.result.unknown.count > 0 {
+            logger.error(
+                "the bucket has objects that the catalog has never known; run engram blocks recover",
+                metadata: ["objects": "\(report.result.unknown.count)"]
+            )
+        }
+        guard report.result.missingCount > 0 else { return }
         logger.error(
             "the bucket lacks objects that the catalog names",
-            metadata: ["objects": "\(report.missing)", "example": "\(report.missingExample)"]
+            metadata: [
+                "objects": "\(report.result.missingCount)",
+                "example": "\(report.result.missingExample)",
+            ]
         )
     }
 }

@@ -11,7 +11,7 @@ internal import StorageSchema
 /// It is a second compactor that is given no day with blocks old enough to move.
 struct RecentCompactionService: Service {
     private let compactor: Compactor
-    private let reads: BackgroundReads
+    private let reads: BackgroundRequests
     private let interval: Duration
     private let clock: any ProcessClock
     private let logger: Logger
@@ -20,12 +20,13 @@ struct RecentCompactionService: Service {
         _ settings: CompactionSettings,
         _ moving: MovingSettings,
         store: any RoleStore,
-        reads: BackgroundReads,
+        reads: BackgroundRequests,
         environment: ProcessEnvironment,
         logger: Logger
     ) {
         var settings = settings
         settings.concurrency = 1
+        settings.uploader = nil
         let clock = environment.clock
         compactor = Compactor(
             settings: settings,

@@ -8,9 +8,11 @@ extension RoleBuilder {
     ///
     /// - Parameters:
     ///   - bucket: nil if it has none; then it only watches whether it should have one.
+    ///   - requests: Those of the compactor to the same bucket.
     ///   - compacts: Whether it compacts, and so also moves blocks and sweeps.
     package func services(
         of bucket: (any ObjectStore)?,
+        requests: BackgroundRequests?,
         _ moving: MovingSettings,
         compacts: Bool
     ) -> [any Service] {
@@ -23,19 +25,21 @@ extension RoleBuilder {
             clock: clock,
             logger: logger
         )
-        guard let bucket, compacts else { return [watch] }
-        let reads = BackgroundReads(bucket, clock: clock)
-        store.readMovedBlocks(from: reads)
+        let catalog = CatalogWatch(store: store, clock: clock, logger: logger)
+        guard let bucket, let requests, compacts else { return [catalog, watch] }
         return [
+            catalog,
             watch,
             MovingService(
-                mover: BlockMover(
+                bucket: ManagedBucket(
                     moving,
                     compaction,
                     store: store,
-                    bucket: bucket,
+                    objects: bucket,
                     in: environment
                 ),
+                // The file of a single process may have been replaced by a backup.
+                sweepsAtStart: follower == nil,
                 interval: compaction.interval,
                 clock: clock,
                 logger: logger
@@ -44,7 +48,7 @@ extension RoleBuilder {
                 compaction,
                 moving,
                 store: store,
-                reads: reads,
+                reads: requests,
                 environment: environment,
                 logger: logger
             ),
@@ -52,12 +56,12 @@ extension RoleBuilder {
     }
 }
 
-extension BlockMover {
+extension ManagedBucket {
     package init(
         _ settings: MovingSettings,
         _ compaction: CompactionSettings,
         store: any RoleStore,
-        bucket: any ObjectStore,
+        objects: any ObjectStore,
         in environment: ProcessEnvironment
     ) {
         self.init(
@@ -65,7 +69,7 @@ extension BlockMover {
             compaction: compaction,
             catalog: store.objectCatalog,
             leases: store,
-            bucket: bucket,
+            objects: objects,
             now: { environment.clock.wallClock },
             clock: environment.timer,
             random: { environment.clock.randomBits() }

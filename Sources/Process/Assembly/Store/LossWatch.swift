@@ -40,7 +40,8 @@ package struct LossWatch: Service {
             count.record(losses.count)
             for loss in losses where !reported.contains(loss) { logger.report(loss) }
             reported = Set(losses)
-            known?.losses = losses
+            // The bucket remembers these, and a recovery ends them without an acknowledgement.
+            known?.losses = losses.filter { $0.cause != .objectsUnknown }
             if let known, known != saved, save(known, &reminder) { saved = known }
         }
     }
@@ -83,7 +84,9 @@ package struct LossWatch: Service {
 extension Logger {
     func report(_ loss: DataLoss) {
         error(
-            "samples may be lost for good; see engram losses",
+            loss.cause == .objectsUnknown
+                ? "queries lack blocks that are in the bucket; run engram blocks recover"
+                : "samples may be lost for good; see engram losses",
             metadata: [
                 "tenant": "\(loss.tenant?.name ?? "all")",
                 "from": "\(CalendarDate.text(milliseconds: loss.range.start))",

@@ -6,8 +6,10 @@ package struct ObjectSettings: Sendable, Equatable {
     package var bucket = S3Settings()
     /// The age at which merged blocks move to the bucket.
     package var moveAfter = Duration.seconds(3 * 86_400)
-    /// How long an object stays that the catalog does not name.
+    /// How long an object stays that the catalog has released.
     package var removeAfter = Duration.seconds(35 * 86_400)
+    /// How often each object is read and compared with its hash; never if it is zero.
+    package var checkEvery = Duration.seconds(30 * 86_400)
     package var movesBlocks = true
     package var removesObjects = true
 
@@ -41,8 +43,17 @@ package struct ObjectSettings: Sendable, Equatable {
             .duration(.seconds(1)...tenYears),
             for: readers,
             """
-            How long an object stays once the catalog does not name it. A backup of the database is usable for this \
+            How long an object stays once the catalog has released it. A backup of the database is usable for this \
             long.
+            """
+        ),
+        ConfigurationKey(
+            "objects.checkEvery",
+            \.objects.checkEvery,
+            .duration(.zero...tenYears),
+            for: readers,
+            """
+            How often compactors read each object to find damage; 0 is never. A service may charge for these bytes.
             """
         ),
         ConfigurationKey(
@@ -57,7 +68,7 @@ package struct ObjectSettings: Sendable, Equatable {
             \.objects.removesObjects,
             .boolean,
             for: readers,
-            "Whether objects are removed. Set it and `objects.move` to false for a copy of the database that runs beside the original."
+            "Whether objects are removed. With `objects.move` false too, the bucket is only read, as by a copy of the database."
         ),
     ]
 

@@ -1,0 +1,38 @@
+internal import BackgroundWork
+internal import ClusterInterface
+internal import Logging
+internal import ServiceLifecycle
+internal import StorageSchema
+
+/// Records a loss if the catalog lacks rows: at once in a new term of the database, and otherwise now and then.
+struct CatalogWatch: Service {
+    let store: any RoleStore
+    let clock: any ProcessClock
+    let logger: Logger
+
+    /// In milliseconds.
+    private static let interval: Int64 = 300_000
+
+    func run() async throws {
+        var last: (term: String?, uptime: Int64)?
+        var reminder = Reminder(every: .seconds(3600), on: clock)
+        await PeriodicJob(every: .seconds(2), on: clock).run {
+            let term = StoreTerm(of: store).current
+            if let last, last.term == term, clock.uptime - last.uptime < Self.interval { return }
+            do {
+                // `LossWatch` reports what it finds.
+                _ = try await store.checkCatalog(onlyIfDue: true)
+            } catch {
+                // `StoreWatch` reports a database that does not answer.
+                guard let cause = (error as? StoreError)?.refusal else { return }
+                if reminder.isDue(while: true) {
+                    logger.warning(
+                        "cannot check whether the catalog has lost rows",
+                        metadata: ["error": "\(cause)"]
+                    )
+                }
+            }
+            last = (term, clock.uptime)
+        }
+    }
+}
