@@ -16,7 +16,7 @@ public enum LocalDirectory {
         }
     }
 
-    static func sync(_ path: String) throws(FileLogError) {
+    package static func sync(_ path: String) throws(FileLogError) {
         let handle = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
         // A process may create a directory where it may not list others.
         guard handle >= 0 else { return }
@@ -24,5 +24,21 @@ public enum LocalDirectory {
         guard fsync(handle) == 0 else {
             throw .system(operation: "sync", path: path, code: errno)
         }
+    }
+
+    package static func entries(_ path: String) throws(FileLogError) -> [String] {
+        guard let stream = opendir(path) else {
+            throw .system(operation: "list", path: path, code: errno)
+        }
+        defer { closedir(stream) }
+        var names: [String] = []
+        while let entry = readdir(stream) {
+            names.append(
+                withUnsafeBytes(of: &entry.pointee.d_name) { name in
+                    String(decoding: name.prefix { $0 != 0 }, as: UTF8.self)
+                }
+            )
+        }
+        return names
     }
 }

@@ -110,19 +110,5 @@ final class LogDirectory: Sendable {
         guard code == 0 else { throw .system(operation: "sync", path: path, code: code) }
     }
 
-    func entries() throws(FileLogError) -> [String] {
-        guard let stream = opendir(path) else {
-            throw .system(operation: "list", path: path, code: errno)
-        }
-        defer { closedir(stream) }
-        var names: [String] = []
-        while let entry = readdir(stream) {
-            names.append(
-                withUnsafeBytes(of: &entry.pointee.d_name) { name in
-                    String(decoding: name.prefix { $0 != 0 }, as: UTF8.self)
-                }
-            )
-        }
-        return names
-    }
+    func entries() throws(FileLogError) -> [String] { try LocalDirectory.entries(path) }
 }

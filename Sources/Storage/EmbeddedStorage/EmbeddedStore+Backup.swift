@@ -1,0 +1,33 @@
+internal import ClusterInterface
+internal import StorageSchema
+
+extension EmbeddedStore {
+    /// Writes one state of a file that another process may be changing into a new file; it blocks its thread.
+    ///
+    /// Unlike SQLite's backup, this does not begin again after each change.
+    package static func copy(_ path: String, to target: String) throws {
+        try SQLiteConnection.reader(of: path, EmbeddedSettings()).execute("vacuum into \(target)")
+    }
+
+    /// What SQLite finds wrong with the structure of the file.
+    package func structuralDamage() async throws -> [String] {
+        try await read(.allTenants) {
+            try $0.query("pragma integrity_check(10)") { try $0.text(0) }
+        }
+        .filter { $0 != "ok" }
+    }
+
+    /// The number of deletion requests whose samples have left the log.
+    package func flushedDeletionCount() async throws -> Int {
+        try await read(.allTenants) {
+            try $0.query("select count(*) from deletions where phase <> 'ordered'") {
+                try $0.count(0)
+            }[0]
+        }
+    }
+
+    /// Lets the store accept a copy of its log that was made a moment before its own.
+    package func forgetLogStamp() async throws {
+        try await write(.cluster) { _ = try $0.execute("update cluster set log_stamp = 0") }
+    }
+}

@@ -1,0 +1,64 @@
+internal import ClusterInterface
+internal import Glibc
+
+/// The files of a log at one moment, which another process may go on writing and removing.
+package struct LogSnapshot: ~Copyable {
+    /// An open file, and the bytes that it had.
+    package struct File: Sendable {
+        package let name: String
+        package let handle: Int32
+        package let size: Int
+    }
+
+    package private(set) var files: [File] = []
+
+    /// Each attempt but the last has met the removal of a file.
+    private static let maximumAttempts = 20
+
+    /// Opens the files; there are none if the directory does not exist.
+    package init(directory: String) throws(FileLogError) {
+        guard access(directory, F_OK) == 0 else { return }
+        for _ in 0..<Self.maximumAttempts {
+            guard try !open(directory) else { return }
+        }
+        throw .system(operation: "open", path: directory, code: ENOENT)
+    }
+
+    deinit { for file in files { close(file.handle) } }
+
+    /// Reads all records of a log that no process uses.
+    package static func verify(directory path: String) throws -> ReplayReport {
+        let directory = try LogDirectory(path)
+        defer { unlink(path + "/lock") }
+        let (present, missing) = try LogReplay.segments(of: directory, in: 0..<UInt64.max)
+        var report = ReplayReport()
+        report.missing = missing
+        for segment in present {
+            let start = LogPosition(segment: segment, offset: 0)
+            report.add(try LogReplay.run(from: start, of: directory, .posix) { _, _ in })
+        }
+        return report
+    }
+
+    /// - Returns: Whether all files are open.
+    private mutating func open(_ directory: String) throws(FileLogError) -> Bool {
+        for name in try Self.names(in: directory) {
+            let handle = Glibc.open(directory + "/" + name, O_RDONLY | O_CLOEXEC)
+            guard handle >= 0 else {
+                guard errno == ENOENT else {
+                    throw .system(operation: "open", path: directory + "/" + name, code: errno)
+                }
+                for file in files { close(file.handle) }
+                files = []
+                return false
+            }
+            files.append(File(name: name, handle: handle, size: Int(lseek(handle, 0, SEEK_END))))
+        }
+        return true
+    }
+
+    private static func names(in directory: String) throws(FileLogError) -> [String] {
+        try LocalDirectory.entries(directory)
+            .filter { !$0.hasPrefix(".") && $0 != "lock" && !$0.hasSuffix(".new") }.sorted()
+    }
+}

@@ -1,0 +1,127 @@
+internal import Assembly
+internal import BlockInspection
+internal import ClusterInterface
+internal import EmbeddedStorage
+internal import Foundation
+internal import LocalFiles
+internal import Machine
+internal import MetricsModel
+internal import StorageSchema
+
+/// Copies the SQLite file and the log of a single `engram` while it runs, and verifies the copy.
+///
+/// The state of the log is taken first. What leaves the log afterwards is in the file by then, whose copy is later.
+struct Backup {
+    /// What a backup has, and what is wrong with it.
+    struct Result {
+        var manifest: BackupManifest
+        var blockCount = 0
+        /// Blocks whose bytes are in a bucket, and not in the backup.
+        var movedCount = 0
+        var recordCount = 0
+        var damage: [String] = []
+    }
+
+    let store: EmbeddedStore
+    let path: String
+    let logDirectory: String
+    /// An empty directory.
+    let folder: String
+
+    /// Each attempt but the last has met a deletion.
+    private static let maximumAttempts = 3
+
+    private var copyPath: String { "\(folder)/\(BackupManifest.databaseName)" }
+    private var logCopy: String { "\(folder)/\(BackupManifest.logFolder)" }
+
+    func run(_ line: inout ProgressLine) async throws -> Result {
+        for _ in 0..<Self.maximumAttempts {
+            var result = Result(manifest: BackupManifest(time: SystemClock.now()))
+            let deletions = try await store.flushedDeletionCount()
+            let log = try LogSnapshot(directory: logDirectory)
+            try await copyDatabase(&line)
+            let copy = try EmbeddedStore(path: copyPath, settings: .alone)
+            // Otherwise the copy of the log may have samples that the copy of the file takes for deleted.
+            let isConsistent = try await copy.flushedDeletionCount() == deletions
+            if isConsistent { try await verify(copy, &result, &line) }
+            await copy.close()
+            for ending in ["-lock", "-wal", "-shm"] + (isConsistent ? [] : [""]) {
+                unlink(copyPath + ending)
+            }
+            guard isConsistent else { continue }
+            try finish(log.files, &result, &line)
+            extendLifetime(log)
+            return result
+        }
+        throw CommandFailure("deletions were processed during each attempt; try again later")
+    }
+
+    private func copyDatabase(_ line: inout ProgressLine) async throws {
+        func size(_ path: String) -> Double {
+            var status = stat()
+            return stat(path, &status) == 0 ? Double(status.st_size) : 0
+        }
+        try await withThrowingTaskGroup(of: Bool.self) { [path, copyPath] group in
+            group.addTask {
+                try await WorkerThreads(count: 1).run { try EmbeddedStore.copy(path, to: copyPath) }
+                return true
+            }
+            repeat {
+                line.show(size(copyPath) / max(1, size(path)) / 2, "copying the database")
+                group.addTask { (try? await Task.sleep(for: .milliseconds(200))) == nil }
+            } while try await group.next() == false
+            group.cancelAll()
+        }
+        chmod(copyPath, 0o640)
+    }
+
+    private func verify(
+        _ copy: EmbeddedStore,
+        _ result: inout Result,
+        _ line: inout ProgressLine
+    ) async throws {
+        try await copy.forgetLogStamp()
+        line.show(0.5, "checking the database")
+        result.damage = try await copy.structuralDamage()
+        let blocks = try await BlockSelector().blocks(of: copy, copy)
+        let near = blocks.filter { $0.objectKey == nil }
+        (result.blockCount, result.movedCount) = (near.count, blocks.count - near.count)
+        _ = try await BlockVerifier(store: copy, concurrency: 2).verify(near) { event in
+            switch event {
+            case .progress(let progress): line.show(0.5 + progress.share * 0.45, "verifying blocks")
+            case .damage(let lines): result.damage += lines
+            }
+        }
+    }
+
+    private func finish(
+        _ log: [LogSnapshot.File],
+        _ result: inout Result,
+        _ line: inout ProgressLine
+    ) throws {
+        try LocalDirectory.create(logCopy)
+        for file in log {
+            let name = "\(BackupManifest.logFolder)/\(file.name)"
+            result.manifest.files.append(
+                try BackupManifest.File(
+                    name,
+                    reading: FileHandle(fileDescriptor: file.handle),
+                    upTo: file.size,
+                    to: "\(folder)/\(name)"
+                ) { _ in line.show(0.95, "copying the log") }
+            )
+        }
+        let report = try LogSnapshot.verify(directory: logCopy)
+        result.recordCount = report.recordCount
+        if report.isDamaged { result.damage.append("the log has parts that cannot be read") }
+        try LocalDirectory.sync(logCopy)
+        let database = try FileHandle.opening(copyPath)
+        try database.synchronize()
+        result.manifest.files.append(
+            try BackupManifest.File(BackupManifest.databaseName, reading: database) { _ in
+                line.show(0.98, "computing checksums")
+            }
+        )
+        try result.manifest.write(into: folder)
+    }
+}

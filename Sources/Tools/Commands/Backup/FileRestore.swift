@@ -1,0 +1,93 @@
+internal import Foundation
+internal import LocalFiles
+internal import Machine
+
+/// Puts the files of a backup in the place of those of a single `engram`, after it has verified them.
+struct FileRestore {
+    let folder: String
+    let manifest: BackupManifest
+    /// The SQLite file.
+    let path: String
+    let logDirectory: String
+
+    private static let unfinished = ".restoring"
+
+    /// - Parameter replaces: Whether data that is there may be set aside.
+    /// - Returns: The new paths of that data.
+    func run(replaces: Bool) throws -> [String] {
+        for file in [path, logDirectory] { try LocalDirectory.create(Self.parent(of: file)) }
+        guard let lock = try FileLock(path + "-lock") else {
+            throw CommandFailure(
+                "another process is writing to the store at \(path); stop it first"
+            )
+        }
+        defer { lock.release() }
+        let files: [String] = [path, "\(path)-wal", "\(path)-shm", logDirectory]
+        let present = files.filter {
+            access($0, F_OK) == 0
+        }
+        guard replaces || present.isEmpty else {
+            throw CommandFailure(
+                "\(present[0]) exists; with --force, the data that is there is set aside"
+            )
+        }
+        removeUnfinished()
+        defer { removeUnfinished() }
+        try copy()
+        // A file and its own log keep names that fit each other.
+        let mark = ".replaced-\(SystemClock.now())"
+        let moves = present.map {
+            ($0, $0 == logDirectory ? $0 + mark : path + mark + $0.dropFirst(path.count))
+        }
+        for (old, new) in moves + [path, logDirectory].map({ ($0 + Self.unfinished, $0) }) {
+            guard rename(old, new) == 0 else {
+                throw CommandFailure("\(old): \(String(cString: strerror(errno)))")
+            }
+        }
+        for file in [path, logDirectory] { try LocalDirectory.sync(Self.parent(of: file)) }
+        return moves.map(\.1)
+    }
+
+    /// Reads all files of a backup, and copies each for which there is a target.
+    static func verify(
+        _ manifest: BackupManifest,
+        in folder: String,
+        copyingTo target: (String) -> String?
+    ) throws {
+        var (line, done) = (ProgressLine(), 0)
+        defer { line.clear() }
+        for file in manifest.files {
+            let source = try FileHandle.opening("\(folder)/\(file.name)")
+            let found = try BackupManifest.File(file.name, reading: source, to: target(file.name)) {
+                size in
+                done += size
+                line.show(Double(done) / Double(max(1, manifest.size)), file.name)
+            }
+            guard found == file else {
+                throw CommandFailure(
+                    "\(folder)/\(file.name) has changed since the backup; nothing is restored"
+                )
+            }
+        }
+    }
+
+    private func copy() throws {
+        try LocalDirectory.create(logDirectory + Self.unfinished)
+        try Self.verify(manifest, in: folder) { name in
+            name == BackupManifest.databaseName
+                ? path + Self.unfinished
+                : logDirectory + Self.unfinished + name.dropFirst(BackupManifest.logFolder.count)
+        }
+        try LocalDirectory.sync(logDirectory + Self.unfinished)
+    }
+
+    private func removeUnfinished() {
+        for file in [path, logDirectory] {
+            try? FileManager.default.removeItem(atPath: file + Self.unfinished)
+        }
+    }
+
+    private static func parent(of path: String) -> String {
+        URL(fileURLWithPath: path).deletingLastPathComponent().path
+    }
+}

@@ -1,0 +1,142 @@
+internal import ArgumentParser
+internal import Assembly
+internal import ClusterInterface
+internal import Compaction
+internal import ConfigurationText
+internal import HashRing
+internal import Machine
+internal import MetricsModel
+internal import Querying
+internal import Services
+internal import Settings
+internal import StorageSchema
+
+/// `engram restore`.
+struct RestoreCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "restore",
+        abstract: "Restore a backup, or prepare a restored PostgreSQL for use.",
+        discussion: """
+            With a directory of engram backup, it verifies the files and puts them into the data
+            directory; stop engram first. With PostgreSQL, run it without a directory, as the owner
+            of the tables, once the database is restored: it updates the schema and removes
+            ingesters that do not run. With a bucket, both then enter the blocks that have moved
+            since the backup, as engram blocks recover does.
+            """
+    )
+
+    @Argument(help: "A directory that engram backup has written.", completion: .directory)
+    var directory: String?
+
+    @Flag(help: "Only verify the directory.")
+    var dryRun = false
+
+    @Flag(help: "Set aside the data that is in the data directory.")
+    var force = false
+
+    @Flag(help: "Do not repeat the deletions that the bucket has and the backup lacks.")
+    var undoDeletions = false
+
+    @OptionGroup var replication: RingCommand.Replication
+    @OptionGroup var heartbeat: HeartbeatOption
+    @OptionGroup var flags: ConfigurationFlags
+
+    func validate() throws {
+        if directory == nil, dryRun || force {
+            throw ValidationError("--dry-run and --force need a directory")
+        }
+    }
+
+    func run() async throws {
+        guard let directory else {
+            return try await StoreAccess.open(flags.arguments, prepareServer)
+        }
+        let manifest = try BackupManifest(in: directory)
+        let time = CalendarDate.text(milliseconds: manifest.time)
+        guard !dryRun else {
+            try FileRestore.verify(manifest, in: directory) { _ in nil }
+            return print("\(directory) has the state of \(time), and is intact")
+        }
+        let settings = ServiceMain.load(.engram, flags.arguments).settings
+        guard case .sqlite(let path) = settings.store.url else {
+            throw CommandFailure(
+                "a directory can be restored only into an SQLite file, and store.url names PostgreSQL"
+            )
+        }
+        let log = settings.roles.directory + "/" + BackupManifest.logFolder
+        let restore = FileRestore(
+            folder: directory,
+            manifest: manifest,
+            path: path,
+            logDirectory: log
+        )
+        let replaced = try restore.run(replaces: force)
+        print("the state of \(time) is restored into \(settings.roles.directory)")
+        if !replaced.isEmpty { print("the former data is in \(replaced.joined(separator: ", "))") }
+        try await StoreAccess.open(flags.arguments, compacts: true) { access in
+            _ = try await access.migrate()
+            let since = TimeRange(start: manifest.time, end: max(manifest.time, SystemClock.now()))
+            let loss = DataLoss(tenant: nil, range: since, cause: .databaseWentBack)
+            try await access.database.record(loss)
+            print("\(loss.sentence); see engram losses")
+            try await recover(access, from: .none)
+        }
+    }
+
+    private func prepareServer(_ access: StoreAccess) async throws {
+        guard case .postgres = access.url else {
+            throw CommandFailure(
+                "name the directory of a backup, or the restored PostgreSQL with --store-url"
+            )
+        }
+        let isNew = try await access.database.schemaVersion() == 0
+        _ = try await access.migrate()
+        // First, because ingesters that have seen a later state send no heartbeat before.
+        try await RingCommand.acceptAsRestored(access)
+        let members = try await settledMembers(access)
+        let dead = members.filter { $0.heartbeatAge > heartbeat.timeout }
+        try await RingCommand.remove(dead, among: members, access, heartbeat, replication.copies)
+        try await access.database.checkCatalog(onlyIfDue: false)
+        for loss in try await access.losses()
+        where loss.cause == .catalogIncomplete && !loss.isAcknowledged {
+            print("\(loss.sentence); see engram losses")
+        }
+        try await recover(access, from: isNew ? .predecessor : .none)
+    }
+
+    /// Waits until each ingester of the backup has either sent a heartbeat or counts as dead.
+    private func settledMembers(_ access: StoreAccess) async throws -> [RingMember] {
+        var line = ProgressLine()
+        defer { line.clear() }
+        let began = ContinuousClock.now
+        while true {
+            let waited = Int64((.now - began) / .milliseconds(1))
+            let members = try await access.store.members()
+            let open = members.filter {
+                $0.heartbeatAge >= waited && $0.heartbeatAge <= heartbeat.timeout
+            }
+            guard !open.isEmpty else { return members }
+            line.show(
+                Double(waited) / Double(heartbeat.timeout),
+                "waiting for heartbeats of \(open[0].instance)"
+            )
+            try await Task.sleep(for: .milliseconds(500))
+        }
+    }
+
+    private func recover(_ access: StoreAccess, from source: RecoveryOptions.Source) async throws {
+        guard access.bucket != nil else {
+            guard try await access.database.objectCatalog.state().location.isEmpty else {
+                throw CommandFailure(
+                    "the database is restored, but it has used a bucket and store.objects is not set; "
+                        + "run engram blocks recover with the settings of the bucket"
+                )
+            }
+            return
+        }
+        var options = RecoveryOptions()
+        options.source = source
+        options.undoesDeletions = undoDeletions
+        try await access.recover(options)
+    }
+}
