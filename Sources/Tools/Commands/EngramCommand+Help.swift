@@ -21,10 +21,8 @@ extension EngramCommand {
             return "  " + name + gap + command.configuration.abstract
         }
         return """
-            Usage: engram [COMMAND] [OPTIONS]
-            Commands:
+            Usage: engram [COMMAND] [OPTIONS]; see engram help COMMAND or help configuration
             \(lines.joined(separator: "\n"))
-            engram help COMMAND explains one; engram help configuration lists the keys.
             """
     }
 

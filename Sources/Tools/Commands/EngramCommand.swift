@@ -1,5 +1,6 @@
 public import ArgumentParser
 internal import ConfigurationText
+internal import Glibc
 internal import Machine
 
 /// The command line of `engram`: the server, and the commands that operators run beside it.
@@ -12,7 +13,7 @@ public struct EngramCommand: AsyncParsableCommand {
             BlocksCommand.self,
             TenantsCommand.self,
             TokensCommand.self, DoctorCommand.self, RingCommand.self, LossesCommand.self,
-            CompactCommand.self,
+            CompactCommand.self, BackupCommand.self, RestoreCommand.self,
             MigrateCommand.self, CapacityCommand.self, ConvertCommand.self, RulesCommand.self,
             TestPromQLCommand.self, ParseCommand.self, VersionCommand.self,
         ],
@@ -25,10 +26,12 @@ public struct EngramCommand: AsyncParsableCommand {
 
     /// Runs the command in the arguments of the process, and ends the process.
     public static func start() async -> Never {
+        // A server takes it as the signal to reload, also in its first moments; it ends any other command.
+        let hangup = signal(SIGHUP, SIG_IGN)
         do {
-            var command = try await asyncParseAsRoot(
-                try arranged(Array(CommandLine.arguments.dropFirst()))
-            )
+            let arguments = try arranged(Array(CommandLine.arguments.dropFirst()))
+            if arguments.first != "serve" { signal(SIGHUP, hangup) }
+            var command = try await asyncParseAsRoot(arguments)
             if var command = command as? any AsyncParsableCommand {
                 try await command.run()
             } else {
@@ -84,6 +87,7 @@ public struct EngramCommand: AsyncParsableCommand {
     /// The first words of the commands that no server can do.
     private static let storeCommands = [
         ["blocks"], ["tokens"], ["ring"], ["losses"], ["compact"], ["migrate"], ["import"],
+        ["backup"], ["restore"],
         ["tenants", "overrides"],
     ]
 

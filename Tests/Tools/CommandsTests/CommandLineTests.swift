@@ -241,11 +241,11 @@ import Testing
         (["tokens", "revoke"], "Missing expected argument '<id>'"),
         (
             ["blocks"],
-            "blocks needs a command; commands are list, verify, dump, move, move-back, sweep and drop"
+            "blocks needs a command; commands are list, verify, dump, move, move-back, sweep, drop, recover and take-over"
         ),
         (
             ["blocks", "look"],
-            "\"look\" is not a command; commands are list, verify, dump, move, move-back, sweep and drop"
+            "\"look\" is not a command; commands are list, verify, dump, move, move-back, sweep, drop, recover and take-over"
         ),
         (["blocks", "move-back", "--tenant", "a"], "work on all blocks"),
         (["blocks", "list", "--tenant"], "Missing value for '--tenant"),
@@ -276,8 +276,8 @@ import Testing
         let lines = end.text.split(separator: "\n", omittingEmptySubsequences: false)
         #expect(lines.count <= 24)
         #expect(lines.allSatisfy { $0.count <= 80 }, "\(end.text)")
-        #expect(lines[1] == "Commands:" && lines[2].hasPrefix("  serve "))
-        #expect(end.text.contains("engram help configuration"))
+        #expect(lines[1].hasPrefix("  serve "))
+        #expect(lines[0].hasSuffix("help configuration"))
     }
 
     @Test(

@@ -22,18 +22,21 @@ extension BlocksCommand {
 
         func run() async throws {
             try await StoreAccess.open(flags.arguments, compacts: true) { access in
-                let mover = try await access.mover()
-                guard mover.settings.movesBlocks else {
+                let bucket = try await access.requiredBucket()
+                guard bucket.settings.movesBlocks else {
                     throw CommandFailure("objects.move is false")
                 }
-                let store = access.database
+                let (store, uploader) = (access.database, BlockUploader(bucket))
+                try await BucketOwner(bucket).require()
+                try await uploader.probe(store.objectCatalog.state().keys)
                 if try await store.objectCatalog.state().isMovedBack {
                     try await store.objectCatalog.setMovedBack(false)
                     print("blocks were moved back; servers move them again from now on")
                 }
-                let end = mover.settings.dueEnd(at: SystemClock.now())
+                let end = bucket.settings.dueEnd(at: SystemClock.now())
                 var progress = MoveProgress(of: try await store.totalToMove(endingBy: end))
-                let report = try await mover.moveDueBlocks { progress.show($0) }
+                let report = try await BlockMover(uploader).moveDueBlocks { progress.show($0) }
+                try await access.describeObjects()
                 try progress.end(
                     report,
                     "into the bucket",
@@ -60,7 +63,7 @@ extension BlocksCommand {
 
         func run() async throws {
             try await StoreAccess.open(flags.arguments, compacts: true) { access in
-                let mover = try await access.mover()
+                let mover = BlockMover(BlockUploader(try await access.requiredBucket()))
                 var progress = MoveProgress(of: try await access.database.movedTotal())
                 let report = try await mover.moveAllBack { progress.show($0) }
                 defer { print("no block moves into the bucket until you run engram blocks move") }
@@ -74,8 +77,8 @@ extension BlocksCommand {
         static let configuration = CommandConfiguration(
             abstract: "Compare the bucket with the catalog, and remove objects that are due.",
             discussion: """
-                Servers do this once a day. The exit status is 1 if the bucket lacks an object
-                that the catalog names.
+                Servers do this once a day. The exit status is 1 if an object is lost or damaged,
+                if the catalog has never known one, or if another database owns the bucket.
                 """
         )
 
@@ -84,28 +87,89 @@ extension BlocksCommand {
 
         func run() async throws {
             try await StoreAccess.open(flags.arguments) { access in
-                let mover = try await access.mover()
-                guard !mover.settings.isReadOnly else {
+                let bucket = try await access.requiredBucket()
+                guard !bucket.settings.isReadOnly else {
                     throw CommandFailure(
                         "objects.move and objects.remove are false, so the bucket is only read"
                     )
                 }
-                guard let report = try await mover.sweep(onlyIfDue: false) else {
+                guard let report = try await BucketSweep(bucket).run(onlyIfDue: false) else {
                     throw CommandFailure("another process sweeps the bucket; try again later")
                 }
-                if report.isRestarted { print(BlockMover.SweepReport.restartReason) }
+                if report.isRestarted { print(BucketSweep.Report.restartReason) }
                 print(
                     "\(report.listed.of("object")), \(report.unnamed) unnamed, "
-                        + "\(report.removed) removed, \(report.missing) missing"
+                        + "\(report.removed) removed, \(report.result.missingCount) missing"
                 )
-                guard report.missing > 0 else { return }
-                throw CommandFailure("the bucket lacks objects, such as \(report.missingExample)")
+                do {
+                    try await access.describeObjects()
+                } catch let error as ObjectStoreError {
+                    // A full bucket takes no description, and the sweep is the way to empty it.
+                    printError("Warning: objects cannot be described: \(error)\n")
+                }
+                let problems = Self.problems(
+                    report,
+                    try await ObjectCheck(bucket).checkDamagedObjects()
+                )
+                if !problems.isEmpty { throw CommandFailure(problems.joined(separator: "\n")) }
+            }
+        }
+
+        private static func problems(
+            _ report: BucketSweep.Report,
+            _ damage: [ObjectCheck.Damage]
+        ) -> [String] {
+            var problems: [String] = []
+            if report.result.missingCount > 0 {
+                problems.append("the bucket lacks objects, such as \(report.result.missingExample)")
+            } else if let first = damage.first {
+                problems.append(
+                    "the bucket has \(damage.count.of("damaged object")): \(first.cause)"
+                )
+            }
+            if report.result.unknown.count > 0 {
+                problems.append(
+                    "the bucket has \(report.result.unknown.count.of("object")) that the catalog has never known; "
+                        + "engram blocks recover --dry-run says what they are"
+                )
+            }
+            if report.right != .owner { problems.append("\(NotOwner(report.right))") }
+            return problems
+        }
+    }
+
+    /// `engram blocks take-over`.
+    struct TakeOver: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "take-over",
+            abstract: "Make this database the owner of the bucket.",
+            discussion: """
+                Only the owner moves blocks and removes objects, and the former one stops. Use it
+                after you have moved the database, and never in a copy beside the original.
+                """
+        )
+
+        @OptionGroup(visibility: .private) private var others: NoOptions
+        @OptionGroup var flags: ConfigurationFlags
+
+        func run() async throws {
+            try await StoreAccess.open(flags.arguments) { access in
+                let bucket = try await access.requiredBucket()
+                guard !bucket.settings.isReadOnly else {
+                    throw CommandFailure(
+                        "objects.move and objects.remove are false, so the bucket is only read"
+                    )
+                }
+                if let failure = try await BucketOwner(bucket).takeOver() {
+                    printError("Warning: a former owner cannot learn of it yet: \(failure)\n")
+                }
+                print("this database owns the bucket \(bucket.objects.location)")
             }
         }
     }
 
     /// Refuses the options of the other subcommands, which `blocks` itself would take without effect.
-    private struct NoOptions: ParsableArguments {
+    struct NoOptions: ParsableArguments {
         @OptionGroup var selection: Selection
         @OptionGroup var format: Format
         @OptionGroup var content: Content
@@ -115,7 +179,7 @@ extension BlocksCommand {
                 return
             }
             throw ValidationError(
-                "move, move-back and sweep work on all blocks, and have no such option"
+                "move, move-back, sweep and take-over work on all blocks, and have no such option"
             )
         }
     }

@@ -7,10 +7,11 @@ internal import MetricsModel
 struct BlocksCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "blocks",
-        abstract: "List, verify or print stored blocks, or move or drop them.",
+        abstract: "List, verify, print, move, drop or recover stored blocks.",
         discussion: TimeText.explanation,
         subcommands: [
             List.self, Verify.self, Dump.self, Move.self, MoveBack.self, Sweep.self, Drop.self,
+            Recover.self, TakeOver.self,
         ]
     )
 

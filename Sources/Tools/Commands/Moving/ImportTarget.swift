@@ -14,7 +14,7 @@ struct ImportTarget {
     /// Nil in a dry run if there is no store yet.
     let store: (any ImportStore)?
     let limits: LimitsTable
-    let compaction: CompactionSettings
+    fileprivate(set) var compaction: CompactionSettings
     /// Whether requests name a tenant.
     let hasTenants: Bool
     /// Ingesters have flushed all samples that are older than this many milliseconds, if they work and samples come in time.
@@ -43,7 +43,9 @@ extension StoreAccess {
             let isEmpty = try await access.database.schemaVersion() == 0
             if !isEmpty { try await access.loadLimits() }
             let store: (any ImportStore)? = isEmpty ? nil : access.database
-            try await body(ImportTarget(store, access.settings, limits: access.limits))
+            var target = ImportTarget(store, access.settings, limits: access.limits)
+            target.compaction = access.compaction
+            try await body(target)
         }
         do {
             // Only the main writer of an SQLite file keeps its write-ahead log short.

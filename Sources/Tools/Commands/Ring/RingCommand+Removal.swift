@@ -83,23 +83,45 @@ extension RingCommand {
                         + "otherwise use engram ring forget"
                 )
             }
-            let withdrawn = try await access.acceptAsRestored()
-            if withdrawn > 0 {
-                print("deletion requests from after the backup that stay undone: \(withdrawn)")
-            }
-            let rule = DeadMembers(
-                heartbeatTimeout: heartbeat.timeout,
-                quorum: Quorum(replicationFactor: replication.copies)
-            )
-            let lost = dead.compactMap { rule.loss(byRemoving: $0, among: members) }
-            if let start = lost.map(\.startAge).max(), let end = lost.map(\.endAge).min() {
-                try await RingCommand.record(LogGap(startAge: start, endAge: end), access)
-            }
-            for member in dead { try await access.store.unregister(member) }
-            print(
-                "the database is ready for a cluster; ingesters removed from the ring: \(dead.count)"
+            try await RingCommand.acceptAsRestored(access)
+            try await RingCommand.remove(
+                dead,
+                among: members,
+                access,
+                heartbeat,
+                replication.copies
             )
         }
+    }
+
+    /// Lets processes use a restored database, even if they have seen a later state of it.
+    static func acceptAsRestored(_ access: StoreAccess) async throws {
+        let withdrawn = try await access.acceptAsRestored()
+        if withdrawn > 0 {
+            print("deletion requests from after the backup that stay undone: \(withdrawn)")
+        }
+    }
+
+    /// Removes ingesters that do not run, and records what is lost with them.
+    static func remove(
+        _ dead: [RingMember],
+        among members: [RingMember],
+        _ access: StoreAccess,
+        _ heartbeat: HeartbeatOption,
+        _ replicationFactor: Int
+    ) async throws {
+        let rule = DeadMembers(
+            heartbeatTimeout: heartbeat.timeout,
+            quorum: Quorum(replicationFactor: replicationFactor)
+        )
+        let lost = dead.compactMap { rule.loss(byRemoving: $0, among: members) }
+        if let start = lost.map(\.startAge).max(), let end = lost.map(\.endAge).min() {
+            try await RingCommand.record(LogGap(startAge: start, endAge: end), access)
+        }
+        for member in dead { try await access.store.unregister(member) }
+        print(
+            "the database is ready for a cluster; ingesters removed from the ring: \(dead.count)"
+        )
     }
 
     fileprivate static func record(_ lost: LogGap, _ access: StoreAccess) async throws {

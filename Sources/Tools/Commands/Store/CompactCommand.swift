@@ -38,6 +38,7 @@ struct CompactCommand: AsyncParsableCommand {
             }
             for failure in report.failures { printError("Error: \(failure)\n") }
             let isRewritten = rewrite ? try await rewriteBlocks(compactor, progress) : true
+            try await access.describeObjects()
             if !report.failures.isEmpty || !isRewritten { throw ArgumentParser.ExitCode.failure }
         }
     }

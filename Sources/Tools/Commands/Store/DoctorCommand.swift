@@ -54,7 +54,7 @@ struct DoctorCommand: AsyncParsableCommand {
             examination.replicationFactor = replicationFactor
             examination.heartbeatTimeout = heartbeat.timeout
             examination.token = token
-            examination.bucket = access.bucket
+            examination.bucket = access.managedBucket
             let isTerminal = isatty(STDERR_FILENO) == 1
             examination.onProgress = { text in
                 if isTerminal { StandardError.write("\r\u{1B}[K\(text)") }

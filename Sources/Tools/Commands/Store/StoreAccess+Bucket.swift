@@ -20,18 +20,36 @@ extension StoreAccess {
         }
     }
 
-    func mover() async throws -> BlockMover {
-        guard let bucket else {
-            try await database.objectCatalog.state().check(nil)
-            throw CommandFailure("store.objects is not set, and no block is in a bucket")
+    /// nil without `store.objects`.
+    var managedBucket: ManagedBucket? {
+        bucket.map {
+            ManagedBucket(
+                settings.objects.moving,
+                settings.roles.compactor,
+                store: database,
+                objects: $0,
+                in: .machine(directory: settings.roles.directory)
+            )
         }
-        return BlockMover(
-            settings.objects.moving,
-            settings.roles.compactor,
-            store: database,
-            bucket: bucket,
-            in: .machine(directory: settings.roles.directory)
-        )
+    }
+
+    func requiredBucket() async throws -> ManagedBucket {
+        if let managedBucket { return managedBucket }
+        try await database.objectCatalog.state().check(nil)
+        throw CommandFailure("store.objects is not set, and no block is in a bucket")
+    }
+
+    /// The settings of merges and imports, whose old days go straight into the bucket.
+    var compaction: CompactionSettings {
+        var compaction = settings.roles.compactor
+        compaction.uploader = managedBucket.map { BlockUploader($0) }
+        return compaction
+    }
+
+    /// Writes what a recovery needs into the bucket, if this database may; a command calls it after it has changed blocks.
+    func describeObjects() async throws {
+        guard let managedBucket, !managedBucket.settings.isReadOnly else { return }
+        do { try await BucketDescriber(managedBucket).describeAll() } catch is NotOwner {}
     }
 }
 
@@ -44,7 +62,8 @@ private struct UnusableBucket: ObjectStore {
 
     func read(_: String, range _: Range<Int>, for _: TenantID?) throws -> [UInt8] { throw error }
 
-    func list(from _: String?) throws -> ObjectPage { throw error }
+    func readWhole(_: String) throws -> [UInt8] { throw error }
+    func list(prefix _: String, from _: String?) throws -> ObjectPage { throw error }
 
     func delete(_: [String]) throws { throw error }
 }

@@ -50,14 +50,17 @@ struct StoreAccess: Sendable {
     /// - Parameters:
     ///   - isNew: Whether to create an embedded store that does not exist.
     ///   - compacts: Whether `body` compacts, which only one process can do in an embedded store.
+    ///   - standIn: The path of an embedded store to use instead of a store that is missing or has no schema.
     static func open(
         _ arguments: [String],
         isNew: Bool = false,
         compacts: Bool = false,
+        standIn: String? = nil,
         _ body: (StoreAccess) async throws -> Void
     ) async throws {
         let configuration = ServiceMain.load(.engram, arguments)
-        if case .sqlite(let path) = configuration.settings.store.url {
+        var settings = configuration.settings.store
+        if case .sqlite(let path) = settings.url {
             if isNew {
                 if access(path, F_OK) != 0 {
                     StandardError.write("creating a new store at \(path)\n")
@@ -65,14 +68,20 @@ struct StoreAccess: Sendable {
                 try DataDirectory.create(configuration.settings, for: .engram)
             } else if access(path, R_OK) != 0 {
                 // Opening it would create an empty one.
-                throw Missing(path: path)
+                guard let standIn else { throw Missing(path: path) }
+                settings.url = .sqlite(path: standIn)
             }
         }
-        let store: Store
+        var store: Store
         do {
-            store = try Store(configuration.settings.store, isAlone: compacts)
+            store = try Store(settings, isAlone: compacts)
         } catch let error as StoreInUse {
             throw Compacted(path: error.path)
+        }
+        if let standIn, try await store.schemaVersion() == 0 {
+            await store.close()
+            settings.url = .sqlite(path: standIn)
+            store = try Store(settings)
         }
         let telemetry = ProcessTelemetry(configuration)
         let bucket = Self.bucket(configuration.settings.objects, logger: telemetry.logger)
@@ -157,7 +166,7 @@ struct StoreAccess: Sendable {
     ) async throws -> Compactor {
         try await loadLimits()
         return Compactor(
-            settings: settings.roles.compactor,
+            settings: compaction,
             store: opened.kind,
             // Normal priority, unlike in a server, because a person waits for the command.
             workers: WorkerThreads(count: settings.roles.compactor.concurrency),

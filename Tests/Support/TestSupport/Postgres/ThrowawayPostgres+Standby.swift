@@ -54,20 +54,39 @@ extension ThrowawayPostgres {
         return "postgres://\(role)@\(servers.compactMap(\.address).joined(separator: ","))/\(name)"
     }
 
+    /// Makes a base backup of this server, which archives its log.
+    ///
+    /// - Returns: A function that starts a server from it with lines of `postgresql.auto.conf`, and waits for the end of
+    ///   its recovery.
+    public func backUp() throws -> (_ configuration: String) throws -> ThrowawayPostgres {
+        let folder = try baseBackup(options: [])
+        return { configuration in
+            for (name, text) in [("postgresql.auto.conf", configuration), ("recovery.signal", "")] {
+                try Data(text.utf8).write(to: folder.appendingPathComponent("data/" + name))
+            }
+            if geteuid() == 0 { try Command.run(["chown", "-R", "postgres", folder.path]) }
+            let server = try Self.start(settings: [], on: nil) { folder }
+            try server.wait(until: "select not pg_is_in_recovery()")
+            return server
+        }
+    }
+
     private func startCopy(settings: [String], options: [String]) throws -> ThrowawayPostgres {
+        try Self.start(settings: settings, on: nil) { try baseBackup(options: options) }
+    }
+
+    private func baseBackup(options: [String]) throws -> URL {
         guard let binaries = Self.binaries else {
             throw TestSupportError("PostgreSQL is not installed")
         }
-        let source = try superuserURL()
-        return try Self.start(settings: settings, on: nil) {
-            let folder = try Self.makeFolder()
-            let command = [
-                binaries + "/pg_basebackup", "--dbname", source, "--pgdata", folder.path + "/data",
-                "--checkpoint=fast", "--no-sync", "--no-manifest",
-            ]
-            try Command.run(Self.asPostgres(command + options))
-            return folder
-        }
+        let folder = try Self.makeFolder()
+        let command = [
+            binaries + "/pg_basebackup", "--dbname", try superuserURL(), "--pgdata",
+            folder.path + "/data",
+            "--checkpoint=fast", "--no-sync", "--no-manifest",
+        ]
+        try Command.run(Self.asPostgres(command + options))
+        return folder
     }
 
     private func wait(until condition: String) throws {

@@ -17,9 +17,9 @@ extension IntegrationTests.BucketKillTests {
         var scene = try Scene(product)
         try scene.run("blocks", "sweep")
 
-        // The upload, and the read that verifies it.
-        try scene.kill("move", atRequests: 1...2)
-        try scene.kill("move", whileLocking: "bucket")
+        // The owner mark, the probe, the upload, the read that verifies it, and the description.
+        try scene.kill("move", atRequests: 1...9)
+        try scene.kill("move", whileLocking: "block_pages")
         #expect(try scene.run("blocks", "move").hasPrefix("1 block ("))
         #expect(try scene.count("block_pages") == 0)
         try scene.run("compact")
@@ -32,17 +32,24 @@ extension IntegrationTests.BucketKillTests {
         try scene.kill("move-back", whileLocking: "block_pages")
         #expect(try scene.run("blocks", "move-back").hasPrefix("1 block ("))
         #expect(try scene.run("blocks", "move").contains("moved back; servers move them again"))
-        #expect(try scene.run("blocks", "sweep") == "6 objects, 5 unnamed, 0 removed, 0 missing\n")
+        let count = try scene.objectCount()
+        #expect(count > 2)
+        #expect(
+            try scene.run("blocks", "sweep")
+                == "\(count) objects, \(count - 1) unnamed, 0 removed, 0 missing\n"
+        )
 
         // The backup names an object that is unnamed by now, and does not know the newest one.
         scene.url = backup
         try scene.verify()
+        #expect(try scene.run("restore").contains("1 object released"))
+        try scene.run("blocks", "take-over")
         #expect(try scene.run("blocks", "sweep").hasPrefix("the database was restored"))
         try scene.sql(
-            "update bucket_objects set unnamed_since = unnamed_since - interval '36 days'"
+            "update released_objects set released_at = released_at - interval '36 days'"
         )
-        // The name of the last sweep, its own, the list, and one of the deletions.
-        try scene.kill("sweep", atRequests: 1...4)
+        // The owner mark, the name of the last sweep, its own, the list, and one of the deletions.
+        try scene.kill("sweep", atRequests: 1...6)
         try scene.run("blocks", "sweep")
         #expect(try scene.objectCount() == 1)
         try scene.verify()
@@ -72,8 +79,7 @@ private struct Scene {
                 + #""timestamps":[1620000000000,1620000060000]}"#
         }
         try folder.write(lines.joined(separator: "\n"), to: "old.json")
-        try run("import", folder.file("old.json"))
-        try run("compact")
+        try run("import", folder.file("old.json"), "--objects-move=false")
         samples = try run("blocks", "dump")
         try #require(samples.contains("old"))
     }
@@ -151,7 +157,7 @@ private struct Scene {
     }
 
     func objectCount() throws -> Int {
-        try server.keys(in: bucket).count { !$0.hasSuffix("/sweep") }
+        try server.keys(in: bucket).count { $0.contains(/-[0-9a-f]{16}$/) }
     }
 
     func count(_ rows: String) throws -> Int? {

@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    /// The recipe "On another machine" of `docs/operations.md`.
+    /// The restore of a dump, as in `docs/backup.md`.
     @Suite(
         .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"),
         .enabled(if: Command.find("pg_dump") != nil, "pg_dump is not installed")
@@ -46,9 +46,11 @@ extension IntegrationTests.RestoredDumpTests {
         let refused = try CommandRun(clear)
         #expect(refused.status == 1)
         #expect(refused.text.contains("the last heartbeat of new is "), "\(refused.text)")
-        try eventually(within: 60, "the end of the old ingester", every: 0.5) {
-            try CommandRun(clear + ["--force"]).text.contains("removed from the ring: 1")
-        }
+        let restored = try CommandRun(["restore", "--store-url", new, "--dead-after", "10"])
+        #expect(
+            restored.status == 0 && restored.text.contains("removed from the ring: 1"),
+            "\(restored.text)"
+        )
         try eventually(within: 60, "an answer: \(querier.log)", every: 0.2) {
             try answer().status == 200
         }

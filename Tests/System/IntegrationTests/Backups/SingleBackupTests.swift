@@ -1,0 +1,102 @@
+import Foundation
+import MetricsModel
+import ProcessSupport
+import RemoteWrite
+import Synchronization
+import TestSupport
+import Testing
+
+extension IntegrationTests {
+    /// The section "One process" of `docs/backup.md`.
+    @Suite struct SingleBackupTests {}
+}
+
+extension IntegrationTests.SingleBackupTests {
+    /// Runs the command of the manual that begins with some words, with other paths.
+    private func run(_ words: String, backup: String, data: String) throws -> CommandRun {
+        let line = try #require(
+            try BackupScene.lines(of: "backup.md", beginning: words + " /backups").first
+        )
+        let paths = ["/backups/monday": backup, "data": data]
+        return try CommandRun(
+            line.split(separator: " ").dropFirst().map { paths[String($0)] ?? String($0) }
+        )
+    }
+
+    @Test
+    func
+        `a backup beside writes and flushes has all that was acknowledged, and rules, limits and tokens`()
+        throws
+    {
+        let folder = try ScratchFolder("backup")
+        let (data, backup) = (folder.file("data"), folder.file("copy"))
+        let engram = try EngramProcess.single(dataDirectory: data)
+        let (port, start) = (engram.port, Moment.now - 3_000_000)
+        let group = "{name: kept, rules: [{record: r, expr: up}]}"
+        #expect(
+            try engram.send(.post("/prometheus/config/v1/rules/n", Array(group.utf8))).status == 202
+        )
+        let store = ["--data-directory", data]
+        #expect(
+            try CommandRun(["tenants", "overrides", "set", "a", #"{"ingestion_rate":77}"#] + store)
+                .status == 0
+        )
+        #expect(
+            try CommandRun(
+                ["tokens", "create", "--tenant", "a", "--scope", "read", "--comment", "kept"]
+                    + store
+            ).status == 0
+        )
+
+        let acknowledged = Atomic(0)
+        let isOver = Atomic(false)
+        let hasEnded = Atomic(false)
+        Thread.detachNewThread {
+            defer { hasEnded.store(true, ordering: .relaxed) }
+            for number in 1...Int.max {
+                var body = WriteRequestEncoder()
+                body.add(["__name__": "m"], timestamp: start + Int64(number), value: Double(number))
+                guard !isOver.load(ordering: .relaxed),
+                    (try? HTTPConnection.send(.push(body), port: port))?.status == 204
+                else { return }
+                acknowledged.store(number, ordering: .relaxed)
+                if number.isMultiple(of: 40) {
+                    _ = try? HTTPConnection.send(.post("/ingester/flush"), port: port)
+                }
+            }
+        }
+        try eventually(within: 60, "writes") { acknowledged.load(ordering: .relaxed) > 100 }
+        let count = acknowledged.load(ordering: .relaxed)
+        let made = try run("engram backup", backup: backup, data: data)
+        isOver.store(true, ordering: .relaxed)
+        try eventually(within: 60, "the last write") { hasEnded.load(ordering: .relaxed) }
+        #expect(made.status == 0 && made.text.hasSuffix(", verified\n"), "\(made.text)")
+        #expect(try run("engram backup", backup: backup, data: data).text.contains("is not empty"))
+        #expect(
+            try run("engram restore", backup: backup, data: data).text.contains("stop it first")
+        )
+
+        engram.killNow()
+        #expect(try CommandRun(["restore", backup] + store).text.contains("with --force"))
+        let restored = try run("engram restore", backup: backup, data: data)
+        #expect(restored.status == 0, "\(restored.text)")
+        try engram.start()
+        let time = "\(Double(start + Int64(count)) / 1000)"
+        let answer = try engram.queries().get(
+            "/api/v1/query",
+            [("query", "count_over_time(m[1h])"), ("time", time)]
+        ).text
+        #expect(answer.contains(#","\#(count)"]"#) && !answer.contains("warnings"), "\(answer)")
+        #expect(try engram.send(.get("/prometheus/config/v1/rules/n")).text.contains("kept"))
+        #expect(try CommandRun(["tenants", "overrides", "show", "a"] + store).text.contains("77"))
+        #expect(try CommandRun(["tokens", "list"] + store).text.contains("kept"))
+        #expect(try engram.stop() == 0)
+
+        let file = try FileHandle(forUpdating: URL(fileURLWithPath: backup + "/engram.db"))
+        try file.seek(toOffset: 20_000)
+        try file.write(contentsOf: Array("damage".utf8))
+        let refused = try run("engram restore", backup: backup, data: folder.file("other"))
+        #expect(refused.status == 1 && refused.text.contains("has changed since the backup"))
+        #expect(!FileManager.default.fileExists(atPath: folder.file("other/engram.db")))
+    }
+}
