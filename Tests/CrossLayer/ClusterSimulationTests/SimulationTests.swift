@@ -56,6 +56,7 @@ import Testing
         let report = SimulatedCluster(seed: seed, settings: settings).run()
         #expect(report.isGood, "\(report.text)")
         #expect(report.figures.blocksMoved > 10 && report.figures[.removedObject] > 5)
+        #expect(report.figures[.copiedDatabase] == 1 && report.figures[.recoveredCatalog] == 1)
         guard seed == 1 else { return }
         #expect(
             SimulatedCluster(seed: seed, settings: settings).run().traceHash == report.traceHash

@@ -17,7 +17,7 @@ import Testing
             for newcomer in newcomers {
                 scenario.cluster.network.cut(from: newcomer.name, to: "database", true)
             }
-            standby()
+            standby(scenario.database)
             scenario.database.startServer(clockError: 0)
             scenario.wait(10)
             scenario.cluster.network.mendAll()
@@ -42,7 +42,7 @@ import Testing
                 for ingester in first { ingester.crash() }
                 for querier in scenario.cluster.queriers { scenario.cluster.restart(querier.name) }
             }
-            backup()
+            backup(scenario.database)
             scenario.database.startServer(clockError: 0)
             scenario.cluster.mayRecordLoss = true
             for ingester in first { ingester.start() }
@@ -62,7 +62,7 @@ import Testing
             let standby = scenario.database.copy()
             let newcomers = try scenario.scaleUp()
             for newcomer in newcomers { newcomer.crash() }
-            standby()
+            standby(scenario.database)
             scenario.database.startServer(clockError: 0)
             scenario.wait(15)
             #expect(scenario.query() == [false, false])
@@ -122,7 +122,7 @@ extension Scenario {
         wait(15)
         #expect(flush())
         wait(5)
-        backup()
+        backup(database)
         database.startServer(clockError: 0)
     }
 

@@ -99,7 +99,7 @@ import Testing
             let standby = scenario.database.copy()
             #expect(scenario.flush())
             scenario.wait(10)
-            standby()
+            standby(scenario.database)
             scenario.database.startServer(clockError: 0)
             try scenario.wait { scenario.logged("stored again what was kept") == 3 }
             scenario.wait(5)
@@ -114,7 +114,7 @@ import Testing
                 try scenario.wait { !ingester.isRunning }
                 scenario.wait(10)
             }
-            backup()
+            backup(scenario.database)
             scenario.database.startServer(clockError: 0)
             scenario.cluster.mayRecordLoss = true
             #expect(scenario.ring.count == 6)
@@ -139,7 +139,7 @@ import Testing
 
             ingester.crash()
             ingester.disk.replace()
-            backup()
+            backup(scenario.database)
             scenario.database.startServer(clockError: 0)
             scenario.cluster.mayRecordLoss = true
             ingester.start()
@@ -166,7 +166,7 @@ import Testing
             }
             try scenario.wait { !machine.isRunning }
 
-            backup()
+            backup(scenario.database)
             scenario.database.startServer(clockError: 0)
             scenario.cluster.mayRecordLoss = true
             machine.disk.isFull = false
@@ -201,7 +201,7 @@ import Testing
             let backup = scenario.database.copy()
             scenario.wait(10)
             scenario.ingesters[0].crash()
-            backup()
+            backup(scenario.database)
             scenario.database.startServer(clockError: 0)
             try scenario.wait { scenario.ring.count == 2 }
             try scenario.wait { scenario.logged("removed a dead ingester from the ring") > 0 }

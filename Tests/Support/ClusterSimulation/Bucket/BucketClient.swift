@@ -13,7 +13,7 @@ final class BucketClient: ObjectStore, @unchecked Sendable {
     private var lastUpload: (key: String, bytes: [UInt8])?
 
     /// Small, so that most lists have several pages.
-    private static let pageSize = 5
+    private static let pageSize = 16
 
     init(process: SimulatedProcess, bucket: SimulatedBucket, isOfMover: Bool = false) {
         self.process = process
@@ -22,14 +22,15 @@ final class BucketClient: ObjectStore, @unchecked Sendable {
     }
 
     func put(_ bytes: [UInt8], as key: String) async throws {
-        let isBlock = ObjectTables.keys.isOfBlock(key)
+        let isBlock = ObjectKeys.parse(key)?.kind == .block
         if isBlock, bucket.cluster.settings.plantedBug == .uploadNotVerified {
             lastUpload = (key, bytes)
         }
         let simulator = process.simulator
+        bucket.checkChange(of: key, by: process)
         var bytes = bytes
         // Requests have a checksum, so the damage comes before it, and a request that arrives twice has the same bytes.
-        if bucket.hasFaults, simulator.chance.happens(60) {
+        if isBlock, bucket.hasFaults, simulator.chance.happens(60) {
             bytes[simulator.chance.index(below: bytes.count)] ^= 1
         }
         try await request { [self, bytes] bucket in
@@ -53,9 +54,19 @@ final class BucketClient: ObjectStore, @unchecked Sendable {
         }
     }
 
-    func list(from token: String?) async throws -> ObjectPage {
+    func readWhole(_ key: String) async throws -> [UInt8] {
+        try await request { [location] bucket in
+            guard let bytes = bucket.objects[key] else {
+                throw ObjectStoreError(.missing, at: location, cause: key)
+            }
+            return bytes
+        }
+    }
+
+    func list(prefix: String, from token: String?) async throws -> ObjectPage {
         try await request { bucket in
-            let page = bucket.objects.filter { $0.key > token ?? "" }.sorted { $0.key < $1.key }
+            let page = bucket.objects.filter { $0.key > token ?? "" && $0.key.hasPrefix(prefix) }
+                .sorted { $0.key < $1.key }
                 .prefix(Self.pageSize).map { ObjectPage.Object(key: $0.key, size: $0.value.count) }
             return ObjectPage(
                 objects: page,
@@ -65,6 +76,8 @@ final class BucketClient: ObjectStore, @unchecked Sendable {
     }
 
     func delete(_ keys: [String]) async throws {
+        guard let first = keys.first else { return }
+        bucket.checkChange(of: first, by: process)
         try await request { bucket in
             for key in keys where bucket.objects.removeValue(forKey: key) != nil {
                 bucket.checkRemoval(of: key)

@@ -1,15 +1,18 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// The tables `bucket` and `bucket_objects`; times are by the database's clock.
+/// The tables of the bucket; times are by the database's clock.
 struct ObjectTables {
-    struct Row {
-        var sweep: String
-        var unnamedSince: Int64?
+    struct Released {
+        enum State { case uploading, retired, marked }
+
+        var block: BlockRecord
+        var state: State
+        var time: Int64
     }
 
-    static let keys = ObjectKeys(store: "simulated")
-
+    var keys = ObjectKeys(store: "simulated")
+    var ownership = ""
     var location = ""
     var isMovedBack = false
     var sweep = ""
@@ -17,7 +20,14 @@ struct ObjectTables {
     var sweepBeganAt: Int64?
     var sweepFinishedAt: Int64?
     var missingCount = 0
-    var rows: [String: Row] = [:]
+    var sweepTerm = ""
+    var isSweptByOwner = true
+    var unknownCount = 0
+    /// The sweep that has last seen each object.
+    var seen: [String: String] = [:]
+    var released: [String: Released] = [:]
+    var describedDeletions: Set<Int64> = []
+    var recoveredDeletions: [SeriesDeletion] = []
 }
 
 extension SimulatedDatabase {
@@ -39,6 +49,37 @@ extension SimulatedDatabase {
 
     func isNamed(_ key: String) -> Bool {
         rows.values.contains { $0.block.record.objectKey == key }
+    }
+
+    func mayName(_ key: String) -> Bool {
+        !objects.isMovedBack && objects.released[key]?.state == .uploading
+    }
+
+    /// Names an uploaded object in the row of its block.
+    func name(_ key: String, of block: BlockRecord) {
+        objects.released[key] = nil
+        rows[BlockKey(block)]?.block.record.objectKey = key
+        rows[BlockKey(block)]?.block.body = []
+        rows[BlockKey(block)]?.describedSeen = block.deletionsSeen
+        rows[BlockKey(block)]?.checkedAt = now
+    }
+
+    func release(objectOf block: BlockRecord) {
+        guard let key = block.objectKey else { return }
+        objects.released[key] = ObjectTables.Released(block: block, state: .retired, time: now)
+    }
+
+    /// The live blocks in the bucket whose rows meet a condition, by key.
+    func movedRecords(where condition: (Row) -> Bool) -> [BlockRecord] {
+        movedRecords.filter { rows[BlockKey($0)].map { $0.isLive && condition($0) } ?? false }
+    }
+
+    func note(_ unknown: UnknownObjects) {
+        objects.unknownCount = unknown.count
+        losses.removeAll { $0.cause == .objectsUnknown }
+        if let times = unknown.times {
+            losses.append(DataLoss(tenant: nil, range: times, cause: .objectsUnknown))
+        }
     }
 
     func requireNewest(_ sweep: String) throws {

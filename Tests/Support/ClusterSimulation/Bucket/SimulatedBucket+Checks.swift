@@ -9,6 +9,7 @@ extension SimulatedBucket {
 
     /// Checks every other second that each named object exists and has its block's bytes.
     func watch() {
+        guard isWatched else { return }
         for block in cluster.database.movedRecords {
             guard let key = block.objectKey else { continue }
             guard let bytes = objects[key], BlockID(of: bytes, tenant: block.tenant) == block.id
@@ -32,6 +33,10 @@ extension SimulatedBucket {
         }
     }
 
+    func checkChange(of key: String, by process: SimulatedProcess) {
+        if process === bystander { cluster.fail("a copy of the database changes \(key)") }
+    }
+
     /// Reads as the real stores do, and checks that no move hides the bytes of a block.
     func read(_ wanted: [BlockRead], through store: DatabaseClient) async throws -> [[[UInt8]]] {
         let reader = BodyReader(catalog: store.objectCatalog, bucket: store.process.bucket)
@@ -51,7 +56,13 @@ extension SimulatedBucket {
         // A restored database may have been copied while blocks were moved back.
         cluster.database.objects.isMovedBack = false
         let settings = Self.settings
-        let longest = settings.keepingTime + settings.sweepInterval * 3
+        // Late uploads arrive, and the database ends its wait.
+        cluster.run(forSeconds: 420)
+        // A database that has gone back does not know the objects that were uploaded meanwhile.
+        if cluster.faults.contains(.goingBack) {
+            OperatorShell(cluster.database, in: self).recover(discards: true)
+        }
+        let longest = settings.keepingTime + settings.sweepInterval * 3 + .seconds(200)
         for _ in 0..<longest.components.seconds / 10 {
             guard cluster.failures.isEmpty, !leftovers.isEmpty else { return }
             cluster.run(forSeconds: 10)
@@ -63,8 +74,16 @@ extension SimulatedBucket {
 
     private var leftovers: [String] {
         let database = cluster.database
-        let kept = Self.foreignKeys + [ObjectTables.keys.sweepMark]
-        return objects.keys.filter { !kept.contains($0) && !database.isNamed($0) }.sorted()
+        let unneeded = objects.keys.filter { key in
+            switch ObjectKeys.parse(key)?.kind {
+            case .block: !database.isNamed(key)
+            case .description(let block): !database.isNamed(block)
+            case .retirement, .probe: true
+            case .deletion, nil: false
+            }
+        }
+        return unneeded.sorted()
+            + database.movedRecords(where: \.isDamaged).map { "block \($0.id) as damaged" }
             + database.blocksToMove(endingBy: .max).map { "block \($0.id) in the database" }
     }
 }

@@ -17,17 +17,25 @@ final class SimulatedBucket: @unchecked Sendable {
     var isThrottling = false
     /// Whether single requests go wrong, and movers crash or pause around them.
     var hasFaults = false
+    /// The process of a copy of the database, which must change nothing.
+    var bystander: SimulatedProcess?
+    /// Whether the database of the cluster still counts.
+    var isWatched = true
+    /// Ends what a check has started.
+    var atStop: [() -> Void] = []
     private var movingBack: SimulatedProcess?
     private var simulator: Simulator { cluster.simulator }
 
     static let foreignKeys = [
         "simulated/notes.txt",
-        "other/tenant-1/1/\(String(repeating: "0", count: 32))-\(String(repeating: "0", count: 16))",
+        "other/tenant.1/1/\(String(repeating: "0", count: 32))-\(String(repeating: "0", count: 16))",
     ]
 
     static var settings: MovingSettings {
         var settings = MovingSettings()
         settings.age = .seconds(40)
+        settings.quietTime = .seconds(30)
+        settings.checkingTime = .seconds(600)
         // Longer than the database ever goes back.
         settings.keepingTime = .seconds(3 * SimulationSettings.keptSeconds + 30)
         return settings
@@ -44,6 +52,8 @@ final class SimulatedBucket: @unchecked Sendable {
         endpoint.process?.kill()
         endpoint.close()
         movingBack?.kill()
+        for end in atStop { end() }
+        atStop = []
     }
 
     func serve() {
@@ -57,13 +67,14 @@ final class SimulatedBucket: @unchecked Sendable {
         movingBack = process
         let roles = SimulatedServer(process, cluster.settings.roles(of: process.name), in: cluster)
             .assembly.roles
-        let mover = BlockMover(
+        let bucket = ManagedBucket(
             Self.settings,
             roles.settings.compactor,
             store: roles.store,
-            bucket: BucketClient(process: process, bucket: self, isOfMover: true),
+            objects: BucketClient(process: process, bucket: self, isOfMover: true),
             in: roles.environment
         )
+        let mover = BlockMover(BlockUploader(bucket))
         process.note("moves all blocks back")
         process.spawn { [self] in _ = try? await mover.moveAllBack { note($0, of: process) } }
         return process

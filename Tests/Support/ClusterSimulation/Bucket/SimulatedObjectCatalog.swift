@@ -6,18 +6,36 @@ struct SimulatedObjectCatalog: ObjectCatalog {
     let client: DatabaseClient
     let plantedBug: PlantedBug?
 
-    private typealias Key = SimulatedDatabase.BlockKey
+    typealias Key = SimulatedDatabase.BlockKey
 
     func state() async throws -> BucketState {
         try await client.perform { database in
-            var state = BucketState(keys: ObjectTables.keys)
+            var state = BucketState(keys: database.objects.keys)
             state.location = database.objects.location
             state.isMovedBack = database.objects.isMovedBack
             state.movedBlock = database.movedRecords.first
             state.sweepBeganAge = database.objects.sweepBeganAt.map { database.now - $0 }
             state.sweepFinishedAge = database.objects.sweepFinishedAt.map { database.now - $0 }
             state.missingCount = database.objects.missingCount
+            state.unknownCount = database.objects.unknownCount
+            state.damagedBlocks = database.movedRecords(where: \.isDamaged)
+            state.isSweptInTerm = database.objects.sweepTerm == database.term
+            state.isSweptByOwner = database.objects.isSweptByOwner
+            state.ownership = database.objects.ownership
+            state.database = DatabaseIdentity(origin: database.origin, term: database.term)
+            if plantedBug == .copiesOwnBucket {
+                state.database = DatabaseIdentity(origin: "any", term: "any")
+            }
+            (state.createdAt, state.now) = (database.createdAt, database.now)
             return state
+        }
+    }
+
+    func setOwnership(_ ownership: String, replacing old: String) async throws -> Bool {
+        try await client.perform { database in
+            guard database.objects.ownership == old else { return false }
+            database.objects.ownership = ownership
+            return true
         }
     }
 
@@ -50,8 +68,25 @@ struct SimulatedObjectCatalog: ObjectCatalog {
     func beginMove(of block: BlockRecord, to key: String) async throws -> Bool {
         try await client.perform { database in
             guard database.mayMove(block) else { return false }
-            database.objects.rows[key] = ObjectTables.Row(sweep: database.objects.sweep)
+            database.objects.released[key] = .init(
+                block: block,
+                state: .uploading,
+                time: database.now
+            )
             return true
+        }
+    }
+
+    func beginUpload(of block: BlockRecord, to key: String) async throws {
+        try await client.perform {
+            $0.objects.released[key] = .init(block: block, state: .uploading, time: $0.now)
+        }
+    }
+
+    func ageOfLateBlocks(of tenant: TenantID, in range: TimeRange) async throws -> Int64? {
+        try await client.perform { database in
+            database.blocks(of: tenant, overlapping: range).filter { $0.level < 2 }
+                .compactMap { database.rows[Key($0)].map { database.now - $0.storedAt } }.min()
         }
     }
 
@@ -59,10 +94,9 @@ struct SimulatedObjectCatalog: ObjectCatalog {
     {
         try await client.perform { database in
             guard database.mayMove(block), database.objects.location == location,
-                let upload = database.objects.rows[key], upload.unnamedSince == nil
+                database.mayName(key)
             else { return false }
-            database.rows[Key(block)]?.block.record.objectKey = key
-            database.rows[Key(block)]?.block.body = []
+            database.name(key, of: block)
             return true
         }
     }
@@ -84,74 +118,112 @@ struct SimulatedObjectCatalog: ObjectCatalog {
             else { return false }
             database.rows[Key(block)]?.block.record.objectKey = nil
             database.rows[Key(block)]?.block.body = body
+            database.release(objectOf: block)
             return true
         }
     }
 
     // MARK: Sweeping
 
-    func beginSweep(_ sweep: String, found: String) async throws -> Bool {
+    func beginSweep(_ sweep: String, found: String, isOwner: Bool) async throws -> Bool {
         try await client.perform { database in
             let isUnknown = found != database.objects.sweep && found != database.objects.sweepFound
             database.objects.sweep = sweep
             database.objects.sweepFound = found
             database.objects.sweepBeganAt = database.now
-            for (key, row) in database.objects.rows where isUnknown && row.unnamedSince != nil {
-                database.objects.rows[key]?.unnamedSince = database.now
+            (database.objects.sweepTerm, database.objects.isSweptByOwner) = (database.term, isOwner)
+            for key in database.objects.released.keys where isUnknown {
+                database.objects.released[key]?.time = database.now
             }
             return isUnknown
         }
     }
 
-    func note(_ keys: [String], in sweep: String) async throws -> Int {
+    func lookUp(_ keys: [String]) async throws -> KnownObjects {
         try await client.perform { database in
-            try database.requireNewest(sweep)
-            for key in keys
-            where plantedBug != .unknownObjectsIgnored || database.objects.rows[key] != nil {
-                let since = database.objects.rows[key]?.unnamedSince ?? database.now
-                database.objects.rows[key] = ObjectTables.Row(
-                    sweep: sweep,
-                    unnamedSince: database.isNamed(key) ? nil : since
+            let unnamed = keys.filter { !database.isNamed($0) }
+            for key in unnamed
+            where plantedBug == .missingRowsTrusted && database.objects.released[key] == nil {
+                guard let block = database.liveRecords.first else { break }
+                database.objects.released[key] = .init(
+                    block: block,
+                    state: .marked,
+                    time: database.now
                 )
             }
-            return keys.count { !database.isNamed($0) }
+            return KnownObjects(
+                named: database.movedRecords.filter { keys.contains($0.objectKey ?? "") },
+                released: unnamed.filter { database.objects.released[$0] != nil }
+            )
         }
     }
 
-    func objects(unnamedFor age: Duration, in sweep: String, limit: Int) async throws -> [String] {
+    func note(_ keys: [String], in sweep: String) async throws {
+        try await client.perform { database in
+            try database.requireNewest(sweep)
+            for key in keys { database.objects.seen[key] = sweep }
+        }
+    }
+
+    func condemn(
+        _ keys: [String],
+        releasedFor age: Duration,
+        in sweep: String
+    ) async throws -> [String] {
         try await client.perform { database in
             try database.requireNewest(sweep)
             let latest =
                 database.now - (plantedBug == .objectsNotKept ? 0 : age.microseconds / 1000)
-            let due = database.objects.rows.filter { key, row in
-                row.sweep == sweep && row.unnamedSince ?? .max <= latest && !database.isNamed(key)
+            let due = keys.filter {
+                database.objects.released[$0]?.time ?? .max <= latest && !database.isNamed($0)
             }
-            return Array(due.keys.sorted().prefix(limit))
-        }
-    }
-
-    func forget(_ keys: [String], in sweep: String) async throws {
-        try await client.perform { database in
-            try database.requireNewest(sweep)
-            for key in keys { database.objects.rows[key] = nil }
+            for key in due { database.objects.released[key]?.state = .marked }
+            return due
         }
     }
 
     func blocks(unseenBy sweep: String, limit: Int) async throws -> [BlockRecord] {
         try await client.perform { database in
-            let unseen = database.movedRecords.filter {
-                database.objects.rows[$0.objectKey ?? ""]?.sweep != sweep
-            }
-            return Array(unseen.prefix(limit))
+            Array(
+                database.movedRecords {
+                    database.objects.seen[$0.block.record.objectKey ?? ""] != sweep
+                }.prefix(limit)
+            )
         }
     }
 
-    func finishSweep(_ sweep: String, missingCount: Int, example: String) async throws {
+    func finishSweep(_ sweep: String, with result: SweepResult) async throws {
         try await client.perform { database in
             try database.requireNewest(sweep)
-            database.objects.rows = database.objects.rows.filter { $0.value.sweep == sweep }
+            database.objects.seen = database.objects.seen.filter { $0.value == sweep }
             database.objects.sweepFinishedAt = database.now
-            database.objects.missingCount = missingCount
+            database.objects.missingCount = result.missingCount
+            database.note(result.unknown)
         }
+    }
+
+    // MARK: Checking
+
+    func blocks(uncheckedFor age: Duration, limit: Int) async throws -> [BlockRecord] {
+        try await client.perform { database in
+            Array(
+                database.movedRecords { $0.checkedAt <= database.now - age.microseconds / 1000 }
+                    .prefix(limit)
+            )
+        }
+    }
+
+    func noteChecked(_ block: BlockRecord, isDamaged: Bool) async throws {
+        try await client.perform { database in
+            guard database.rows[Key(block)]?.block.record.objectKey == block.objectKey else {
+                return
+            }
+            database.rows[Key(block)]?.checkedAt = database.now
+            database.rows[Key(block)]?.isDamaged = isDamaged
+        }
+    }
+
+    func movedTotal() async throws -> BlockTotal {
+        try await client.perform { $0.movedRecords.reduce(into: BlockTotal()) { $0.add($1) } }
     }
 }

@@ -16,6 +16,8 @@ package enum Check: String, Sendable, CaseIterable {
     case retentionRemoves = "retention removes only after its delay"
     case namedObject = "named object is in the bucket"
     case removedObject = "removed object is in no backup"
+    case copiedDatabase = "copy of the database changes no object"
+    case recoveredCatalog = "recovered catalog has the same samples"
     case evaluation = "rule group is evaluated once"
     case recording = "recording is from a recent sample"
     case alertDelivery = "alert reaches its receiver"

@@ -25,7 +25,7 @@ extension SimulatedCluster {
         hasUnseenDamage = false
         // Other faults keep ingesters away for so long that they are given up, or damage logs.
         if faults.isSubset(of: [.goingBack, .delay, .repetition, .clockSkew]), !mayRecordLoss,
-            let loss = database.losses.first
+            let loss = database.losses.first(where: { $0.cause != .objectsUnknown })
         {
             return fail("a loss is recorded although ingesters had all samples: \(loss)")
         }
@@ -36,7 +36,9 @@ extension SimulatedCluster {
         if failures.isEmpty { retention.checkRemoval() }
         guard failures.isEmpty, let bucket else { return }
         bucket.settle()
+        if failures.isEmpty { bucket.checkCopy() }
         if failures.isEmpty { askAll("after all blocks were moved") }
+        if failures.isEmpty { bucket.checkRecovery() }
     }
 
     /// Checks that every process accepts and answers requests again.
@@ -126,9 +128,9 @@ extension SimulatedCluster {
         for client in clients {
             let sent = client.model.series.reduce(0) { $0 + $1.keys.count { $0 < midnight } }
             let records = database.liveRecords.filter { $0.tenant == client.tenant }
-            let stored = records.filter { $0.range.start < midnight }.reduce(0) {
-                $0 + $1.sampleCount
-            }
+            let counts = records.filter { $0.range.start < midnight }.map(\.sampleCount)
+            // Late samples of a day in a bucket stay in small blocks beside it, and may repeat its samples.
+            let stored = bucket == nil ? counts.reduce(0, +) : counts.max() ?? 0
             figures[.mergedDay] += 1
             guard stored <= sent else {
                 return fail(

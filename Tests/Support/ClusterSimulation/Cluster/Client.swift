@@ -227,8 +227,10 @@ final class Client: @unchecked Sendable {
 
     /// The times of the recorded losses.
     private var lostTimes: [Range<Int64>] {
-        cluster.database.losses.filter { $0.affects(tenant, in: .all) }
-            .map { max(0, $0.range.start) - lateness..<$0.range.end }
+        cluster.database.losses.filter {
+            $0.affects(tenant, in: .all) && $0.cause != .objectsUnknown
+        }
+        .map { max(0, $0.range.start) - lateness..<$0.range.end }
     }
 
     private func check(

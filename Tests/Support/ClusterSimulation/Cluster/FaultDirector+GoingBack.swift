@@ -10,7 +10,7 @@ extension FaultDirector {
         later(simulator.chance.seconds(isRestore ? 2 * kept...3 * kept : 3...kept - 30)) { [self] in
             simulator.trace.note("database goes back to \(copiedAt / 1000) ms", at: simulator.now)
             database.stopServer()
-            restore()
+            restore(database)
             if simulator.now - copiedAt > (kept - 20) * 1_000_000 { cluster.mayRecordLoss = true }
             for client in cluster.clients { client.doubtDeletions(since: copiedAt) }
             later(simulator.chance.seconds(1...10)) { [self] in

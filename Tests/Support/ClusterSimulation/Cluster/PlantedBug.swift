@@ -48,8 +48,12 @@ public enum PlantedBug: String, Sendable, CaseIterable {
     case uploadNotVerified
     /// Sweeps delete an object as soon as the catalog does not name it.
     case objectsNotKept
-    /// Sweeps pass over objects whose upload the database does not know.
-    case unknownObjectsIgnored
+    /// Sweeps take an object for released because the catalog has no row of it.
+    case missingRowsTrusted
+    /// A copy of the database takes itself for the original.
+    case copiesOwnBucket
+    /// The bucket does not learn of deletion requests.
+    case deletionsNotDescribed
     /// Readers do not ask the catalog again if a block has moved since they read its row.
     case oldRecordsTrusted
     /// All tenants have one queue for the Alertmanager.
@@ -67,7 +71,10 @@ public enum PlantedBug: String, Sendable, CaseIterable {
 
     /// Whether only a run with a bucket can find it.
     public var isOfBucket: Bool {
-        [.uploadNotVerified, .objectsNotKept, .unknownObjectsIgnored, .oldRecordsTrusted].contains(
+        [
+            .uploadNotVerified, .objectsNotKept, .missingRowsTrusted, .copiesOwnBucket,
+            .deletionsNotDescribed, .oldRecordsTrusted,
+        ].contains(
             self
         )
     }

@@ -8,6 +8,8 @@ internal import MetricsModel
 struct DatabaseClient: BlockMaintenance, LeaseStore, DeletionStore, RingStore, DataLossStore {
     let process: SimulatedProcess
     let cluster: SimulatedCluster
+    /// A database other than that of the cluster.
+    var other: SimulatedDatabase?
 
     var plantedBug: PlantedBug? { cluster.settings.plantedBug }
     /// The planted bug, if the process is a querier.
@@ -23,7 +25,7 @@ struct DatabaseClient: BlockMaintenance, LeaseStore, DeletionStore, RingStore, D
         do {
             let (answer, term, began) = try await cluster.network.call(
                 from: process,
-                to: cluster.database.endpoint,
+                to: (other ?? cluster.database).endpoint,
                 within: Self.timeout,
                 mayRepeat: false
             ) { (try transaction($0), $0.term, process.simulator.stepCount) }

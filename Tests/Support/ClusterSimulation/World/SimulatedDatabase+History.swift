@@ -120,22 +120,22 @@ extension SimulatedDatabase {
 
     /// Copies everything, as a standby that falls behind or as a backup.
     ///
-    /// - Returns: A function that puts the copy in place of the data.
-    func copy() -> () -> Void {
+    /// - Returns: A function that puts the copy in place of the data of a database.
+    func copy() -> (SimulatedDatabase) -> Void {
         {
             [
                 rows, publishedSamples, deletions, deletionNumber, members, ringEpochs, departures,
                 leases, leaseEpoch, losses, terms, unchecked, objects, departed, elections,
                 retentionPolicies
-            ] in
-            (self.departed, self.elections) = (departed, elections)
-            self.retentionPolicies = retentionPolicies
-            self.objects = objects
-            (self.rows, self.publishedSamples) = (rows, publishedSamples)
-            (self.deletions, self.deletionNumber) = (deletions, deletionNumber)
-            (self.members, self.ringEpochs, self.departures) = (members, ringEpochs, departures)
-            (self.leases, self.leaseEpoch) = (leases, leaseEpoch)
-            (self.losses, self.terms, self.unchecked) = (losses, terms, unchecked)
+            ] other in
+            (other.departed, other.elections) = (departed, elections)
+            other.retentionPolicies = retentionPolicies
+            other.objects = objects
+            (other.rows, other.publishedSamples) = (rows, publishedSamples)
+            (other.deletions, other.deletionNumber) = (deletions, deletionNumber)
+            (other.members, other.ringEpochs, other.departures) = (members, ringEpochs, departures)
+            (other.leases, other.leaseEpoch) = (leases, leaseEpoch)
+            (other.losses, other.terms, other.unchecked) = (losses, terms, unchecked)
         }
     }
 }

@@ -15,6 +15,10 @@ final class SimulatedDatabase: @unchecked Sendable {
         /// When the bytes may be removed, in milliseconds by the database's clock; nil while the block is live.
         var removeAfter: Int64?
         var retentionDigest: Int64 = 0
+        var storedAt: Int64 = 0
+        var describedSeen: Int64 = -1
+        var checkedAt: Int64 = 0
+        var isDamaged = false
     }
 
     struct BlockKey: Hashable {
@@ -72,11 +76,15 @@ final class SimulatedDatabase: @unchecked Sendable {
     var objects = ObjectTables()
     /// The name of this run of the server.
     private(set) var term = ""
+    /// Equal for a database and the snapshots of its disk.
+    var origin = "original"
+    private(set) var createdAt: Int64 = 0
     private let simulator: Simulator
 
     init(_ simulator: Simulator) {
         self.simulator = simulator
         startServer(clockError: 0)
+        createdAt = now
     }
 
     /// Starts a server with everything that was committed.
@@ -113,7 +121,7 @@ final class SimulatedDatabase: @unchecked Sendable {
         guard let row = rows[key] else {
             var block = block
             block.record.deletionsSeen = block.deletionsSeen ?? newest
-            rows[key] = Row(block: block, isLive: true)
+            try insert(Row(block: block, isLive: true))
             publishedSamples[key.tenant, default: 0] += block.record.sampleCount
             if block.deletionsSeen != nil { reopenDeletions(block.record) }
             return true
@@ -140,6 +148,17 @@ final class SimulatedDatabase: @unchecked Sendable {
         return false
     }
 
+    private func insert(_ row: Row) throws {
+        var row = row
+        let record = row.block.record
+        guard record.objectKey.map(mayName) ?? true else {
+            throw StoreError.refused("the upload took too long")
+        }
+        row.storedAt = now
+        rows[BlockKey(record)] = row
+        if let key = record.objectKey { name(key, of: record) }
+    }
+
     private func revive(_ record: BlockRecord) {
         let key = BlockKey(record)
         rows[key]?.block.record = record
@@ -147,7 +166,7 @@ final class SimulatedDatabase: @unchecked Sendable {
         rows[key]?.removeAfter = nil
     }
 
-    private func reopenDeletions(_ block: BlockRecord) {
+    func reopenDeletions(_ block: BlockRecord) {
         for index in deletions.indices
         where deletions[index].phase == .done && deletions[index].tenant == block.tenant
             && deletions[index].number > block.deletionsSeen
@@ -174,7 +193,7 @@ final class SimulatedDatabase: @unchecked Sendable {
         let key = BlockKey(block.record)
         let removal = now + 86_400_000
         if rows[key] == nil {
-            rows[key] = Row(block: block, isLive: false, removeAfter: removal)
+            try insert(Row(block: block, isLive: false, removeAfter: removal))
         } else if rows[key]?.isLive == false {
             rows[key]?.removeAfter = removal
         }
@@ -210,6 +229,7 @@ final class SimulatedDatabase: @unchecked Sendable {
         for key in due.keys.sorted(by: { $0.id < $1.id }).prefix(limit) {
             removed.count += 1
             removed.size += rows[key]?.block.record.size ?? 0
+            if let record = rows[key]?.block.record { release(objectOf: record) }
             rows[key] = nil
         }
         return removed
