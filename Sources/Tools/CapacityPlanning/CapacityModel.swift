@@ -92,6 +92,9 @@ public struct CapacityModel: Sendable, Equatable {
         load.samplesPerSecond * (figures.flushedBytesPerSample + figures.mergedBytesPerSample)
     }
 
+    /// Bytes a second of PostgreSQL's own log, once blocks leave the database as fast as they come.
+    package var databaseLogBytes: Double { bytesIntoStore * figures.databaseLogBytesPerByte }
+
     /// Bytes of all samples within the retention, once they are merged.
     public var storedBytes: Double {
         load.samplesPerSecond * figures.mergedBytesPerSample * 86_400 * load.retentionDays

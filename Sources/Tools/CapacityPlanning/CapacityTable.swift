@@ -18,6 +18,7 @@ public struct CapacityTable: Sendable {
             row("network from clients, /s") { Self.bytes($0.bytesFromSenders) },
             row("network to ingesters, /s") { Self.bytes($0.bytesToIngesters) },
             row("written to the database, /s") { Self.bytes($0.bytesIntoStore) },
+            row("log (WAL) of the database, /s") { Self.bytes($0.databaseLogBytes) },
             row("flushed blocks/s") { Self.number($0.blocksPerSecond) },
             row("ring reads from the database, /s") { Self.bytes($0.polledBytes) },
             row("database cores") { Self.number($0.storeCores) },

@@ -26,6 +26,8 @@ public struct MeasuredFigures: Sendable, Equatable {
     /// Bytes of a sample in a merged day in PostgreSQL, labels and index included.
     public var mergedBytesPerSample = 0.67
 
+    /// Bytes of PostgreSQL's own log for a byte of a block: written once, and once more when the block is deleted.
+    package var databaseLogBytesPerByte = 2.2
     /// Bytes of a series in an ingester's memory, without its samples.
     public var seriesBytes = 757.0
     /// Bytes of a sample in an ingester's memory.
