@@ -1,7 +1,19 @@
 internal import ClusterInterface
+internal import Glibc
 internal import StorageSchema
 
 extension EmbeddedStore {
+    /// A restore writes its files with this ending, until all are complete.
+    package static let unfinishedRestoreEnding = ".restoring"
+
+    /// Keeps a server from starting empty, or with the former data, after a restore was interrupted.
+    static func requireNoRestore(of path: String) throws(StoreError) {
+        guard access(path + unfinishedRestoreEnding, F_OK) == 0 else { return }
+        throw .refused(
+            "a restore has not finished; run engram restore again, or remove \(path)\(unfinishedRestoreEnding)"
+        )
+    }
+
     /// Writes one state of a file that another process may be changing into a new file; it blocks its thread.
     ///
     /// Unlike SQLite's backup, this does not begin again after each change.

@@ -3,7 +3,7 @@ internal import Glibc
 
 /// The files of a log at one moment, which another process may go on writing and removing.
 package struct LogSnapshot: ~Copyable {
-    /// An open file, and the bytes that it had.
+    /// An open file and its size; a segment ends with zeros, which later records overwrite.
     package struct File: Sendable {
         package let name: String
         package let handle: Int32

@@ -10,7 +10,7 @@ internal import StorageSchema
 
 /// Copies the SQLite file and the log of a single `engram` while it runs, and verifies the copy.
 ///
-/// The state of the log is taken first. What leaves the log afterwards is in the file by then, whose copy is later.
+/// The log is copied first, because the file has to have every block that the copy of the log takes for stored.
 struct Backup {
     /// What a backup has, and what is wrong with it.
     struct Result {
@@ -28,17 +28,18 @@ struct Backup {
     /// An empty directory.
     let folder: String
 
-    /// Each attempt but the last has met a deletion.
+    /// Each attempt but the last has met a deletion, or damage to the log, which may only be a write during its copy.
     private static let maximumAttempts = 3
 
     private var copyPath: String { "\(folder)/\(BackupManifest.databaseName)" }
     private var logCopy: String { "\(folder)/\(BackupManifest.logFolder)" }
 
     func run(_ line: inout ProgressLine) async throws -> Result {
-        for _ in 0..<Self.maximumAttempts {
+        for attempt in 1...Self.maximumAttempts {
             var result = Result(manifest: BackupManifest(time: SystemClock.now()))
             let deletions = try await store.flushedDeletionCount()
-            let log = try LogSnapshot(directory: logDirectory)
+            try copyLog(&result, &line)
+            guard result.damage.isEmpty || attempt == Self.maximumAttempts else { continue }
             try await copyDatabase(&line)
             let copy = try EmbeddedStore(path: copyPath, settings: .alone)
             // Otherwise the copy of the log may have samples that the copy of the file takes for deleted.
@@ -49,8 +50,7 @@ struct Backup {
                 unlink(copyPath + ending)
             }
             guard isConsistent else { continue }
-            try finish(log.files, &result, &line)
-            extendLifetime(log)
+            try finish(&result, &line)
             return result
         }
         throw CommandFailure("deletions were processed during each attempt; try again later")
@@ -82,7 +82,7 @@ struct Backup {
     ) async throws {
         try await copy.forgetLogStamp()
         line.show(0.5, "checking the database")
-        result.damage = try await copy.structuralDamage()
+        result.damage += try await copy.structuralDamage()
         let blocks = try await BlockSelector().blocks(of: copy, copy)
         let near = blocks.filter { $0.objectKey == nil }
         (result.blockCount, result.movedCount) = (near.count, blocks.count - near.count)
@@ -94,13 +94,11 @@ struct Backup {
         }
     }
 
-    private func finish(
-        _ log: [LogSnapshot.File],
-        _ result: inout Result,
-        _ line: inout ProgressLine
-    ) throws {
+    private func copyLog(_ result: inout Result, _ line: inout ProgressLine) throws {
+        let log = try LogSnapshot(directory: logDirectory)
+        try? FileManager.default.removeItem(atPath: logCopy)
         try LocalDirectory.create(logCopy)
-        for file in log {
+        for file in log.files {
             let name = "\(BackupManifest.logFolder)/\(file.name)"
             result.manifest.files.append(
                 try BackupManifest.File(
@@ -108,19 +106,24 @@ struct Backup {
                     reading: FileHandle(fileDescriptor: file.handle),
                     upTo: file.size,
                     to: "\(folder)/\(name)"
-                ) { _ in line.show(0.95, "copying the log") }
+                ) { _ in line.show(0, "copying the log") }
             )
         }
+        extendLifetime(log)
         let report = try LogSnapshot.verify(directory: logCopy)
         result.recordCount = report.recordCount
         if report.isDamaged { result.damage.append("the log has parts that cannot be read") }
         try LocalDirectory.sync(logCopy)
+    }
+
+    private func finish(_ result: inout Result, _ line: inout ProgressLine) throws {
         let database = try FileHandle.opening(copyPath)
         try database.synchronize()
-        result.manifest.files.append(
+        result.manifest.files.insert(
             try BackupManifest.File(BackupManifest.databaseName, reading: database) { _ in
                 line.show(0.98, "computing checksums")
-            }
+            },
+            at: 0
         )
         try result.manifest.write(into: folder)
     }

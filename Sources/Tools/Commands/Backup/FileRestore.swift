@@ -1,3 +1,4 @@
+internal import EmbeddedStorage
 internal import Foundation
 internal import LocalFiles
 internal import Machine
@@ -10,11 +11,19 @@ struct FileRestore {
     let path: String
     let logDirectory: String
 
-    private static let unfinished = ".restoring"
+    private static let unfinished = EmbeddedStore.unfinishedRestoreEnding
 
     /// - Parameter replaces: Whether data that is there may be set aside.
     /// - Returns: The new paths of that data.
     func run(replaces: Bool) throws -> [String] {
+        let places = [folder, Self.parent(of: path), Self.parent(of: logDirectory)].map {
+            URL(fileURLWithPath: $0).resolvingSymlinksInPath().path
+        }
+        guard !places.dropFirst().contains(places[0]) else {
+            throw CommandFailure(
+                "\(folder) is the backup itself; restore into another data directory"
+            )
+        }
         for file in [path, logDirectory] { try LocalDirectory.create(Self.parent(of: file)) }
         guard let lock = try FileLock(path + "-lock") else {
             throw CommandFailure(
@@ -39,7 +48,8 @@ struct FileRestore {
         let moves = present.map {
             ($0, $0 == logDirectory ? $0 + mark : path + mark + $0.dropFirst(path.count))
         }
-        for (old, new) in moves + [path, logDirectory].map({ ($0 + Self.unfinished, $0) }) {
+        // The file is copied first and renamed last, so the store does not open in between.
+        for (old, new) in moves + [logDirectory, path].map({ ($0 + Self.unfinished, $0) }) {
             guard rename(old, new) == 0 else {
                 throw CommandFailure("\(old): \(String(cString: strerror(errno)))")
             }

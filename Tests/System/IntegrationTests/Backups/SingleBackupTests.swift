@@ -71,12 +71,24 @@ extension IntegrationTests.SingleBackupTests {
         isOver.store(true, ordering: .relaxed)
         try eventually(within: 60, "the last write") { hasEnded.load(ordering: .relaxed) }
         #expect(made.status == 0 && made.text.hasSuffix(", verified\n"), "\(made.text)")
+        // A later log could say that samples are in a block which the copy of the file lacks.
+        let newer = try Command.run([
+            "find", backup + "/wal", "-type", "f", "-newer", backup + "/engram.db",
+        ])
+        #expect(newer.isEmpty)
         #expect(try run("engram backup", backup: backup, data: data).text.contains("is not empty"))
         #expect(
             try run("engram restore", backup: backup, data: data).text.contains("stop it first")
         )
 
         engram.killNow()
+        #expect(
+            try run("engram restore", backup: backup, data: backup).text.contains(
+                "the backup itself"
+            )
+        )
+        try folder.write("", to: "data/engram.db.restoring")
+        #expect(try CommandRun(["migrate"] + store).text.contains("a restore has not finished"))
         #expect(try CommandRun(["restore", backup] + store).text.contains("with --force"))
         let restored = try run("engram restore", backup: backup, data: data)
         #expect(restored.status == 0, "\(restored.text)")
