@@ -67,7 +67,10 @@ public final class LossCopy: Sendable {
         let gone = Set(self.losses).subtracting(losses)
         if !gone.isEmpty {
             // The database may have gone back and lost these records. Of an acknowledged loss, this changes nothing.
-            for loss in self.losses where gone.contains(loss) { try await store.record(loss) }
+            // A recovery removes the loss of unknown objects, and a sweep finds it again if it is still true.
+            for loss in self.losses where gone.contains(loss) && loss.cause != .objectsUnknown {
+                try await store.record(loss)
+            }
             losses = try await store.unacknowledgedLosses()
         }
         state.withLock { [losses] state in

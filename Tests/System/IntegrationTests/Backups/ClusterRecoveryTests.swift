@@ -1,3 +1,4 @@
+import ClusterInterface
 import Foundation
 import MetricsModel
 import ProcessSupport
@@ -65,7 +66,10 @@ extension IntegrationTests.ClusterRecoveryTests {
         #expect(try CommandRun.doctor(scene.flags(url)).text.contains("Run engram blocks recover"))
         try scene.run(["blocks", "recover"], on: url)
         // The ingester cannot know that the blocks from before its time are back.
-        for number in try postgres.query("select number from data_losses", url: url).split(
+        for number in try postgres.query(
+            "select number from data_losses where cause <> '\(DataLoss.Cause.objectsUnknown.rawValue)'",
+            url: url
+        ).split(
             separator: "\n"
         ) {
             try scene.run(["losses", "acknowledge", String(number)], on: url)
