@@ -177,6 +177,7 @@ test("series are named by the labels in which they differ, and else by their que
   const names = (labels, queries) => labels.map((_, series) => namesOf(labels, queries).of(series));
   assert.deepEqual(names([a, b], ["up", "up"]), ["a", "b"]);
   assert.deepEqual(names([{}], ["sum(up)"]), ["sum(up)"]);
+  assert.deepEqual(names([{ constructor: "c" }, a], ["up", "up"]), ["c · – · –", "– · x · a"]);
   assert.deepEqual(names([{ pod: "a" }, { pod: "b" }, {}], ["up", "up", "sum(up)"]), ["a", "b", "sum(up)"]);
   assert.deepEqual(names([a, b, a], ["up", "up", "down"]), ["a · up", "b", "a · down"]);
 });

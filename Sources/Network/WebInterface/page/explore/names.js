@@ -9,6 +9,13 @@ import { seriesText } from "../promql/selector.js";
  */
 
 /**
+ * A label may have a name that every object inherits, such as `constructor`.
+ * @param {Record<string, string>} labels
+ * @param {string} name
+ */
+const valueOf = (labels, name) => Object.hasOwn(labels, name) ? labels[name] : "";
+
+/**
  * @param {Record<string, string>[]} labels
  * @param {string[]} queries The query of each series, which names it if its labels do not.
  * @returns {Names}
@@ -17,7 +24,7 @@ export function namesOf(labels, queries) {
   /** @type {Map<string, Set<string>>} */
   const values = new Map();
   for (const name of new Set(labels.flatMap(Object.keys))) values.set(name, new Set());
-  for (const own of labels) for (const [name, set] of values) set.add(own[name] ?? "");
+  for (const own of labels) for (const [name, set] of values) set.add(valueOf(own, name));
   const differing = [...values].filter(([, set]) => set.size > 1).map(([name]) => name);
   const shared = /** @type {[string, string][]} */ ([...values].filter(([, set]) => set.size === 1)
     .map(([name, set]) => [name, [...set][0]]));
@@ -28,9 +35,10 @@ export function namesOf(labels, queries) {
     if (Object.keys(own).length === 0) return queries[series];
     if (differing.length === 0) return seriesText(own);
     if (differing.length > 4) {
-      return seriesText(Object.fromEntries(differing.filter((name) => own[name]).map((name) => [name, own[name]])));
+      const present = differing.filter((name) => valueOf(own, name));
+      return seriesText(Object.fromEntries(present.map((name) => [name, own[name]])));
     }
-    return differing.map((name) => own[name] || "–").join(" · ");
+    return differing.map((name) => valueOf(own, name) || "–").join(" · ");
   }
 
   if (new Set(queries).size < 2) return { differing, shared, of: nameOf };
