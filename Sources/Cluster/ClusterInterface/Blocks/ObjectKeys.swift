@@ -58,7 +58,9 @@ package struct ObjectKeys: Sendable, Equatable {
 
     /// A key for one upload of a block; tenant and day (since 1970) are there only for people.
     package func key(for block: BlockRecord, random: UInt64) -> String {
-        let tenant = block.tenant.name.utf8.map { Self.isPlain($0) ? $0 : UInt8(ascii: "_") }
+        // MinIO lists no key below that of an object, such as `sweepMark`.
+        let name = block.tenant.name == "sweep" ? "sweep_" : block.tenant.name
+        let tenant = name.utf8.map { Self.isPlain($0) ? $0 : UInt8(ascii: "_") }
         return
             "\(store)/\(String(decoding: tenant, as: UTF8.self))/\(block.range.start / 86_400_000)/"
             + "\(block.id)-\(BlockID.hexadecimal(random))"

@@ -42,4 +42,15 @@ import Testing
         #expect(retired.successors == ["a", "b"])
         #expect([owner.generation, owner.count, owner.interval, owner.time] == [3, 4, 5, 6])
     }
+
+    @Test func `no tenant has its objects below the key of a mark`() throws {
+        let keys = ObjectKeys(store: "s")
+        for mark in [keys.sweepMark, keys.ownerMark] {
+            let block = BlockRecord(
+                BlockID(high: 0, low: 1),
+                of: try TenantID(String(mark.dropFirst(2)))
+            )
+            #expect(!keys.key(for: block, random: 1).hasPrefix(mark + "/"))
+        }
+    }
 }
