@@ -27,7 +27,7 @@ alter table deletions add column is_described integer not null default 0;
 
 create index deletions_to_describe on deletions (number) where is_described = 0;
 
--- Deletion requests that a recovery has found in the bucket. No live block has samples that they concern.
+-- Deletion requests that a recovery has found in the bucket. Compactors do not apply them.
 create table recovered_deletions (
     tenant_id text collate "C" not null check (tenant_id <> ''),
     -- The name of the request in the bucket.
@@ -36,6 +36,8 @@ create table recovered_deletions (
     start_time bigint not null,
     end_time bigint not null,
     requested_at bigint not null,
+    -- 1 if an operator has left it undone.
+    is_undone integer not null,
     primary key (tenant_id, name)
 );
 

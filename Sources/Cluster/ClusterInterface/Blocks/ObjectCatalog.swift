@@ -132,6 +132,8 @@ package protocol ObjectCatalog: Sendable {
     func setKeys(_ keys: ObjectKeys, location: String, ownership: String) async throws
 
     /// Records a request of the bucket that no live block has samples for; the blocks of its range are described again.
+    ///
+    /// A request that is left undone has the phase `ordered`, and keeps it.
     func noteRecovered(_ deletion: SeriesDeletion) async throws
 
     /// Lists a block whose object exists as live; processed deletions that it has not seen apply again.

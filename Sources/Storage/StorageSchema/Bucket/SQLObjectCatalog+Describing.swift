@@ -12,7 +12,7 @@ extension SQLObjectCatalog {
                 "end_time > \(range.start) and start_time < \(range.end) \(owner)"
             let recovered = try connection.query(
                 """
-                select tenant_id, selectors, start_time, end_time, requested_at from recovered_deletions
+                select tenant_id, selectors, start_time, end_time, requested_at, is_undone from recovered_deletions
                 where \(condition) order by requested_at, name
                 """
             ) { row in
@@ -21,7 +21,7 @@ extension SQLObjectCatalog {
                     number: 0,
                     selectors: try row.texts(1),
                     range: try row.range(2, 3),
-                    phase: .done,
+                    phase: try row.integer(5) == 1 ? .ordered : .done,
                     requestedAt: try row.integer(4)
                 )
             }

@@ -18,9 +18,9 @@ extension SQLObjectCatalog {
         try await store.write(.tenant(tenant)) { connection in
             try connection.execute(
                 """
-                insert into recovered_deletions (tenant_id, name, selectors, start_time, end_time, requested_at)
+                insert into recovered_deletions (tenant_id, name, selectors, start_time, end_time, requested_at, is_undone)
                 values (\(tenant), \(deletion.name), \(.texts(deletion.selectors)), \(range.start), \(range.end),
-                    \(deletion.requestedAt))
+                    \(deletion.requestedAt), \(deletion.phase == .ordered ? 1 : 0))
                 on conflict (tenant_id, name) do nothing
                 """
             )
@@ -50,6 +50,7 @@ extension SQLObjectCatalog {
             _ = try Store.publish(block, seen: record.deletionsSeen, connection) { _ in
                 try nameObject(if: "object_key is null")
             }
+            try Self.delayRetention(of: record.tenant, connection)
             if let lostKey { try nameObject(if: "object_key = \(lostKey)") }
             try Self.release(record, connection)
         }
@@ -57,6 +58,7 @@ extension SQLObjectCatalog {
 
     func release(_ block: BlockRecord, for children: [BlockRecord]) async throws {
         try await store.write(.tenant(block.tenant)) { connection in
+            if !children.isEmpty { try Self.delayRetention(of: block.tenant, connection) }
             for child in children {
                 try Store.show(child, seen: child.deletionsSeen, of: block.tenant, connection)
                 try Store.reopenDeletions(unseenBy: child, seen: child.deletionsSeen, connection)
@@ -78,6 +80,12 @@ extension SQLObjectCatalog {
             return
         }
         try Store.record(DataLoss(tenant: nil, range: times, cause: .objectsUnknown), connection)
+    }
+
+    /// Lets the retention of a tenant count as changed, because that of a backup may be shorter than the last one.
+    private static func delayRetention(of tenant: TenantID, _ connection: Store.Connection) throws {
+        try connection.lock("retention/\(tenant.name)")
+        try connection.execute("delete from retention_policies where tenant_id = \(tenant)")
     }
 
     /// Releases the object of a record, unless a row names it.

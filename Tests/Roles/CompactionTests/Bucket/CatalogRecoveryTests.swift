@@ -145,6 +145,7 @@ import Testing
             scene.expected = before
             try await scene.withSuccessor(backup) { second async throws in
                 #expect(try await second.recover { $0.undoesDeletions = true }.deletionCount == 1)
+                try await second.recover()
                 #expect(try await second.faults == [])
                 _ = try await BucketOwner(second.managed).takeOver()
                 try await second.place.sweep(second.bucket)
@@ -217,6 +218,49 @@ import Testing
                 await #expect(throws: RecoveryRefusal.self) { try await second.recover() }
                 #expect(try await second.blocks.isEmpty)
             }
+        }
+    }
+
+    @Test func `a block that was deleted and stored again after the backup stays`() async throws {
+        try await BucketScene.with { scene async throws in
+            try await scene.write(0...3)
+            try await scene.settle()
+            let (backup, ids) = (try scene.backUp(), try await scene.blocks.map(\.id))
+            try await scene.delete(nil)
+            try await scene.settle()
+            try await scene.write(0...3)
+            try await scene.settle()
+            try #require(try await scene.blocks.map(\.id) == ids)
+            try await scene.withSuccessor(backup) { second async throws in
+                for _ in 0..<2 { try await second.recover() }
+                #expect(try await second.faults == [])
+            }
+        }
+    }
+
+    @Test func `the retention of a backup counts as a change for recovered days`() async throws {
+        try await BucketScene.with { scene async throws in
+            try await scene.place.store.write(.allTenants) {
+                _ = try $0.execute(
+                    "insert into retention_policies (tenant_id, number, policy) values ('anonymous', 0, 'short')"
+                )
+            }
+            let backup = try scene.backUp()
+            try await scene.write(0...3)
+            try await scene.settle()
+            try await scene.withSuccessor(backup) { second async throws in
+                try await second.recover()
+                #expect(
+                    try await second.place.store.retention.history(of: .anonymous).entries == []
+                )
+            }
+        }
+    }
+
+    @Test func `a recovery from a place without blocks fails, and writes nothing`() async throws {
+        try await BucketScene.with { scene async throws in
+            await #expect(throws: RecoveryRefusal.self) { try await scene.recover() }
+            #expect(scene.bucket.objects.withLock { $0.isEmpty })
         }
     }
 }

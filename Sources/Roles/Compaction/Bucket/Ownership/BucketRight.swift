@@ -29,7 +29,8 @@ package struct NotOwner: Error, Equatable, CustomStringConvertible {
                 + "of another one that uses the bucket; engram blocks take-over ends the wait"
         case .copy(let reason):
             "the bucket belongs to another database, because \(reason.rawValue); "
-                + "nothing moves or is removed until engram blocks recover or engram blocks take-over"
+                + "nothing moves or is removed until "
+                + (reason == .rival ? "" : "engram blocks recover or ") + "engram blocks take-over"
         }
     }
 }

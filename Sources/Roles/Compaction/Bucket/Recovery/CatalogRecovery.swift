@@ -61,6 +61,12 @@ package struct CatalogRecovery: Sendable {
             onProgress(0, "\(survey.blockCount) objects listed")
         }
         _ = try await survey.finish()
+        guard survey.blockCount > 0 || !survey.deletions.isEmpty || options.source == .none else {
+            throw RecoveryRefusal(
+                description:
+                    "\(bucket.objects.location) has no blocks; check the bucket and the prefix in store.objects"
+            )
+        }
         var report = RecoveryReport()
         let keys = try chooseKeys(survey, state, &report)
         let deletions = try await RecoveredDeletions(
@@ -131,9 +137,10 @@ package struct CatalogRecovery: Sendable {
     /// Lets a restored database succeed its own later state as the owner.
     private func reclaim(_ state: BucketState) async throws {
         let owner = BucketOwner(bucket)
-        guard !bucket.settings.isReadOnly, try await owner.right(in: state) != .owner else {
-            return
-        }
+        guard !bucket.settings.isReadOnly else { return }
+        // A database that has seen the owner at work is a copy, even if the owner is down now.
+        let right = try await owner.right(in: state)
+        guard right != .owner, right != .copy(.rival) else { return }
         try await owner.succeed(to: state.keys)
     }
 

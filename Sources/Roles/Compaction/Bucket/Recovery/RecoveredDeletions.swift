@@ -25,10 +25,11 @@ struct RecoveredDeletions: Sendable {
         areUndone: Bool,
         in bucket: ManagedBucket
     ) async throws {
-        let known = Set(
-            try await bucket.catalog.deletions(of: nil, overlapping: .all).map {
-                ByteString($0.name)
-            }
+        let stored = try await bucket.catalog.deletions(of: nil, overlapping: .all)
+        let known = Set(stored.map { ByteString($0.name) })
+        // What an earlier recovery has left undone stays so.
+        let undone = Set(
+            stored.filter { $0.number == 0 && $0.phase == .ordered }.map { ByteString($0.name) }
         )
         all = try await listed.mapTogether { store, name, key -> Found? in
             do {
@@ -47,7 +48,10 @@ struct RecoveredDeletions: Sendable {
                 )
             }
         }.compactMap(\.self)
-        byTenant = Dictionary(grouping: all, by: \.deletion.tenant)
+        byTenant = Dictionary(
+            grouping: all.filter { areUndone || !undone.contains(ByteString($0.name)) },
+            by: \.deletion.tenant
+        )
         self.areUndone = areUndone
     }
 

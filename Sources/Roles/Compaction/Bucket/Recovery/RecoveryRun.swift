@@ -59,7 +59,10 @@ struct RecoveryRun {
             }
         }
         guard !options.isDryRun else { return }
-        for found in lacking { try await bucket.catalog.noteRecovered(found.deletion) }
+        for var deletion in lacking.map(\.deletion) {
+            if options.undoesDeletions { deletion.phase = .ordered }
+            try await bucket.catalog.noteRecovered(deletion)
+        }
     }
 
     /// - Returns: The blocks that have replaced it.
@@ -220,14 +223,20 @@ struct RecoveryRun {
         }
         let same = try await bucket.catalog.currentRecords(of: [record]).first
         var lostKey: String?
-        if let key = same?.objectKey, try await !bucket.objects.has(key, size: record.size) {
-            lostKey = key
-        }
+        if let same, try await isOutdated(same, by: found) { lostKey = same.objectKey }
         if same == nil || lostKey != nil { report.add(record) } else { report.releasedCount += 1 }
         guard !options.isDryRun else { return }
         // A description that lacks a request which stays undone would let the next recovery apply it.
         let isRight = found.isDescribed && !options.undoesDeletions
         try await bucket.catalog.enter(found.block, isDescribed: isRight, insteadOf: lostKey)
+    }
+
+    /// Whether the object that the catalog names is lost, or was deleted before the same samples were stored again.
+    private func isOutdated(_ same: BlockRecord, by found: FoundBlock) async throws -> Bool {
+        guard let key = same.objectKey else { return false }
+        guard try await bucket.objects.has(key, size: same.size) else { return true }
+        return deletions.unseen(by: same, try await description(of: same)).count
+            > deletions.unseen(by: same, found.description).count
     }
 
     /// Deals with an object whose bytes or description are not there.
