@@ -115,7 +115,8 @@ extension IntegrationTests.ProcessMemoryTests {
             #expect(try engram.send(.push(request)).status == 204)
         }
         try engram.flush()
-        #expect(try engram.metric("engram_ingester_blocks_flushed_total") == 2)
+        // Each series counts as about 650 bytes, and a block may take a twelfth of 48 MiB.
+        #expect(try engram.metric("engram_ingester_blocks_flushed_total") == 3)
         #expect(try engram.queries().instant("count(m) == 15000", at: now).count == 1)
     }
 }
