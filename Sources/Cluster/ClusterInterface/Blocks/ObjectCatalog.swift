@@ -103,7 +103,7 @@ package protocol ObjectCatalog: Sendable {
     /// Records that objects exist.
     func note(_ keys: [String], in sweep: String) async throws
 
-    /// Those of the objects that were released longer than a time ago; none of their uploads can finish afterwards.
+    /// Returns the keys that were released longer than a time ago; none of their uploads can finish afterwards.
     func condemn(
         _ keys: [String],
         releasedFor age: Duration,
@@ -156,7 +156,7 @@ package protocol ObjectCatalog: Sendable {
 package struct KnownObjects: Sendable {
     /// The live and retired blocks that name one of them.
     package var named: [BlockRecord]
-    /// Those that no block names any more or yet, and that may be deleted in time.
+    /// The keys of objects that no block names, and that may be deleted in time.
     package var released: [String]
 
     package init(named: [BlockRecord] = [], released: [String] = []) {
@@ -171,7 +171,7 @@ package struct RetiredObject: Sendable, Equatable {
     /// The objects of the live blocks of its tenant and time.
     package var successors: [String]
 
-    /// Most successors that are recorded.
+    /// The largest number of successors that are recorded.
     package static let maximumSuccessors = 64
 
     package init(key: String, successors: [String]) {

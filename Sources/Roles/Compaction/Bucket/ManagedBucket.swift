@@ -13,7 +13,7 @@ package struct ManagedBucket: Sendable {
     private let holder: String
     private let keeper: LeaseKeeper
 
-    /// Most blocks or objects in one call.
+    /// The largest number of blocks or objects in one call.
     static let pageSize = 1000
 
     /// - Parameters:

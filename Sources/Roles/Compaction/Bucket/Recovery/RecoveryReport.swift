@@ -11,7 +11,7 @@ package struct RecoveryOptions: Sendable {
     /// Which objects of other databases are entered.
     package enum Source: Sendable, Equatable {
         case none
-        /// Those of the only database that is gone, unless this one has lost blocks of its own.
+        /// The objects of the only database that is gone, unless this one has lost blocks of its own.
         case predecessor
         case store(String)
     }
