@@ -54,7 +54,7 @@ def print_failed(results: list[Result]) -> None:
     if failed := [result for result in results if result.failures]:
         print("Failed:")
     for result in failed:
-        print(f"  {result.name}\n{excerpt(result.failures[0].splitlines()[:1])}")
+        print(f"  {result.name}\n{excerpt(result.failures[0].splitlines()[:3])}")
 
 
 def count(results: Iterable[Result]) -> str:

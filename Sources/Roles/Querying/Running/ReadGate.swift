@@ -203,6 +203,8 @@ final class ReadGate: Sendable {
         return Task(executorPreference: executor ?? settings.executors(tenant)) {
             let value = try await limiter.run(for: tenant) {
                 read.start()
+                // A small read would be over before the watch wakes.
+                try read.check()
                 self.metrics.running.increment()
                 defer { self.metrics.running.decrement() }
                 guard self.settings.bucketAge != nil else { return try await body(read) }
