@@ -76,4 +76,20 @@ import Testing
             "pod": "pod-\(slot)-\(life)", "code": slot % 3 == 0 ? "200" : "500",
         ]
     }
+
+    @Test func `long labels take memory in small steps, and a few series give it back`() throws {
+        let head = TestHead(settings: .small)
+        #expect(try head.add(5000, 1, to: ["__name__": "stays"]) == .stored)
+        let values = (100..<300).map { "\($0)" + String(repeating: "x", count: $0 * 300) }
+        for value in values {
+            let before = head.statistics.approximateBytes
+            #expect(try head.add(1, 1, to: ["v": value]) == .stored)
+            #expect(head.statistics.approximateBytes - before < 1 << 20)
+        }
+        let isWhole = head.labelValues("v", [], .all) == values
+        #expect(isWhole)
+        #expect(head.beginCut(id: 1, before: 1000))
+        head.head.finishCut(1)
+        #expect(head.head.seriesCount == 1 && head.statistics.approximateBytes < 1 << 20)
+    }
 }

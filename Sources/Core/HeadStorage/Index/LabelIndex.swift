@@ -20,6 +20,10 @@ struct LabelIndex: ~Copyable {
     private(set) var deadCount = 0
     /// Removed series whose labels may be in the tables although they have no serial, because the index was restored.
     var lostCount = 0
+    /// No series has a longer key, in bytes.
+    private(set) var largestKeySize = 0
+    /// The bytes of the keys of all series that were not removed.
+    private var liveKeySize = 0
     /// The pairs of the series that was added last.
     ///
     /// The next series shares most of them.
@@ -63,6 +67,7 @@ struct LabelIndex: ~Copyable {
         for pair in newPairs { pairs.post(serial, to: pair) }
         offsets.append(appendSeries(shape: shapes.number(of: newNames)))
         numbers.append(number)
+        note(keySize: key.count)
         swap(&latest, &newPairs)
         return serial
     }
@@ -121,6 +126,12 @@ struct LabelIndex: ~Copyable {
             }
         )
         numbers.append(number)
+        note(keySize: keySize(of: UInt32(serialCount - 1)))
+    }
+
+    private mutating func note(keySize: Int) {
+        largestKeySize = max(largestKeySize, keySize)
+        liveKeySize += keySize
     }
 
     /// The first byte of a series: its shape.
@@ -131,6 +142,7 @@ struct LabelIndex: ~Copyable {
     mutating func remove(_ serial: UInt32) {
         numbers[serial].pointee = Self.dead
         deadCount += 1
+        liveKeySize -= keySize(of: serial)
     }
 
     mutating func setNumber(_ number: UInt32, of serial: UInt32) {
@@ -240,6 +252,8 @@ struct LabelIndex: ~Copyable {
     /// Whether a rebuild would free most of the index.
     var isMostlyDead: Bool {
         let removedCount = deadCount + lostCount
+        // A few series with long labels can hold most of the memory. Pages are at least half full.
+        if removedCount > 0, symbols.textSize > 2 * liveKeySize + 1 << 20 { return true }
         return removedCount > 1024 && removedCount > serialCount - deadCount
     }
 }

@@ -3,22 +3,32 @@ internal import MetricsModel
 
 /// Numbers for label names and values.
 ///
-/// Each string is stored once.
-struct SymbolTable {
-    /// All strings, without separators.
-    private var bytes: [UInt8] = []
-    /// The end of each string in `bytes`.
-    private var ends: [UInt32] = []
+/// Each string is stored once. The strings are in pages, because one growing array would double the memory of a
+/// tenant with long labels in a single write.
+///
+/// It can be sent because it cannot be copied, and only its mutating methods write to its pages.
+struct SymbolTable: ~Copyable, @unchecked Sendable {
+    /// All strings, without separators; no string continues in another page. The table owns this memory.
+    private var pages: [UnsafeMutableBufferPointer<UInt8>] = []
+    /// The bytes of all pages.
+    private(set) var textSize = 0
+    /// The page of each string, and its end in that page.
+    private var ends: [(page: UInt32, offset: UInt32)] = []
     /// A hash table: 32 bits of the hash, then the number plus one; 0 if the slot is free.
     private var slots: [UInt64] = []
+
+    /// Pages double within these bounds, so that a small tenant takes little; a longer string gets its own page.
+    private static let (smallestPage, largestPage) = (256, 64 << 10)
+
+    deinit { for page in pages { page.deallocate() } }
 
     var count: Int { ends.count }
 
     /// Bytes allocated.
-    var size: Int { bytes.capacity + ends.capacity * 4 + slots.capacity * 8 }
+    var size: Int { textSize + pages.capacity * 16 + ends.capacity * 8 + slots.capacity * 8 }
 
-    /// How many more bytes fit: offsets have 32 bits.
-    var room: Int { Int(UInt32.max) - bytes.count }
+    /// How many more bytes fit, so that numbers and offsets have 32 bits.
+    var room: Int { Int(UInt32.max) - textSize }
 
     func find(_ string: UnsafeBufferPointer<UInt8>) -> UInt32? {
         guard !slots.isEmpty else { return nil }
@@ -40,8 +50,7 @@ struct SymbolTable {
         let index = slot(for: string, hash: hash)
         if slots[index] != 0 { return UInt32(truncatingIfNeeded: slots[index]) - 1 }
         let number = UInt32(ends.count)
-        bytes.append(contentsOf: string)
-        ends.append(UInt32(bytes.count))
+        append(string)
         slots[index] = hash & ~0xffff_ffff | UInt64(number + 1)
         return number
     }
@@ -50,10 +59,8 @@ struct SymbolTable {
         of number: UInt32,
         _ body: (UnsafeBufferPointer<UInt8>) -> Result
     ) -> Result {
-        let range = range(of: number)
-        return bytes.withUnsafeBufferPointer {
-            body(UnsafeBufferPointer(rebasing: $0[range]))
-        }
+        let page = pages[Int(ends[Int(number)].page)]
+        return body(UnsafeBufferPointer(rebasing: page[range(of: number)]))
     }
 
     /// Length of a string in bytes.
@@ -63,19 +70,23 @@ struct SymbolTable {
         withBytes(of: number) { String(decoding: $0, as: UTF8.self) }
     }
 
-    /// The strings with some numbers, in the order of their bytes.
-    func sortedStrings(_ numbers: some Sequence<UInt32>) -> [String] {
-        let sorted = numbers.sorted { left, right in
-            withBytes(of: left) { left in
-                withBytes(of: right) { right in compareBytes(left, right) < 0 }
-            }
+    private mutating func append(_ string: UnsafeBufferPointer<UInt8>) {
+        var start = Int(ends.last?.offset ?? 0)
+        if pages.last.map({ start + string.count > $0.count }) ?? true {
+            let size = max(string.count, Self.smallestPage, min(textSize, Self.largestPage))
+            pages.append(.allocate(capacity: size))
+            textSize += size
+            start = 0
         }
-        return sorted.map { string($0) }
+        let end = pages[pages.count - 1][start...].initialize(fromContentsOf: string)
+        ends.append((UInt32(pages.count - 1), UInt32(end)))
     }
 
+    /// The position of a string in its page.
     private func range(of number: UInt32) -> Range<Int> {
         let index = Int(number)
-        return (index == 0 ? 0 : Int(ends[index - 1]))..<Int(ends[index])
+        let isFirst = index == 0 || ends[index - 1].page != ends[index].page
+        return (isFirst ? 0 : Int(ends[index - 1].offset))..<Int(ends[index].offset)
     }
 
     /// The slot that holds a string, or the free slot for it.
