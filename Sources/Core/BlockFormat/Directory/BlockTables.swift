@@ -6,6 +6,8 @@ public struct BlockTables: Sendable {
 
     init() {}
 
+    var count: Int { tables.count }
+
     /// Adds a table, and returns its number.
     mutating func append(_ table: LabelTable) -> Int {
         tables.append(table)

@@ -32,6 +32,8 @@ package struct BlockCount: Sendable {
 
     /// The most rows and, approximately, bytes of samples of one part, unless a single label page has more.
     private static let (partRowCount, partSize) = (1 << 16, 16 << 20)
+    /// About the most bytes of the label pages of a part; only long labels reach it.
+    private static let partLabelSize = 4 << 20
 
     /// Divides the work for a selection into parts of bounded memory.
     ///
@@ -50,14 +52,15 @@ package struct BlockCount: Sendable {
             directory.summaryTimePages.isEmpty
             ? min(partRowCount, partSize / max(1, rowSize)) : partRowCount
         var parts: [[NeededPage]] = []
-        var rowCount = 0
+        var (rowCount, size) = (0, 0)
         for page in pages {
-            if parts.isEmpty || rowCount + page.page.items.count > limit {
+            if parts.isEmpty || rowCount + page.page.items.count > limit || size > partLabelSize {
                 parts.append([])
-                rowCount = 0
+                (rowCount, size) = (0, 0)
             }
             parts[parts.count - 1].append(page)
             rowCount += page.page.items.count
+            size += page.size
         }
         return parts.map {
             BlockCount(

@@ -29,6 +29,10 @@ public struct BlockLabelQuery: Sendable {
     private let pages: [NeededPage]
     private var isDone = false
     private var found: Set<[UInt8]> = []
+    /// The approximate number of bytes of the names or values that were found.
+    package private(set) var size = 0
+    /// Whether ``keepFirst(_:)`` has dropped any.
+    package private(set) var isCutOff = false
 
     /// - Parameter matchers: A series must pass all of them. Without matchers all series match.
     public init(_ question: Question, directory: BlockDirectory, matchers: [LabelMatcher]) {
@@ -82,10 +86,22 @@ public struct BlockLabelQuery: Sendable {
         supply(try pages.open(bytes, directory: directory))
     }
 
-    /// Reads the pages of ``neededPages`` or ``neededPages(_:)``, in the same order.
+    /// Reads the pages of ``neededPages`` or ``neededPages(_:)``, in the same order, in one call or several.
     public mutating func supply(_ open: [OpenPage]) {
-        for table in open.tables(of: plan.metrics) { collect(table, into: &found) }
+        for table in open.tables(of: plan.metrics) { collect(table) }
         isDone = true
+    }
+
+    /// Drops names or values that cannot be among the first ones.
+    package mutating func keepFirst(_ count: Int) {
+        guard found.count / 2 > count else { return }
+        let first = found.sorted { $0.lexicographicallyPrecedes($1) }.prefix(count)
+        (found, size, isCutOff) = ([], 0, true)
+        for text in first { add(text) }
+    }
+
+    private mutating func add(_ text: [UInt8]) {
+        if found.insert(text).inserted { size += text.count + 64 }
     }
 
     /// Finds the answer in the list of metrics; this is possible if all series of each metric match.
@@ -95,26 +111,26 @@ public struct BlockLabelQuery: Sendable {
             let name = metric.nameBytes
             switch question {
             case .labelNames:
-                if !name.isEmpty { found.insert(Array(Labels.metricName.utf8)) }
-                for label in metric.labels { found.insert(directory.labelNameBytes[label.name]) }
+                if !name.isEmpty { add(Array(Labels.metricName.utf8)) }
+                for label in metric.labels { add(directory.labelNameBytes[label.name]) }
             case .labelValues:
-                if !name.isEmpty { found.insert(name) }
+                if !name.isEmpty { add(name) }
             }
         }
     }
 
-    private func collect(_ table: LabelTable, into answer: inout Set<[UInt8]>) {
+    private mutating func collect(_ table: LabelTable) {
         let rows = table.rows(passing: plan.tests)
         guard !rows.isEmpty else { return }
         let metric = directory.metrics[table.metric].nameBytes
         switch question {
         case .labelNames:
-            if !metric.isEmpty { answer.insert(Array(Labels.metricName.utf8)) }
+            if !metric.isEmpty { add(Array(Labels.metricName.utf8)) }
             for column in table.columns where rows.contains(where: { column.index(of: $0) > 0 }) {
-                answer.insert(directory.labelNameBytes[column.name])
+                add(directory.labelNameBytes[column.name])
             }
         case .labelValues(Labels.metricName):
-            if !metric.isEmpty { answer.insert(metric) }
+            if !metric.isEmpty { add(metric) }
         case .labelValues(let name):
             guard let index = directory.index(ofLabelName: name),
                 let column = table.column(named: index)
@@ -122,7 +138,7 @@ public struct BlockLabelQuery: Sendable {
             var used = [Bool](repeating: false, count: column.valueCount + 1)
             for row in rows { used[column.index(of: row)] = true }
             for value in 1..<used.count where used[value] {
-                answer.insert(Array(column.value(value)))
+                add(Array(column.value(value)))
             }
         }
     }

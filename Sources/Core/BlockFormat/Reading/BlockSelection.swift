@@ -99,36 +99,57 @@ public struct BlockSelection: Sendable {
         _ open: [OpenPage],
         check: () throws(Failure) -> Void
     ) throws(Failure) {
-        var tables = BlockTables()
-        series = try series(in: open, &tables, check)
-        self.tables = tables
+        var selection = emptied
+        try selection.add(open, check: check)
+        self = selection
         isDone = true
+    }
+
+    /// Reads the next of these pages.
+    ///
+    /// - Returns: The bytes that the selection keeps of them: the pages with matching series, and those series.
+    @discardableResult
+    package mutating func add<Failure: Error>(
+        _ open: [OpenPage],
+        check: () throws(Failure) -> Void
+    ) throws(Failure) -> Int {
+        let wanted = Set(plan.metrics)
+        var size = 0
+        for page in open {
+            guard case .labels(let all) = page.content else { continue }
+            let before = (series: series.count, tables: tables.count)
+            for table in all where wanted.contains(table.metric) {
+                try check()
+                add(table)
+            }
+            guard tables.count > before.tables else { continue }
+            size += page.size + (series.count - before.series) * MemoryLayout<BlockSeries>.stride
+        }
+        return size
     }
 
     /// The matching series of some pages, in the order of the block; for callers that read page by page.
     public func series(in open: [OpenPage]) -> [BlockSeries] {
-        var tables = BlockTables()
-        return series(in: open, &tables, Self.goOn)
+        var selection = emptied
+        selection.add(open, check: Self.goOn)
+        return selection.series
     }
 
     private static func goOn() throws(Never) {}
 
-    private func series<Failure: Error>(
-        in open: [OpenPage],
-        _ tables: inout BlockTables,
-        _ check: () throws(Failure) -> Void
-    ) throws(Failure) -> [BlockSeries] {
-        var found: [BlockSeries] = []
-        for table in open.tables(of: plan.metrics) {
-            try check()
-            let rows = table.rows(passing: plan.tests)
-            guard !rows.isEmpty else { continue }
-            let number = tables.append(table)
-            let fingerprints = table.fingerprints(of: rows, seed: seed)
-            for (row, fingerprint) in zip(rows, fingerprints) where shards.contains(fingerprint) {
-                found.append(BlockSeries(table, number: number, row: row, fingerprint))
-            }
+    private var emptied: BlockSelection {
+        var selection = self
+        (selection.series, selection.tables) = ([], BlockTables())
+        return selection
+    }
+
+    private mutating func add(_ table: LabelTable) {
+        let rows = table.rows(passing: plan.tests)
+        guard !rows.isEmpty else { return }
+        let fingerprints = table.fingerprints(of: rows, seed: seed)
+        let number = tables.append(table)
+        for (row, fingerprint) in zip(rows, fingerprints) where shards.contains(fingerprint) {
+            series.append(BlockSeries(table, number: number, row: row, fingerprint))
         }
-        return found
     }
 }
