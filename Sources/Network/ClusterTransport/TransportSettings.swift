@@ -24,8 +24,8 @@ public struct TransportSettings: Sendable, Equatable {
     public var maximumMessageSize = 16 << 20
     /// Maximum size of the answer to a read in bytes, for all pieces together.
     public var maximumAnswerSize = 512 << 20
-    /// The same for an answer that is a list, which the client holds in memory as a whole.
-    public var maximumListSize = Int.max
+    /// Bytes of an answer that a server may send before the client takes them; a call can buffer twice as many.
+    package var answerWindowSize = TransportSettings.windowSize
     /// Size in bytes at which a piece of an answer is sent.
     public var pieceSize = 512 << 10
     /// Maximum number of writes of one stream that a server processes at the same time.
@@ -69,17 +69,19 @@ public struct TransportSettings: Sendable, Equatable {
 
     /// The limits that both ends of a connection tell each other.
     ///
-    /// - Parameter more: Those of one end only.
-    func http2(_ more: HTTP2Setting) -> NIOHTTP2Handler.Configuration {
+    /// - Parameters:
+    ///   - more: Those of one end only.
+    ///   - window: The bytes that one call may receive before its task takes them.
+    func http2(_ more: HTTP2Setting, window: Int = windowSize) -> NIOHTTP2Handler.Configuration {
         var configuration = NIOHTTP2Handler.Configuration()
         configuration.connection.initialSettings = [
             more,
-            HTTP2Setting(parameter: .initialWindowSize, value: Self.windowSize),
+            HTTP2Setting(parameter: .initialWindowSize, value: window),
             HTTP2Setting(parameter: .maxFrameSize, value: Self.frameSize),
             HTTP2Setting(parameter: .maxHeaderListSize, value: 16 << 10),
         ]
         configuration.connection.targetWindowSize = Self.windowSize
-        configuration.stream.targetWindowSize = Self.windowSize
+        configuration.stream.targetWindowSize = window
         return configuration
     }
 }

@@ -82,7 +82,7 @@ package struct ReadFailure: Error, Equatable, CustomStringConvertible {
             "memory", "ask for", "shorter", "at most",
         ]
         // A missing ingester is no limit, although the error says how many may be missing.
-        guard !text.contains("did not answer") else { return nil }
+        guard !text.contains("did not answer") || text.contains("ask for") else { return nil }
         return others.contains(where: text.contains) ? .tooMuch : nil
     }
 }

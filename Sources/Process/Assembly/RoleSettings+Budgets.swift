@@ -30,6 +30,7 @@ extension RoleSettings {
         // A block takes about four times its largest series, and a single process may flush and merge at once.
         let seriesSize = usable / (isShared ? 48 : 16)
         ingestion.maximumSeriesSize = seriesSize
+        lower(\.ingestion.pieceSize, to: callBufferSize)
 
         // A request takes about three times its size until its last replica has answered.
         let inFlight = usable / (roles == .distributor ? 6 : 12)
@@ -60,6 +61,8 @@ extension RoleSettings {
     func makeLedger(limits: LimitsTable) -> MemoryLedger {
         let budget = usable / 5 * 4
         let ledger = MemoryLedger(processSize: resources.memory, budget: budget, limits: limits)
+        // This is for the answers of an ingester; a querier has a setting.
+        ledger.setLimit(usable / 3, for: .queries)
         ledger.setLimit(usable / 8, for: .requests)
         ledger.setLimit(usable / 12, for: .responses)
         ledger.setLimit(usable / 6, for: .rules)
@@ -79,6 +82,9 @@ extension RoleSettings {
 
     /// Bytes for each queue of writes: those that wait for the log, and those of one stream.
     package var writeQueueSize: Int { min(64 << 20, resources.memory / 16) }
+
+    /// Bytes for each buffer of a call that reads; these are not charged, and twenty queries may have 200 of them.
+    package var callBufferSize: Int { max(resources.memory / 2048, 128 << 10) }
 
     private mutating func lower(_ budget: WritableKeyPath<Self, Int>, to most: Int) {
         self[keyPath: budget] = min(self[keyPath: budget], most)

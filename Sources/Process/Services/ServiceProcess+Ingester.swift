@@ -3,6 +3,7 @@ internal import ClusterMembership
 internal import ClusterTransport
 internal import ConfigurationText
 internal import HashRing
+internal import Ingestion
 internal import Machine
 internal import PrometheusAPI
 internal import Scheduling
@@ -35,6 +36,7 @@ extension ServiceProcess {
             admission: node.gaps,
             positions: store.positions,
             executors: builder.executors,
+            accounts: node.ingester.answerAccount,
             address: settings.rpc.listen.bound().description,
             settings: transport
         )

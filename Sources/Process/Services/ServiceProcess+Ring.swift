@@ -19,7 +19,8 @@ extension ServiceProcess {
         if configuration.executable == .ingester {
             result.maximumPendingBytes = settings.roles.writeQueueSize
         }
-        result.maximumListSize = settings.roles.querying.maximumQueryMemory / 2
+        result.answerWindowSize = min(result.answerWindowSize, settings.roles.callBufferSize)
+        result.pieceSize = min(result.pieceSize, settings.roles.callBufferSize)
         result.maximumConnections = fileLimit.rpcConnections
         result.security = security.transport
         result.writesForClients = configuration.executable != .querier

@@ -46,6 +46,7 @@ public final class Querier: Sendable {
                 nearby: nearby,
                 cacheSize: settings.cacheSize,
                 workers: evaluationWorkers,
+                stepSize: min(settings.maximumQueryMemory, settings.maximumMemory) / 16,
                 ledger: ledger
             ),
             senders: SenderChoice(zone: settings.zone, clock: clock),

@@ -70,7 +70,7 @@ public enum ReplicaPiece: Sendable, Equatable {
         case .series(let digests, let series): 24 * digests.checksums.count + series.size
         case .newest(let newest):
             newest.labels.reduce(28 * newest.groups.count) { $0 + $1.key.count + 40 }
-        case .texts(let texts): texts.reduce(0) { $0 + $1.utf8.count + 16 }
+        case .texts(let texts): texts.reduce(0) { $0 + $1.utf8.count + 64 }
         case .progress: 0
         }
     }

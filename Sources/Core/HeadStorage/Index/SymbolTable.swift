@@ -13,11 +13,11 @@ struct SymbolTable: ~Copyable, @unchecked Sendable {
     /// The bytes of all pages.
     private(set) var textSize = 0
     /// The page of each string, and its end in that page.
-    private var ends: [(page: UInt32, offset: UInt32)] = []
+    private var ends = PagedTable<(page: UInt32, offset: UInt32)>(pageShift: 10)
     /// A hash table: 32 bits of the hash, then the number plus one; 0 if the slot is free.
     private var slots: [UInt64] = []
 
-    /// Pages double within these bounds, so that a small tenant takes little; a longer string gets its own page.
+    /// Pages grow within these bounds, so that a small tenant takes little; a longer string gets its own page.
     private static let (smallestPage, largestPage) = (256, 64 << 10)
 
     deinit { for page in pages { page.deallocate() } }
@@ -25,7 +25,7 @@ struct SymbolTable: ~Copyable, @unchecked Sendable {
     var count: Int { ends.count }
 
     /// Bytes allocated.
-    var size: Int { textSize + pages.capacity * 16 + ends.capacity * 8 + slots.capacity * 8 }
+    var size: Int { textSize + pages.capacity * 16 + ends.size + slots.capacity * 8 }
 
     /// How many more bytes fit, so that numbers and offsets have 32 bits.
     var room: Int { Int(UInt32.max) - textSize }
@@ -59,7 +59,7 @@ struct SymbolTable: ~Copyable, @unchecked Sendable {
         of number: UInt32,
         _ body: (UnsafeBufferPointer<UInt8>) -> Result
     ) -> Result {
-        let page = pages[Int(ends[Int(number)].page)]
+        let page = pages[Int(ends[number].pointee.page)]
         return body(UnsafeBufferPointer(rebasing: page[range(of: number)]))
     }
 
@@ -71,9 +71,9 @@ struct SymbolTable: ~Copyable, @unchecked Sendable {
     }
 
     private mutating func append(_ string: UnsafeBufferPointer<UInt8>) {
-        var start = Int(ends.last?.offset ?? 0)
+        var start = count == 0 ? 0 : Int(ends[UInt32(count - 1)].pointee.offset)
         if pages.last.map({ start + string.count > $0.count }) ?? true {
-            let size = max(string.count, Self.smallestPage, min(textSize, Self.largestPage))
+            let size = max(string.count, Self.smallestPage, min(textSize / 4, Self.largestPage))
             pages.append(.allocate(capacity: size))
             textSize += size
             start = 0
@@ -84,9 +84,8 @@ struct SymbolTable: ~Copyable, @unchecked Sendable {
 
     /// The position of a string in its page.
     private func range(of number: UInt32) -> Range<Int> {
-        let index = Int(number)
-        let isFirst = index == 0 || ends[index - 1].page != ends[index].page
-        return (isFirst ? 0 : Int(ends[index - 1].offset))..<Int(ends[index].offset)
+        let (end, before) = (ends[number].pointee, number == 0 ? nil : ends[number - 1].pointee)
+        return Int(before.flatMap { $0.page == end.page ? $0.offset : nil } ?? 0)..<Int(end.offset)
     }
 
     /// The slot that holds a string, or the free slot for it.

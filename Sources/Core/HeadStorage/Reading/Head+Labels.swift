@@ -38,14 +38,33 @@ extension Head {
 
     /// The names or values found so far, in no particular order.
     public func strings(of search: LabelSearch) -> [String] {
-        let symbols = search.isFound.indices.filter { search.isFound[$0] }.map { index in
-            guard let name = search.name else {
-                return labelIndex.pairs.names[index].symbol
-            }
-            return labelIndex.pairs.pairs[Int(labelIndex.pairs.names[Int(name)].pairs[index])].value
-        }
-        return symbols.map { labelIndex.symbols.string($0) }
+        strings(of: search, from: 0, size: .max).strings
     }
+
+    /// Copies about `size` bytes of them.
+    ///
+    /// - Returns: The copies, and the position from which to continue; nil at the end.
+    package func strings(
+        of search: LabelSearch,
+        from start: Int,
+        size: Int
+    ) -> (strings: [String], next: Int?) {
+        let names = labelIndex.pairs.names
+        let pairs = search.name.map { names[Int($0)].pairs }
+        var strings: [String] = []
+        var left = size
+        for index in start..<search.isFound.count where search.isFound[index] {
+            guard left > 0 else { return (strings, index) }
+            let value = pairs.map { labelIndex.pairs.pairs[Int($0[index])].value }
+            let string = labelIndex.symbols.string(value ?? names[index].symbol)
+            left -= string.sizeWhileSorted
+            strings.append(string)
+        }
+        return (strings, nil)
+    }
+
+    /// No series has a longer key, in bytes.
+    package var largestKeySize: Int { labelIndex.largestKeySize }
 
     // MARK: All at once
 
@@ -244,57 +263,5 @@ extension Head {
         search.undecided.removeAll { isFound[$0] }
         // Further series cannot add anything.
         if search.undecided.isEmpty { search.series.finish() }
-    }
-}
-
-extension [String] {
-    /// The strings in the order of their bytes.
-    public func sortedByBytes() -> [String] {
-        // All bytes are stored in one array, and the first ones of each string also as numbers: comparing two
-        // `String` values takes ten times as long.
-        var bytes: [UInt8] = []
-        var keys: [ByteKey] = []
-        keys.reserveCapacity(count)
-        for (index, string) in enumerated() {
-            let start = bytes.count
-            bytes.append(contentsOf: string.utf8)
-            keys.append(ByteKey(bytes[start...], index: index))
-        }
-        return bytes.withUnsafeBufferPointer { bytes in
-            keys.sort { $0.precedes($1, in: bytes) }
-            return keys.map { self[$0.index] }
-        }
-    }
-}
-
-/// A string to be sorted by its bytes.
-private struct ByteKey {
-    let index: Int
-    private let start: Int
-    private let end: Int
-    /// The first bytes as numbers, most significant first, padded with zeros.
-    private var prefix: (UInt64, UInt64) = (0, 0)
-
-    init(_ bytes: ArraySlice<UInt8>, index: Int) {
-        self.index = index
-        start = bytes.startIndex
-        end = bytes.endIndex
-        for (place, byte) in bytes.prefix(16).enumerated() {
-            if place < 8 {
-                prefix.0 |= UInt64(byte) << UInt64(56 - 8 * place)
-            } else {
-                prefix.1 |= UInt64(byte) << UInt64(120 - 8 * place)
-            }
-        }
-    }
-
-    @inline(__always)
-    func precedes(_ other: ByteKey, in bytes: UnsafeBufferPointer<UInt8>) -> Bool {
-        if prefix.0 != other.prefix.0 { return prefix.0 < other.prefix.0 }
-        if prefix.1 != other.prefix.1 { return prefix.1 < other.prefix.1 }
-        return compareBytes(
-            UnsafeBufferPointer(rebasing: bytes[start..<end]),
-            UnsafeBufferPointer(rebasing: bytes[other.start..<other.end])
-        ) < 0
     }
 }

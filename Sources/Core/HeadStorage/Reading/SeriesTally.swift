@@ -6,6 +6,7 @@ public import MetricsModel
 public struct SeriesTally: Sendable {
     /// The pieces that are complete.
     private var pieces: [LabelColumns] = []
+    private var piecesSize = 0
     private var columns = LabelColumns()
     /// By pair of the head: its number in the current piece, plus one; 0 if the piece does not have the pair.
     private var numbers: [UInt32] = []
@@ -19,6 +20,9 @@ public struct SeriesTally: Sendable {
     public private(set) var range = TimeRange(start: 0, end: 0)
 
     public init() {}
+
+    /// The approximate number of bytes in memory.
+    package var size: Int { piecesSize + columns.size + 4 * numbers.count }
 
     /// The series in pieces of limited size; empty if there are no series.
     public consuming func finish() -> [LabelColumns] {
@@ -70,6 +74,7 @@ public struct SeriesTally: Sendable {
     private mutating func close() {
         guard columns.seriesCount > 0 else { return }
         pieces.append(columns)
+        piecesSize += columns.size
         columns = LabelColumns()
         for pair in pairs { numbers[Int(pair)] = 0 }
         pairs.removeAll(keepingCapacity: true)

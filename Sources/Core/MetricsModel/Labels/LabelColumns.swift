@@ -30,6 +30,11 @@ public struct LabelColumns: Sendable, Equatable {
         seriesCount >= 4096 || labelNumbers.count >= 64 << 10 || strings.count >= 256 << 10
     }
 
+    /// The approximate number of bytes in memory.
+    package var size: Int {
+        strings.count + stringEnds.count * 4 + seriesCount * 20 + labelNumbers.count * 4
+    }
+
     /// The number of distinct labels.
     public var labelCount: Int { stringEnds.count / 2 }
 

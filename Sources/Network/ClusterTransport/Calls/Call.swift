@@ -15,7 +15,7 @@ final class Call: Sendable {
     }
 
     private struct State {
-        var inbox = Inbox<CheckedContinuation<Part?, any Error>>()
+        var inbox: Inbox<CheckedContinuation<Part?, any Error>>
         /// Whether the headers of the answer have been sent; only for servers.
         var hasAnswered = false
         /// Size of the messages that have not left this process.
@@ -32,10 +32,15 @@ final class Call: Sendable {
     private static let maximumHeldSize = 48 << 10
 
     private let channel: any Channel
-    private let state = Mutex(State())
+    private let state: Mutex<State>
 
-    /// - Parameter channel: The stream's, whose handler passes on to this call what it receives.
-    init(channel: any Channel) { self.channel = channel }
+    /// - Parameters:
+    ///   - channel: The stream's, whose handler passes on to this call what it receives.
+    ///   - window: The size of the stream's window in bytes.
+    init(channel: any Channel, window: Int = TransportSettings.windowSize) {
+        self.channel = channel
+        state = Mutex(State(inbox: Inbox(capacity: min(window, TransportSettings.frameSize))))
+    }
 
     /// Runs a body on the thread of the connection; it must not compute much, nor may its child tasks.
     func onLoop<Result: Sendable>(_ body: () async throws -> Result) async rethrows -> Result {

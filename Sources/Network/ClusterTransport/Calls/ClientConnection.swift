@@ -125,7 +125,10 @@ final class ClientConnection: Sendable {
         try pipeline.addHandler(KeepaliveHandler(time: settings.keepaliveTime))
         let streams = try pipeline.configureAsyncHTTP2Pipeline(
             mode: .client,
-            configuration: settings.http2(HTTP2Setting(parameter: .enablePush, value: 0))
+            configuration: settings.http2(
+                HTTP2Setting(parameter: .enablePush, value: 0),
+                window: settings.answerWindowSize
+            )
         ) { stream in
             // Not reached, because servers may not begin streams.
             stream.close()
@@ -155,7 +158,7 @@ final class ClientConnection: Sendable {
         _ timeout: Duration?,
         on streams: NIOHTTP2Handler.AsyncStreamMultiplexer<Void>
     ) async throws(CallError) -> Call {
-        let limit = settings.maximumMessageSize
+        let (limit, window) = (settings.maximumMessageSize, settings.answerWindowSize)
         do {
             return try await streams.openStream { stream in
                 stream.eventLoop.makeCompletedFuture {
@@ -163,7 +166,7 @@ final class ClientConnection: Sendable {
                     guard stream.parent?.isActive == true else {
                         throw ChannelError.ioOnClosedChannel
                     }
-                    let call = Call(channel: stream)
+                    let call = Call(channel: stream, window: window)
                     let handler = CallHandler(call, .client, limit: limit)
                     try stream.pipeline.syncOperations.addHandler(handler)
                     if let timeout { handler.limit(to: timeout, on: stream.eventLoop) }

@@ -112,11 +112,15 @@ extension RemoteIngesterClient {
     ) async throws -> [Item] {
         var items: [Item] = []
         var size = 0
-        let limit = min(settings.maximumAnswerSize, settings.maximumListSize)
+        let limit = settings.maximumAnswerSize
         while let payload = try await call.message() {
             size += payload.size
             guard size <= limit else { throw TransportError.tooLarge(peer: address, limit: limit) }
-            items.appendPiece(try payload.decode(ListMessage<Item>.self).items)
+            try AnswerMemory.charge(payload.size)
+            let piece = try payload.decode(ListMessage<Item>.self).items
+            // Most items have an allocation of their own.
+            try AnswerMemory.charge(piece.count * (MemoryLayout<Item>.stride + 32))
+            items.appendPiece(piece)
         }
         return items
     }

@@ -51,11 +51,13 @@ package final class RemoteQuerierClient: QuerierClient {
     private func receive(_ call: Call) async throws -> [UInt8] {
         _ = try await call.headers()
         var result: [UInt8] = []
-        let limit = min(settings.maximumAnswerSize, settings.maximumListSize)
+        let limit = settings.maximumAnswerSize
         while let payload = try await call.message() {
             guard result.count + payload.size <= limit else {
                 throw TransportError.tooLarge(peer: address, limit: limit)
             }
+            // The array is copied when it grows, and when it is decoded.
+            try AnswerMemory.charge(2 * payload.size)
             result += try payload.decode(QueryPartMessage.self).bytes
         }
         return result

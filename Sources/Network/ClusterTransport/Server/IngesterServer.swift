@@ -1,5 +1,5 @@
-public import ClusterInterface
-public import MetricsModel
+package import ClusterInterface
+package import MetricsModel
 
 /// The server of an ingester; answers the calls of ``RemoteIngesterClient``.
 public final class IngesterServer: Sendable {
@@ -11,13 +11,15 @@ public final class IngesterServer: Sendable {
     ///   - positions: Knows the position of the database, which each answer tells.
     ///   - executors: Where the calls for a tenant run, so that they do not hold up other tenants; nil for the default
     ///     executor.
+    ///   - accounts: Makes the account for one answer, which lasts until the answer was sent.
     ///   - address: `host:port`. The host is an address of this machine, or empty for all; port 0 chooses a free port.
     /// - Throws: ``TransportError/invalidAddress(_:)``, ``TransportError/unprotected(peer:)``.
-    public init(
+    package init(
         ingester: any IngesterClient,
         admission: (any CallAdmission)? = nil,
         positions: (any PositionExchange)? = nil,
         executors: @escaping @Sendable (TenantID) -> (any TaskExecutor)? = { _ in nil },
+        accounts: @escaping @Sendable (TenantID) -> AnswerMemory.Account = { _ in { _ in } },
         address: String,
         settings: TransportSettings = .init()
     ) throws(TransportError) {
@@ -27,6 +29,7 @@ public final class IngesterServer: Sendable {
                 admission: admission,
                 positions: positions,
                 executors: executors,
+                accounts: accounts,
                 settings: settings,
                 draining: draining
             )

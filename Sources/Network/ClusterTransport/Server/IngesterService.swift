@@ -10,6 +10,8 @@ struct IngesterService: CallService {
     var positions: (any PositionExchange)?
     /// Where the calls for a tenant run.
     let executors: @Sendable (TenantID) -> (any TaskExecutor)?
+    /// Makes the account for one answer.
+    var accounts: @Sendable (TenantID) -> AnswerMemory.Account = { _ in { _ in } }
     let settings: TransportSettings
     /// Set when clients have to stop sending writes.
     let draining: StopSignal
@@ -78,8 +80,10 @@ struct IngesterService: CallService {
         call.begin(start, isUrgent: false)
         let span = TraceSpan.call(method.spanName, of: tenant.name, headers: TraceHeaders(headers))
         try await traced(span) { [read, message] _ in
-            guard let read else { return try await answer(method, message, call) }
-            try await answer(read, call)
+            try await AnswerMemory.charging(accounts(tenant)) {
+                guard let read else { return try await answer(method, message, call) }
+                try await answer(read, call)
+            }
         }
     }
 

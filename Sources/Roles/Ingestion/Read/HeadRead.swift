@@ -7,7 +7,7 @@ internal import Telemetry
 /// One read of a head; every search begins here.
 ///
 /// Searches run in slices, so that a write waits for one slice at most. Costly matchers test their values beforehand,
-/// while the head is not locked.
+/// while the head is not locked. What a slice has found is charged to the ``AnswerMemory`` before the next one begins.
 struct HeadRead: Sendable {
     let head: TenantHead
     /// Its matchers are quick.
@@ -17,6 +17,8 @@ struct HeadRead: Sendable {
 
     /// Series that are checked while the lock is held.
     static let seriesPerSlice = 512
+    /// About as many bytes are copied in a slice, before they are charged.
+    static let sliceSize = 1 << 20
     /// Series for which another task is worth its cost: with the chunks of three hours, they take a millisecond to copy.
     private static func seriesPerTask(in range: TimeRange) -> Int {
         let hours = Double(range.end) / 3_600_000 - Double(range.start) / 3_600_000
@@ -61,13 +63,7 @@ struct HeadRead: Sendable {
     /// Takes memory for a copy of very large series.
     func claim(_ size: Int) throws(IngesterError) -> MemoryClaim {
         let claim = ledger.claim(of: head.tenant, for: .queries)
-        do {
-            try claim.take(size)
-        } catch {
-            let what =
-                "bytes would be needed to read one series (\(error.key)); ask for a shorter range"
-            throw .overloaded(what: what, limit: error.share)
-        }
+        try claim.take(forAnswer: size)
         return claim
     }
 
@@ -94,21 +90,31 @@ struct HeadRead: Sendable {
 
     /// Runs a search to its end.
     ///
-    /// - Parameter slice: Continues the search; its argument is the number of series to check.
-    /// - Throws: `CancellationError` between two slices, and the error of ``checkMemory()``.
+    /// - Parameters:
+    ///   - slice: Continues the search.
+    ///   - settle: Runs after each slice without the lock, and returns the bytes that the search holds.
+    /// - Throws: `CancellationError` between two slices, and errors for a lack of memory.
     func run<Search>(
         _ begin: (borrowing Head) -> Search,
-        slice: (borrowing Head, inout Search, _ limit: Int) -> Progress
-    ) throws -> Search {
+        slice: (borrowing Head, inout Search) -> Progress,
+        settle: (inout Search) -> Int
+    ) async throws -> Search {
+        var search = state.withReadLock { begin($0.head) }
+        var (charged, sliceCount) = (0, 0)
         while true {
-            var search = state.withReadLock { begin($0.head) }
-            var progress = Progress.more
-            while progress == .more {
-                try Task.checkCancellation()
-                progress = state.withReadLock { slice($0.head, &search, Self.seriesPerSlice) }
-                if progress == .more { try checkMemory() }
+            try Task.checkCancellation()
+            let progress = state.withReadLock { slice($0.head, &search) }
+            let size = settle(&search)
+            try AnswerMemory.charge(size - charged)
+            charged = max(charged, size)
+            switch progress {
+            case .finished: return search
+            case .outdated: search = state.withReadLock { begin($0.head) }
+            case .more: try checkMemory()
             }
-            if progress == .finished { return search }
+            sliceCount += 1
+            // Most of these slices take less time than a yield.
+            if sliceCount.isMultiple(of: 16) { await Task.yield() }
         }
     }
 
@@ -121,30 +127,34 @@ struct HeadRead: Sendable {
 
     /// The results of all slices of a search; a large search runs in several tasks.
     ///
-    /// - Parameter finishPart: Changes the results of one of these tasks, without the lock.
+    /// - Parameters:
+    ///   - size: Returns the bytes of a result.
+    ///   - finishPart: Changes the results of one of these tasks, without the lock.
     func collect<Found: Sendable>(
         _ slice: @escaping @Sendable (borrowing Head, inout SeriesSearch, _ limit: Int) -> [Found],
+        size: @escaping @Sendable (Found) -> Int,
         finishPart: @escaping @Sendable ([Found]) -> [Found] = { $0 }
     ) async throws -> [Found] {
         try await traced("search head") { _ in
-            try await collectParts(slice, finishPart)
+            try await collectParts(slice, size, finishPart)
         }
     }
 
     private func collectParts<Found: Sendable>(
         _ slice: @escaping @Sendable (borrowing Head, inout SeriesSearch, _ limit: Int) -> [Found],
+        _ size: @escaping @Sendable (Found) -> Int,
         _ finishPart: @escaping @Sendable ([Found]) -> [Found]
     ) async throws -> [Found] {
         while true {
             let parts = searchParts()
             guard parts.count > 1 else {
-                if let found = try await collect(parts[0], slice) { return found }
+                if let found = try await collect(parts[0], slice, size) { return found }
                 continue
             }
             let found = try await withThrowingTaskGroup(of: (Int, [Found]?).self) { group in
                 for (number, part) in parts.enumerated() {
                     group.addTask {
-                        let collected = try await self.collect(part, slice).map(
+                        let collected = try await self.collect(part, slice, size).map(
                             finishPart
                         )
                         return (number, collected)
@@ -161,7 +171,8 @@ struct HeadRead: Sendable {
     /// The results of some slices of a search; nil if the search must start again.
     private func collect<Found>(
         _ search: SeriesSearch,
-        _ slice: (borrowing Head, inout SeriesSearch, _ limit: Int) -> [Found]
+        _ slice: (borrowing Head, inout SeriesSearch, _ limit: Int) -> [Found],
+        _ size: (Found) -> Int
     ) async throws -> [Found]? {
         var search = search
         var found: [Found] = []
@@ -172,55 +183,34 @@ struct HeadRead: Sendable {
             try Task.checkCancellation()
             // Before the first slice too: with long labels, those of many reads would fill the memory.
             if isLarge { try checkMemory() }
-            let isCurrent = state.withReadLock { state in
-                guard state.head.isCurrent(search) else { return false }
-                found += slice(state.head, &search, Self.seriesPerSlice)
-                return true
+            let next = state.withReadLock { state -> [Found]? in
+                guard state.head.isCurrent(search) else { return nil }
+                return slice(state.head, &search, Self.seriesPerSlice)
             }
-            guard isCurrent else { return nil }
+            guard let next else { return nil }
+            try AnswerMemory.charge(next.reduce(0) { $0 + size($1) })
+            found += next
         }
         return found
     }
+}
 
-    /// The values of a label, or the names of all labels, sorted by their bytes.
-    ///
-    /// - Parameter name: The label; nil for the names of all labels.
-    func labels(
-        _ name: String?,
-        cachedIn answers: LabelAnswers
-    ) throws -> [String] {
-        let isWhole = request.matchers.isEmpty
-        if isWhole, let known = answers[name, of: head],
-            state.withReadLock({ $0.head.holds(known, in: request.range) })
-        {
-            return known.strings
-        }
-        let (search, found) = try run { head in
-            (search: Self.labelSearch(name, request, head), found: [String]())
-        } slice: { head, state, limit in
-            guard var search = state.search.take() else { return .finished }
-            guard head.isCurrent(search) else { return .outdated }
-            let isMore = head.continueSearch(&search, limit: limit)
-            if !isMore { state.found = head.strings(of: search) }
-            state.search = search
-            return isMore ? .more : .finished
-        }
-        if found.count >= Self.seriesPerSlice { try checkMemory() }
-        let strings = found.sortedByBytes()
-        if isWhole, let search,
-            let answer = state.withReadLock({ $0.head.lasting(search, strings) })
-        {
-            answers.keep(answer, for: name, of: head)
-        }
-        return strings
+extension Head {
+    /// The series of a slice that copies their labels.
+    var labelSetsPerSlice: Int {
+        min(1 + HeadRead.sliceSize / (1 + largestKeySize), HeadRead.seriesPerSlice)
     }
+}
 
-    private static func labelSearch(
-        _ name: String?,
-        _ request: SelectRequest,
-        _ head: borrowing Head
-    ) -> LabelSearch? {
-        guard let name else { return head.searchLabelNames(request.matchers, request.range) }
-        return head.searchLabelValues(name, request.matchers, request.range)
+extension MemoryClaim {
+    func take(forAnswer size: Int) throws(IngesterError) {
+        do {
+            try take(size)
+        } catch {
+            let what =
+                "bytes would be needed for reads (\(error.key); \(error.holdings)); "
+                + "ask for a shorter range or fewer series, or set a limit"
+            throw .overloaded(what: what, limit: error.share)
+        }
     }
 }

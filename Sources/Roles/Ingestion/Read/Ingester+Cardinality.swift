@@ -9,12 +9,14 @@ extension Ingester {
     /// are asked.
     public func countedSeries(_ request: SelectRequest) async throws -> [CountedSeries] {
         guard let read = try await beginRead(request) else { return [] }
-        let tally = try read.run { head in
+        let tally = try await read.run { head in
             (search: head.search(read.request.matchers, request.range), tally: SeriesTally())
-        } slice: { head, state, limit in
+        } slice: { head, state in
             guard head.isCurrent(state.search) else { return .outdated }
-            head.count(&state.search, into: &state.tally, limit: limit)
+            head.count(&state.search, into: &state.tally, limit: head.labelSetsPerSlice)
             return state.search.isFinished ? .finished : .more
+        } settle: {
+            $0.tally.size
         }.tally
         let (chunkCount, range) = (tally.chunkCount, tally.range)
         var pieces = tally.finish().map { CountedSeries($0) }

@@ -13,22 +13,38 @@ extension Ingester {
             let (names, generation) = read.state.withReadLock {
                 ($0.head.nameNumbers(labels), $0.head.labelGeneration)
             }
-            let slices = try await read.collect {
-                head,
-                search,
-                limit in [head.groups(&search, limit: limit, by: names)]
+            let slices = try await read.collect { head, search, limit in
+                [head.groups(&search, limit: limit, by: names)]
+            } size: {
+                ($0?.count ?? 0) * MemoryLayout<SeriesGroup>.stride
             }
             guard slices.allSatisfy({ $0 != nil }) else { return nil }
             let groups = Self.merged(slices.lazy.compactMap(\.self).joined())
-            let counts = read.state.withReadLock { state -> [GroupCount]? in
-                // Otherwise the labels have other numbers now.
-                guard state.head.labelGeneration == generation else { return nil }
-                return groups.map {
-                    GroupCount(labels: state.head.labels(of: $0, names), count: $0.count)
-                }
-            }
-            if let counts { return counts }
+            let counts = try await Self.counts(of: groups, names, generation, in: read)
+            if read.state.withReadLock({ $0.head.labelGeneration }) == generation { return counts }
         }
+    }
+
+    /// Copies the labels of groups; it stops early if the labels of the head have got other numbers.
+    private static func counts(
+        of groups: [SeriesGroup],
+        _ names: [UInt32?],
+        _ generation: UInt64,
+        in read: HeadRead
+    ) async throws -> [GroupCount] {
+        try await read.run { _ in
+            (counts: [GroupCount](), size: 0)
+        } slice: { head, copied in
+            guard head.labelGeneration == generation else { return .finished }
+            for group in groups[copied.counts.count...].prefix(head.labelSetsPerSlice) {
+                let labels = head.labels(of: group, names)
+                copied.counts.append(GroupCount(labels: labels, count: group.count))
+                copied.size += labels.key.count + 64
+            }
+            return copied.counts.count < groups.count ? .more : .finished
+        } settle: {
+            $0.size
+        }.counts
     }
 
     /// Each group once, in the order of their first fingerprints, as an aggregation of the series has them.

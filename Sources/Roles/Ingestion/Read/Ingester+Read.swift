@@ -1,29 +1,35 @@
 public import ClusterInterface
 internal import HeadStorage
 public import MetricsModel
+internal import Scheduling
 internal import Synchronization
 internal import Telemetry
 
 extension Ingester {
     public func series(_ request: SelectRequest) async throws -> [Labels] {
         guard let read = try await beginRead(request) else { return [] }
-        if let limit = request.limit { return try firstSeries(limit, of: read) }
+        if let limit = request.limit { return try await firstSeries(limit, of: read) }
         // The parts are sorted at the same time; sorting all of them then only merges these runs.
-        return try await read.collect { head, search, limit in
-            head.series(&search, limit: limit)
+        return try await read.collect { head, search, _ in
+            head.series(&search, limit: head.labelSetsPerSlice)
+        } size: {
+            $0.key.count + 64
         } finishPart: {
             $0.sorted()
         }.sorted()
     }
 
-    private func firstSeries(_ count: Int, of read: HeadRead) throws -> [Labels] {
-        var first = FirstLabels(limit: count)
-        _ = try read.run {
+    private func firstSeries(_ count: Int, of read: HeadRead) async throws -> [Labels] {
+        var (first, latest) = (FirstLabels(limit: count), [Labels]())
+        _ = try await read.run {
             $0.search(read.request.matchers, read.request.range)
-        } slice: { head, search, limit in
+        } slice: { head, search in
             guard head.isCurrent(search) else { return .outdated }
-            for labels in head.series(&search, limit: limit) { first.add(labels) }
+            latest = head.series(&search, limit: head.labelSetsPerSlice)
             return search.isFinished ? .finished : .more
+        } settle: { _ in
+            for labels in exchange(&latest, with: []) { first.add(labels) }
+            return first.size
         }
         return first.finish()
     }
@@ -37,8 +43,7 @@ extension Ingester {
     }
 
     private func labels(_ name: String?, _ request: SelectRequest) async throws -> [String] {
-        let all = try await beginRead(request)?.labels(name, cachedIn: labelAnswers) ?? []
-        return request.limit.map { Array(all.prefix($0)) } ?? all
+        try await beginRead(request)?.labels(name, cachedIn: labelAnswers) ?? []
     }
 
     public func exemplars(_ request: SelectRequest) async throws -> [SelectedExemplars] {
@@ -52,12 +57,18 @@ extension Ingester {
         let found = head.state.withReadLock { state in
             state.exemplars.select(request.range) { series, _ in wanted.contains(series) }
         }
+        // The answer shares the bytes of all labels with the head.
+        let count = found.reduce(0) { $0 + 1 + $1.exemplars.count }
+        try AnswerMemory.charge(2 * count * MemoryLayout<Exemplar>.stride)
         return found.map { SelectedExemplars(labels: $0.labels, exemplars: $0.exemplars) }
     }
 
     public func metadata(_ request: MetadataRequest) async throws -> [SeenMetadata] {
         guard let head = try readable(request.tenant) else { return [] }
-        return head.state.withReadLock { $0.metadata.select(request.metric) }
+        let found = head.state.withReadLock { $0.metadata.select(request.metric) }
+        // The answer shares the bytes of all texts with the head.
+        try AnswerMemory.charge(found.capacity * MemoryLayout<SeenMetadata>.stride)
+        return found
     }
 
     public func wholeSince(_ tenant: TenantID, departure: Int64) async throws -> Int64 {
@@ -109,6 +120,12 @@ extension Ingester {
             unknownBefore: past.unknownBefore,
             newest: max(past.newest, heads.newestDropped)
         )
+    }
+
+    /// An account for the answer to another process; it gives its bytes back when it is gone.
+    package func answerAccount(of tenant: TenantID) -> AnswerMemory.Account {
+        let claim = ledger.claim(of: tenant, for: .queries)
+        return { try claim.take(forAnswer: $0) }
     }
 
     /// Begins to search the series of a tenant; nil if it has none.

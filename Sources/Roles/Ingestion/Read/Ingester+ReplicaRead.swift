@@ -86,10 +86,10 @@ extension Ingester {
     ) async throws -> [NewestSamples]? {
         guard labels.count <= SeriesGroup.maximumLabelCount else { return nil }
         guard let read = try await beginRead(request) else { return [] }
-        let slices = try await read.collect {
-            head,
-            search,
-            limit in [head.newestSamples(&search, limit: limit, by: labels)]
+        let slices = try await read.collect { head, search, limit in
+            [head.newestSamples(&search, limit: limit, by: labels)]
+        } size: {
+            $0.map { ReplicaPiece.newest($0).size } ?? 0
         }
         return slices.contains { $0 == nil } ? nil : slices.compactMap(\.self)
     }

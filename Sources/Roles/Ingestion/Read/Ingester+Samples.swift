@@ -33,6 +33,8 @@ extension Ingester {
         // Only the fingerprints are held; the samples of a series are read when its turn comes.
         let found = try await read.collect { head, search, limit in
             head.find(&search, limit: limit).map(\.fingerprint)
+        } size: { _ in
+            2 * MemoryLayout<Fingerprint>.stride
         }
         let pieceSize = settings.pieceSize
         var slices = PageSlices(read.request, .only(found.sorted()), .whole, pieceSize: pieceSize)

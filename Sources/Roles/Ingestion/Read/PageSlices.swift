@@ -22,9 +22,6 @@ struct PageSlices {
     /// Holds the bytes of a slice that has a very large series.
     private var claim: MemoryClaim?
 
-    /// The bytes of a slice that is not charged.
-    private static let sliceSize = 1 << 20
-
     /// How far the search has come; nil if there is none, or if it is too early to say so again.
     var progress: ReplicaPiece? {
         guard isPause, !isFinished, let search else { return nil }
@@ -67,8 +64,8 @@ struct PageSlices {
         sliceCount += 1
         claim = nil
         // Chunks are copied before they are packed, and again when the page is divided.
-        if leftOut.size > Self.sliceSize { claim = try read.claim(3 * leftOut.size) }
-        var room = PackRoom(Self.sliceSize + leftOut.size)
+        if leftOut.size > HeadRead.sliceSize { claim = try read.claim(3 * leftOut.size) }
+        var room = PackRoom(HeadRead.sliceSize + leftOut.size)
         let pages = read.state.withReadLock { next(of: $0.head, in: &room) }
         leftOut = (room.leftOut, room.neededSize)
         return pages

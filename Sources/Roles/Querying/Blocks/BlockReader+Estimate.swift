@@ -27,12 +27,14 @@ struct StoredEstimate: Sendable {
 extension BlockReader {
     /// Most stored bytes of label pages that are read of one block.
     private static var maximumLabelSize: Int { 32 << 20 }
+    /// The bytes of a fingerprint in a set, including its free space.
+    private static var setEntrySize: Int { 40 }
 
     /// Estimates what ``select(_:memory:check:)`` would read.
     ///
     /// Series are selected by their labels, which the query needs as well and which stay in the cache. If that would
     /// be too much to read, all series of the metrics are counted.
-    func estimate(_ request: SelectRequest) async throws -> StoredEstimate {
+    func estimate(_ request: SelectRequest, memory: MemoryAccount) async throws -> StoredEstimate {
         let seed = TenantSeed(request.tenant)
         var estimate = StoredEstimate()
         try await QueryError.translating {
@@ -52,15 +54,11 @@ extension BlockReader {
                     estimate.addUntried(selection, in: block)
                 }
             }
-            let demands = tried.map(\.demand)
-            for span in Self.spans(of: demands.map(\.size)) {
-                let opened = try await open(Array(demands[span]), .unbounded())
-                for (index, pages) in zip(span, opened) {
-                    // A copy, so that its label tables are released after the span.
-                    var selection = tried[index].selection
-                    selection.supply(pages)
-                    try estimate.add(selection.series, in: demands[index].block)
-                }
+            try await forEachStep(of: tried.map(\.demand), memory: memory) { step in
+                let (demand, selection) = tried[step.index]
+                let known = estimate.series.count
+                try estimate.add(selection.series(in: step.pages), in: demand.block)
+                try memory.charge((estimate.series.count - known) * Self.setEntrySize)
             }
         }
         return estimate

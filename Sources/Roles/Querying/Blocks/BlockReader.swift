@@ -16,6 +16,8 @@ struct BlockReader: Sendable {
     let pages: PageCache
     let answers: LabelAnswerCache
     let workers: any EvaluationWorkers
+    /// About as many bytes of label pages are opened together.
+    var stepSize: Int
 
     /// - Parameters:
     ///   - cacheSize: Bytes of pages to keep in memory; directories get a quarter of that in addition, and labels an eighth.
@@ -25,11 +27,13 @@ struct BlockReader: Sendable {
         nearby: (any BlockBytesCache)? = nil,
         cacheSize: Int,
         workers: any EvaluationWorkers,
+        stepSize: Int = .max,
         ledger: MemoryLedger? = nil
     ) {
         self.store = store
         self.nearby = nearby
         self.workers = workers
+        self.stepSize = stepSize
         directories = DirectoryCache(limit: cacheSize / 4, in: ledger)
         pages = PageCache(limit: cacheSize, in: ledger)
         answers = LabelAnswerCache(limit: max(cacheSize / 8, 1 << 20), in: ledger)
@@ -145,7 +149,9 @@ struct BlockReader: Sendable {
     ) async throws -> [Labels] {
         if let limit = request.limit { return try await firstSeries(limit, request, memory, rules) }
         return try await QueryError.translating {
-            let selections = try await selections(request, memory: memory, check: {})
+            let selections = try await selections(request, memory: memory) {
+                try Task.checkCancellation()
+            }
             let rules = try await rules(selections.map(\.block.record))
             var known: Set<Fingerprint> = []
             var found: [Labels] = []
@@ -155,7 +161,13 @@ struct BlockReader: Sendable {
                     start: max(request.range.start, block.record.range.start),
                     end: min(request.range.end, block.record.range.end)
                 )
-                for series in try await undeleted(selection.series, of: block, in: range, rules)
+                for series in try await undeleted(
+                    selection.series,
+                    of: block,
+                    in: range,
+                    rules,
+                    memory
+                )
                 where known.insert(series.fingerprint).inserted {
                     let labels = builder.labels(of: series)
                     try memory.charge(labels.sizeInList)
@@ -180,7 +192,7 @@ struct BlockReader: Sendable {
             for block in located {
                 let range = block.record.range.intersection(request.range)
                 try await forEachSeries(of: block, matching: request.matchers, memory: memory) {
-                    for series in try await undeleted($0, of: block, in: range, rules) {
+                    for series in try await undeleted($0, of: block, in: range, rules, memory) {
                         first.add(builder.labels(of: series))
                         guard first.size > charged else { continue }
                         try memory.charge(first.size - charged)
@@ -226,14 +238,8 @@ struct BlockReader: Sendable {
             return (block: block, selection: selection)
         }
         let demands = found.map { demand(in: $0.block, $0.selection.neededPages(_:)) }
-        for span in Self.spans(of: demands.map(\.size)) {
-            try check()
-            for (index, pages) in zip(span, try await open(Array(demands[span]), memory)) {
-                try found[index].selection.supply(pages) {
-                    try check()
-                    try Task.checkCancellation()
-                }
-            }
+        try await forEachStep(of: demands, memory: memory) { step in
+            try memory.charge(try found[step.index].selection.add(step.pages, check: check))
         }
         return found
     }
@@ -263,20 +269,23 @@ struct BlockReader: Sendable {
             let demands = zip(missing, queries).map {
                 demand(in: blocks[$0], $1.neededPages(_:))
             }
-            for span in Self.spans(of: demands.map(\.size)) {
-                // Gives the bytes of the pages back when they have been read.
-                let pages = memory.part()
-                defer { extendLifetime(pages) }
-                let opened = try await open(Array(demands[span]), pages)
-                for (index, pages) in zip(span, opened) {
-                    try Task.checkCancellation()
-                    var query = queries[index]
-                    query.supply(pages)
-                    let answer = query.answer
-                    found[missing[index]] = limited(answer)
-                    try memory.charge(found[missing[index]]?.sizeInList ?? 0)
-                    answers.insert(answer, for: key(blocks[missing[index]]))
+            var (current, copies) = (BlockLabelQuery?.none, memory.part())
+            try await forEachStep(of: demands, memory: memory) { step in
+                var query = current.take() ?? queries[step.index]
+                query.supply(step.pages)
+                // A small answer stays whole, so that it can be cached.
+                if let limit = request.limit, query.size > stepSize { query.keepFirst(limit) }
+                try copies.charge(max(0, query.size - copies.current))
+                guard step.isLast else {
+                    current = query
+                    return
                 }
+                try copies.charge(query.size)
+                let (answer, index) = (query.answer, missing[step.index])
+                if !query.isCutOff { answers.insert(answer, for: key(blocks[index])) }
+                found[index] = limited(answer)
+                copies = memory.part()
+                try memory.charge(found[index]?.sizeInList ?? 0)
             }
             return found.compactMap(\.self)
         }

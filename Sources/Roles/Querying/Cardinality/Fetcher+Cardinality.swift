@@ -72,9 +72,4 @@ extension LabelColumns {
             addSeries(all.fingerprints[series], all.labelNumbers[all.labels(of: series)])
         }
     }
-
-    /// Approximate bytes in memory.
-    fileprivate var size: Int {
-        strings.count + stringEnds.count * 4 + seriesCount * 20 + labelNumbers.count * 4
-    }
 }

@@ -53,7 +53,8 @@ extension BlockReader {
         _ all: [BlockSeries],
         of block: LocatedBlock,
         in range: TimeRange,
-        _ rules: DeletionRules
+        _ rules: DeletionRules,
+        _ memory: MemoryAccount
     ) async throws -> [BlockSeries] {
         let place = DeletionRules.Place.block(seen: block.record.deletionsSeen)
         guard rules.concern(place, within: range) else { return all }
@@ -69,7 +70,7 @@ extension BlockReader {
         for (left, candidates) in doubtful.sorted(by: {
             ($0.key.start, $0.key.end) < ($1.key.start, $1.key.end)
         }) {
-            let found = try await series(candidates, of: block, inside: left, .unbounded())
+            let found = try await series(candidates, of: block, inside: left, memory.part())
             kept.formUnion(found.map(\.fingerprint))
         }
         return all.filter { kept.contains($0.fingerprint) }

@@ -10,7 +10,7 @@ extension Fetcher {
         for answer in try await askIngesters(of: request.tenant, { try await $0.series(request) }) {
             for labels in answer { recent.insert(Fingerprint(seed: seed, labels: labels)) }
         }
-        let stored = try await blocks.estimate(request)
+        let stored = try await blocks.estimate(request, memory: lists.part())
         return FetchEstimate(
             seriesCount: stored.series.union(recent).count + stored.untriedSeriesCount,
             isUpperBound: stored.untriedSeriesCount > 0,

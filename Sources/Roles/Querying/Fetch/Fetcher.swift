@@ -145,8 +145,7 @@ struct Fetcher: Sendable {
         let rules = try pendingRules(request, known)
         // The first series of an ingester may be hidden ones.
         let asked = try await recentSeries(rules.concern(.memory) ? request.unlimited : request)
-        var recent = asked.answer
-        try lists.charge(recent.map { $0.reduce(0) { $0 + $1.sizeInList } }.max() ?? 0)
+        var recent = [asked.answer]
         if rules.concern(.memory) { recent = try await undeleted(recent, request.unlimited, rules) }
         let stored = try await blocks(after: asked).series(request, memory: lists) {
             try await self.rules(request, known, $0)
@@ -233,9 +232,8 @@ struct Fetcher: Sendable {
             return try await labels(nil, request.unlimited, cutoffs)
         }
         let recent = try await recentLabels(nil, request)
-        try lists.charge(recent.answer.map(\.sizeInList).max() ?? 0)
         let stored = try await blocks(after: recent).labelNames(request, memory: lists)
-        return SortedUnion.strings(recent.answer + stored)
+        return SortedUnion.strings([recent.answer] + stored)
     }
 
     /// Values of one label of the matching series, sorted.
@@ -255,9 +253,8 @@ struct Fetcher: Sendable {
             return try await labels(name, request.unlimited, cutoffs)
         }
         let recent = try await recentLabels(name, request)
-        try lists.charge(recent.answer.map(\.sizeInList).max() ?? 0)
         let stored = try await blocks(after: recent).labelValues(name, request, memory: lists)
-        return SortedUnion.strings(recent.answer + stored)
+        return SortedUnion.strings([recent.answer] + stored)
     }
 }
 

@@ -34,8 +34,11 @@ package struct ListReader: Sendable {
 
     /// The label sets of the series that have samples in the range, sorted.
     package func series(_ list: ListRequest) async throws -> ReadAnswer<[Labels]> {
-        try await collect(.series, .series, list) { try await $0.series() }
-            .map { $0.count == 1 ? $0[0] : SortedUnion.labels($0) }
+        try await collect(.series, .series, list) {
+            try await $0.series()
+        } unite: { found, _ in
+            found.count == 1 ? found[0] : SortedUnion.labels(found)
+        }
     }
 
     /// The label names, sorted.
@@ -44,8 +47,8 @@ package struct ListReader: Sendable {
         let isFederated = list.tenants.isFederated
         return try await collect(.labels, .labels, list) {
             try await (isFederated ? $0.limited(to: nil) : $0).labelNames()
-        }.map { found in
-            let names = Self.united(found)
+        } unite: {
+            let names = try Self.united($0, $1)
             guard isFederated, !names.isEmpty else { return names }
             // Series that have a stored label of this name show it under another name.
             let isTaken = names.contains(TenantSet.label)
@@ -59,9 +62,11 @@ package struct ListReader: Sendable {
         _ name: String,
         _ list: ListRequest
     ) async throws -> ReadAnswer<[String]> {
-        try await collect(.labels, .labelValues, list) { try await $0.labelValues(name) }.map(
-            Self.united
-        )
+        try await collect(.labels, .labelValues, list) {
+            try await $0.labelValues(name)
+        } unite: {
+            try Self.united($0, $1)
+        }
     }
 
     /// The exemplars, sorted by labels and then by time; without selectors, there are none.
@@ -70,8 +75,9 @@ package struct ListReader: Sendable {
         let limit = gate.settings.maximumExemplars
         let merged = try await collect(.exemplars, nil, list) {
             try await $0.exemplars(limit: limit)
+        } unite: { found, _ in
+            Fetcher.merge(found.flatMap(\.self))
         }
-        .map { Fetcher.merge($0.flatMap(\.self)) }
         guard merged.value.reduce(0, { $0 + $1.exemplars.count }) <= limit else {
             throw QueryError.tooManyExemplars(limit: limit)
         }
@@ -97,18 +103,21 @@ package struct ListReader: Sendable {
         }.value
     }
 
-    /// The union of sorted lists.
-    private static func united(_ lists: [[String]]) -> [String] {
-        lists.count == 1 ? lists[0] : SortedUnion.strings(lists)
+    /// The union of sorted lists; its text in the response is charged here.
+    private static func united(_ lists: [[String]], _ memory: MemoryAccount) throws -> [String] {
+        let all = lists.count == 1 ? lists[0] : SortedUnion.strings(lists)
+        try memory.charge(all.reduce(0) { $0 + $1.utf8.count })
+        return all
     }
 
-    /// Asks for one list of each tenant and selector.
+    /// Asks for one list of each tenant and selector, and unites them.
     private func collect<Element: Sendable>(
         _ kind: QueryingMetrics.Kind,
         _ ruleKind: QueryRule.Kind?,
         _ list: ListRequest,
-        _ ask: @escaping @Sendable (TenantSelection) async throws -> [Element]
-    ) async throws -> ReadAnswer<[[Element]]> {
+        _ ask: @escaping @Sendable (TenantSelection) async throws -> [Element],
+        unite: @escaping @Sendable ([[Element]], MemoryAccount) throws -> [Element]
+    ) async throws -> ReadAnswer<[Element]> {
         let subject = QuerySubject(
             kind,
             list.tenants,
@@ -124,7 +133,7 @@ package struct ListReader: Sendable {
                     found.append(try await ask(selection.limited(to: list.limit)))
                 }
             }
-            return found
+            return try unite(found, read.memory)
         }
     }
 }

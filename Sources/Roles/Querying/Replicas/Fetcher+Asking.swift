@@ -1,6 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
+internal import Synchronization
 
 /// Asks ingesters, and decides whether enough of them have answered.
 extension Fetcher {
@@ -77,11 +78,25 @@ extension Fetcher {
         }
     }
 
+    /// Asks all members; their answers are charged while they arrive, and the caller charges for what it keeps.
     func ask<Answer: Sendable>(
         _ readers: ReadSet,
         within range: TimeRange?,
-        _ ask: @escaping @Sendable (Int, any IngesterClient) async throws -> Answer
+        _ call: @escaping @Sendable (Int, any IngesterClient) async throws -> Answer
     ) async throws -> Asked<[Answer]> {
+        let memory = lists.part()
+        defer { memory.release(memory.current) }
+        let refusal = Mutex<MemoryLimitExceeded?>(nil)
+        @Sendable func ask(_ member: Int, _ client: any IngesterClient) async throws -> Answer {
+            do {
+                return try await AnswerMemory.charging(memory.charge) {
+                    try await call(member, client)
+                }
+            } catch let error as MemoryLimitExceeded {
+                refusal.withLock { $0 = error }
+                throw error
+            }
+        }
         var answers: [Int: Answer] = [:]
         var failures: [String] = []
         if readers.members.count == 1 {
@@ -94,6 +109,7 @@ extension Fetcher {
         } else {
             (answers, failures) = await askAll(readers, ask)
         }
+        if let refusal = refusal.withLock({ $0 }) { throw refusal }
         try conclude(readers, answers, failures, range)
         return Asked(
             answer: readers.members.indices.compactMap { answers[$0] },

@@ -19,8 +19,24 @@ extension Fetcher {
         }
     }
 
+    /// The label sets of all ingesters, sorted; they are charged for the rest of the read.
+    func recentSeries(_ request: SelectRequest) async throws -> Asked<[Labels]> {
+        let asked = try await seriesLists(request).map(SortedUnion.labels)
+        try lists.charge(asked.answer.reduce(0) { $0 + $1.sizeInList })
+        return asked
+    }
+
+    /// The values of a label in all ingesters, sorted; they are charged for the rest of the read.
+    ///
+    /// - Parameter name: nil for the names of all labels.
+    func recentLabels(_ name: String?, _ request: SelectRequest) async throws -> Asked<[String]> {
+        let asked = try await labelLists(name, request).map(SortedUnion.strings)
+        try lists.charge(asked.answer.sizeInList)
+        return asked
+    }
+
     /// Lists of label sets, which may have some in common.
-    func recentSeries(_ request: SelectRequest) async throws -> Asked<[[Labels]]> {
+    private func seriesLists(_ request: SelectRequest) async throws -> Asked<[[Labels]]> {
         try await withReaders(of: request.tenant) { readers in
             // Each ingester sends other first series, so their digests say nothing.
             if readers.members.count > 1, request.limit == nil,
@@ -32,6 +48,9 @@ extension Fetcher {
                 )
             {
                 defer { lists.release(asked.answer.size) }
+                let copy = lists.part()
+                defer { extendLifetime(copy) }
+                try copy.charge(asked.answer.size)
                 return asked.map {
                     [$0.pages.flatMap { page in (0..<page.count).map(page.labels) }]
                 }
@@ -41,9 +60,10 @@ extension Fetcher {
     }
 
     /// The values of a label in each ingester.
-    ///
-    /// - Parameter name: nil for the names of all labels.
-    func recentLabels(_ name: String?, _ request: SelectRequest) async throws -> Asked<[[String]]> {
+    private func labelLists(
+        _ name: String?,
+        _ request: SelectRequest
+    ) async throws -> Asked<[[String]]> {
         try await withReaders(of: request.tenant) { readers in
             let read = ReplicaRead(request, name.map { .labelValues($0) } ?? .labelNames)
             if readers.members.count > 1, let asked = try await readAll(read, readers, lists) {

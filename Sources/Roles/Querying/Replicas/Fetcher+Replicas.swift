@@ -58,7 +58,10 @@ extension Fetcher {
         _ memory: MemoryAccount
     ) async throws -> Asked<[[ReplicaPiece]]>? {
         try await withReads(of: read.request.tenant, memory) { reads in
-            let (answers, failures) = await askAll(readers) { try await reads.read(read, from: $1) }
+            // An ingester in this process makes its whole answer before it passes on the first piece.
+            let (answers, failures) = try await AnswerMemory.charging(memory.part().charge) {
+                await askAll(readers) { try await reads.read(read, from: $1) }
+            }
             try reads.check()
             try conclude(readers, answers, failures, read.request.range)
             return asked(

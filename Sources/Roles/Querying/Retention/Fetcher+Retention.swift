@@ -47,12 +47,12 @@ extension Fetcher {
             part.range = span
             let expired = cutoffs.expired(at: span.start)
             if expired.isEmpty {
-                found += try await recentLabels(name, part).answer
+                found.append(try await recentLabels(name, part).answer)
             } else {
-                var texts = LabelTexts(of: name)
-                for labels in try await recentSeries(part).answer.joined()
+                var texts = LabelTexts(of: name, in: lists)
+                for labels in try await recentSeries(part).answer
                 where !expired.contains(labels) {
-                    texts.add(labels)
+                    try texts.add(labels)
                 }
                 found.append(texts.sorted)
             }
@@ -103,7 +103,7 @@ extension Fetcher {
             let range = block.record.range.intersection(request.range)
             let rules = DeletionRules.none.hiding(cutoffs)
             let texts = try await texts(name, request, of: block) {
-                try await blocks.undeleted($0, of: block, in: range, rules)
+                try await blocks.undeleted($0, of: block, in: range, rules, lists)
             }
             found.append(texts)
         }
@@ -141,33 +141,39 @@ extension Fetcher {
         of block: LocatedBlock,
         keep: ([BlockSeries]) async throws -> [BlockSeries]
     ) async throws -> [String] {
-        var texts = LabelTexts(of: name)
+        var texts = LabelTexts(of: name, in: lists)
         var builder = BlockSeriesLabels()
         // Metrics without the label need not be read.
         let labelled = try name.map { try LabelMatcher(name: $0, operation: .notEqual, value: "") }
         let matchers = request.matchers + [labelled].compactMap(\.self)
         try await blocks.forEachSeries(of: block, matching: matchers, memory: lists) { series in
-            for one in try await keep(series) { texts.add(builder.labels(of: one)) }
+            for one in try await keep(series) { try texts.add(builder.labels(of: one)) }
         }
-        let sorted = texts.sorted
-        try lists.charge(sorted.reduce(0) { $0 + $1.utf8.count + 16 })
-        return sorted
+        return texts.sorted
     }
 }
 
 /// Collects the values of a label, or the names of all.
 private struct LabelTexts {
     private let name: String?
+    private let memory: MemoryAccount
     private var texts: Set<ByteString> = []
 
-    init(of name: String?) { self.name = name }
+    init(of name: String?, in memory: MemoryAccount) {
+        self.name = name
+        self.memory = memory
+    }
 
-    mutating func add(_ labels: Labels) {
+    mutating func add(_ labels: Labels) throws {
         guard let name else {
-            for pair in labels.pairs { texts.insert(ByteString(pair.name)) }
+            for pair in labels.pairs { try add(text: pair.name) }
             return
         }
-        if let value = labels.value(of: name) { texts.insert(ByteString(value)) }
+        if let value = labels.value(of: name) { try add(text: value) }
+    }
+
+    private mutating func add(text: String) throws {
+        if texts.insert(ByteString(text)).inserted { try memory.charge(text.utf8.count + 64) }
     }
 
     var sorted: [String] { texts.sorted().map(\.string) }

@@ -10,9 +10,11 @@ package struct ReadAnswer<Value: Sendable>: Sendable {
     package var value: Value
     /// Tells of lost samples, of ingesters that did not answer, and of a store that is away.
     package var warnings: [String]
+    /// Keeps the memory of the read charged while the response is written.
+    var memory: MemoryAccount?
 
     func map<Other>(_ change: (Value) -> Other) -> ReadAnswer<Other> {
-        ReadAnswer<Other>(value: change(value), warnings: warnings)
+        ReadAnswer<Other>(value: change(value), warnings: warnings, memory: memory)
     }
 }
 
@@ -111,9 +113,12 @@ final class ReadGate: Sendable {
                     settings.onFinished(finished)
                 }
             }
-            return try await metrics.measure(subject.measured) {
+            var answer = try await metrics.measure(subject.measured) {
                 try await Self.result(of: task, read.deadline)
             }
+            // The account refers to the task, so the result of the task must not refer to the account.
+            answer.memory = read.memory
+            return answer
         }
     }
 

@@ -98,7 +98,9 @@ final class SharedWork: Sendable {
         )
         do {
             let bytes = try await timed {
-                try await peer.client.compute(part.encoded(), for: tenant)
+                try await AnswerMemory.charging(query.read.memory.part().charge) {
+                    try await peer.client.compute(part.encoded(), for: tenant)
+                }
             }
             let result = try PartResult(decoding: bytes)
             guard (result.steps == nil) == (shards != nil) else { throw PartError.invalid("kind") }

@@ -1,0 +1,73 @@
+internal import ClusterInterface
+internal import HeadStorage
+internal import MetricsModel
+
+extension HeadRead {
+    /// The values of a label, or the names of all labels, sorted by their bytes and cut off at the request's limit.
+    ///
+    /// - Parameter name: The label; nil for the names of all labels.
+    func labels(_ name: String?, cachedIn answers: LabelAnswers) async throws -> [String] {
+        let (isWhole, limit) = (request.matchers.isEmpty, request.limit ?? .max)
+        if isWhole, let known = answers[name, of: head],
+            state.withReadLock({ $0.head.holds(known, in: request.range) })
+        {
+            return Array(known.strings.prefix(limit))
+        }
+        let list = try await run {
+            LabelList(name, request, in: $0)
+        } slice: { head, list in
+            list.advance(in: head)
+        } settle: {
+            $0.keepFirst(limit)
+            return $0.size
+        }
+        let strings = list.strings.sortedByBytes()
+        if isWhole, let search = list.search,
+            let answer = state.withReadLock({ $0.head.lasting(search, strings) })
+        {
+            answers.keep(answer, for: name, of: head)
+        }
+        return Array(strings.prefix(limit))
+    }
+}
+
+/// Finds the names or values in a head, and then copies them, both in slices.
+private struct LabelList {
+    /// nil if no series has the label.
+    private(set) var search: LabelSearch?
+    /// The copies so far, in no particular order.
+    private(set) var strings: [String] = []
+    /// The bytes of the copies while they are sorted.
+    private(set) var size = 0
+    /// The position of the next result to copy; nil while the search goes on.
+    private var position: Int?
+
+    init(_ name: String?, _ request: SelectRequest, in head: borrowing Head) {
+        if let name {
+            search = head.searchLabelValues(name, request.matchers, request.range)
+        } else {
+            search = head.searchLabelNames(request.matchers, request.range)
+        }
+    }
+
+    mutating func advance(in head: borrowing Head) -> HeadRead.Progress {
+        guard var search = search.take() else { return .finished }
+        defer { self.search = search }
+        guard head.isCurrent(search) else { return .outdated }
+        if position == nil, head.continueSearch(&search, limit: HeadRead.seriesPerSlice) {
+            return .more
+        }
+        let (copies, next) = head.strings(of: search, from: position ?? 0, size: HeadRead.sliceSize)
+        strings += copies
+        size += copies.sizeWhileSorted
+        position = next
+        return next == nil ? .finished : .more
+    }
+
+    /// Drops strings that cannot be among the first ones; a short list stays whole, so that it can be cached.
+    mutating func keepFirst(_ count: Int) {
+        guard size > HeadRead.sliceSize, strings.count / 2 > count else { return }
+        strings = Array(strings.sortedByBytes().prefix(count))
+        size = strings.sizeWhileSorted
+    }
+}

@@ -1,0 +1,85 @@
+internal import BlockFormat
+internal import ClusterInterface
+internal import MetricsModel
+internal import PromQL
+
+/// Reads label pages in steps, because those of one block may be larger than the memory of a query.
+extension BlockReader {
+    /// The pages of one block in one step.
+    struct PageStep {
+        /// The index of the block's demand.
+        let index: Int
+        let pages: [OpenPage]
+        /// Whether no more pages of the block follow.
+        let isLast: Bool
+    }
+
+    /// The bytes of a step for callers that build the labels of all its series.
+    private static var seriesStepSize: Int { 4 << 20 }
+
+    /// Passes on the pages of all demands in order; a demand without pages is passed on too.
+    ///
+    /// - Parameter memory: Accounts for the pages during their step; the body charges for what it keeps.
+    func forEachStep(
+        of demands: [PageDemand],
+        memory: MemoryAccount,
+        _ body: (PageStep) async throws -> Void
+    ) async throws {
+        for parts in steps(of: demands) {
+            let memory = memory.part()
+            defer { extendLifetime(memory) }
+            let wanted = parts.map { index, pages in
+                PageDemand(block: demands[index].block, pages: Array(demands[index].pages[pages]))
+            }
+            for (part, pages) in zip(parts, try await open(wanted, memory)) {
+                try Task.checkCancellation()
+                let isLast = part.pages.upperBound == demands[part.index].pages.count
+                try await body(PageStep(index: part.index, pages: pages, isLast: isLast))
+            }
+        }
+    }
+
+    /// Passes on the matching series of a block, those of a few label pages at a time.
+    ///
+    /// - Parameter pages: nil for all label pages that may have such series.
+    func forEachSeries(
+        of block: LocatedBlock,
+        matching matchers: [LabelMatcher],
+        in pages: [NeededPage]? = nil,
+        memory: MemoryAccount,
+        _ body: ([BlockSeries]) async throws -> Void
+    ) async throws {
+        let selection = BlockSelection(
+            directory: block.directory,
+            matchers: matchers,
+            seed: TenantSeed(block.record.tenant)
+        )
+        let pages = pages ?? demand(in: block, selection.neededPages(_:)).pages
+        guard !pages.isEmpty else { return }
+        var reader = self
+        reader.stepSize = min(stepSize, Self.seriesStepSize)
+        try await reader.forEachStep(of: [PageDemand(block: block, pages: pages)], memory: memory) {
+            try await body(selection.series(in: $0.pages))
+        }
+    }
+
+    private func steps(of demands: [PageDemand]) -> [[(index: Int, pages: Range<Int>)]] {
+        var steps: [[(index: Int, pages: Range<Int>)]] = []
+        var step: [(index: Int, pages: Range<Int>)] = []
+        var (stored, open) = (0, 0)
+        for (index, demand) in demands.enumerated() {
+            var start = 0
+            for (number, page) in demand.pages.enumerated() {
+                if open >= max(1, stepSize) || stored >= Self.fetchSize {
+                    if number > start { step.append((index, start..<number)) }
+                    steps.append(step)
+                    (step, start, stored, open) = ([], number, 0, 0)
+                }
+                stored += page.range.count
+                open += 2 * page.size
+            }
+            step.append((index, start..<demand.pages.count))
+        }
+        return step.isEmpty ? steps : steps + [step]
+    }
+}
