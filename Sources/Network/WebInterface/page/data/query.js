@@ -18,6 +18,8 @@ let lastID = 0;
 // It starts while the page is still being built.
 const worker = new Worker(policy?.createScriptURL("") ?? address, { type: "module" });
 worker.addEventListener("message", ({ data }) => {
+  // A label may have a name that every object inherits, such as `constructor`.
+  for (const labels of data.frame?.labels ?? []) Object.setPrototypeOf(labels, null);
   waiting.get(data.id)?.(data);
   waiting.delete(data.id);
 });
