@@ -45,6 +45,14 @@ struct BackupCommand: AsyncParsableCommand {
             }
             let log = access.settings.roles.directory + "/" + BackupManifest.logFolder
             try await store.requireLog(at: log)
+            let paths = [directory, log].map {
+                URL(filePath: $0).absoluteURL.standardizedFileURL.pathComponents
+            }
+            guard !paths[0].starts(with: paths[1]) else {
+                throw CommandFailure(
+                    "\(directory) is inside the log, which the backup copies; choose another directory"
+                )
+            }
             try LocalDirectory.create(directory)
             guard try FileManager.default.contentsOfDirectory(atPath: directory).isEmpty else {
                 throw CommandFailure("\(directory) is not empty")

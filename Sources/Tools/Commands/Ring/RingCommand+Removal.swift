@@ -98,7 +98,9 @@ extension RingCommand {
     static func acceptAsRestored(_ access: StoreAccess) async throws {
         let withdrawn = try await access.acceptAsRestored()
         if withdrawn > 0 {
-            print("deletion requests from after the backup that stay undone: \(withdrawn)")
+            print(
+                "deletion requests from after the backup that stay undone unless a bucket has them: \(withdrawn)"
+            )
         }
     }
 
