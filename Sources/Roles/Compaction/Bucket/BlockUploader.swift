@@ -15,6 +15,8 @@ package final class BlockUploader: Sendable {
 
     private struct State {
         var isProbed = false
+        /// The key of a probe that could not be deleted; the next one takes it, so that they do not pile up.
+        var leftProbe: String?
         /// When an upload last failed, in milliseconds since the Unix epoch.
         var failedAt = Int64.min
     }
@@ -38,7 +40,8 @@ package final class BlockUploader: Sendable {
     /// - Throws: `ObjectStoreError` with the step that has failed.
     package func probe(_ keys: ObjectKeys) async throws {
         guard !state.withLock(\.isProbed) else { return }
-        let (objects, key) = (bucket.objects, keys.probe(random: bucket.random()))
+        let objects = bucket.objects
+        let key = state.withLock { $0.leftProbe.take() } ?? keys.probe(random: bucket.random())
         let bytes = Array(key.utf8)
         var step = "write"
         do {
@@ -60,6 +63,7 @@ package final class BlockUploader: Sendable {
             if bucket.settings.removesObjects { try await objects.delete([key]) }
         } catch var error as ObjectStoreError {
             if step == "read" || step == "list" { try? await objects.delete([key]) }
+            if step == "delete", error.kind == .refused { state.withLock { $0.leftProbe = key } }
             if error.kind == .missing { error.kind = .refused }
             error.cause = "a probe cannot \(step) \(key): \(error.cause)"
             throw error
