@@ -15,6 +15,10 @@ package struct ObjectKeys: Sendable, Equatable {
         case retirement(String)
         /// A deletion request, by its name.
         case deletion(String)
+        /// A request of a database that was not the owner, by the name of its deletion.
+        case unconfirmed(String)
+        /// Says that there are objects with this prefix; see ``ObjectKeys/pointer(to:)``.
+        case pointer(String)
         case probe
     }
 
@@ -41,6 +45,19 @@ package struct ObjectKeys: Sendable, Equatable {
     }
 
     package func deletion(named name: String) -> String { "\(store)/deletions/\(name).json" }
+
+    package var unconfirmedPrefix: String { store + "/unconfirmed/" }
+
+    package func unconfirmed(named name: String) -> String { "\(unconfirmedPrefix)\(name).json" }
+
+    /// The object that points to the folder of a block; nil if every list of the bucket has the block.
+    ///
+    /// Earlier versions put the blocks of the tenant `sweep` below ``sweepMark``, where MinIO lists them only by day.
+    package static func pointer(to key: String) -> String? {
+        let parts = key.split(separator: "/")
+        return parts.count == 4 && parts[1] == "sweep"
+            ? "\(parts[0])/unlisted/\(parts[2]).day" : nil
+    }
 
     package static func description(of key: String) -> String { key + ".json" }
 
@@ -89,6 +106,10 @@ package struct ObjectKeys: Sendable, Equatable {
         case (nil, [32, 16], ".retired"): return (store, .retirement(String(key[..<name.endIndex])))
         case ("deletions", [32], ".json"):
             return (store, .deletion(String(decoding: name, as: UTF8.self)))
+        case ("unconfirmed", [32], ".json"):
+            return (store, .unconfirmed(String(decoding: name, as: UTF8.self)))
+        case ("unlisted", _, ".day"):
+            return (store, .pointer("\(store)/sweep/\(String(decoding: name, as: UTF8.self))/"))
         case ("probes", [16], ""): return (store, .probe)
         default: return nil
         }

@@ -12,6 +12,7 @@ struct MovingService: Service {
     let bucket: ManagedBucket
     /// Whether the first sweep runs even if the database remembers a recent one.
     let sweepsAtStart: Bool
+    let term: StoreTerm
     let interval: Duration
     let clock: any ProcessClock
     let logger: Logger
@@ -32,22 +33,21 @@ struct MovingService: Service {
     func run() async throws {
         let uploader = BlockUploader(bucket)
         await withDiscardingTaskGroup { group in
+            group.addTask {
+                var isFirst = sweepsAtStart && !bucket.settings.isReadOnly
+                await inEachTerm(failure: "sweep of the bucket failed, trying again later") {
+                    try await sweep(onlyIfDue: !isFirst)
+                    isFirst = false
+                }
+            }
             guard !bucket.settings.isReadOnly else { return }
             group.addTask { await claim(uploader) }
             group.addTask { await describeDeletions() }
             group.addTask {
-                await repeatedly(failure: "describing objects failed, trying again later") {
-                    try await BucketDescriber(bucket).describeAll()
-                }
-            }
-            group.addTask {
-                var isFirst = sweepsAtStart
-                await repeatedly(
-                    failure: "sweep of the bucket failed, trying again later",
-                    startsAtOnce: true
-                ) {
-                    try await sweep(onlyIfDue: !isFirst)
-                    isFirst = false
+                await PeriodicJob(every: interval, jitter: 0.75...1.25, on: clock).run {
+                    await attempt(failure: "describing objects failed, trying again later") {
+                        try await BucketDescriber(bucket).describeAll()
+                    }
                 }
             }
             // In one loop, because both hold a whole block in memory.
@@ -65,18 +65,18 @@ struct MovingService: Service {
         await GracefulStop.wait()
     }
 
-    private func repeatedly(
+    /// Does work at the start, after each interval, and as soon as the database has begun a new term.
+    private func inEachTerm(
         failure: Logger.Message,
-        startsAtOnce: Bool = false,
         _ work: @escaping () async throws -> Void
     ) async {
-        await PeriodicJob(
-            every: interval,
-            jitter: 0.75...1.25,
-            startsAtOnce: startsAtOnce,
-            on: clock
-        ).run {
+        var last: (term: String?, next: Int64)?
+        await PeriodicJob(every: min(interval / 4, .seconds(1)), startsAtOnce: true, on: clock).run
+        {
+            let current = term.current
+            if let last, last.term == current, clock.uptime < last.next { return }
             await attempt(failure: failure, work)
+            last = (current, clock.uptime + (interval * clock.random(in: 0.75...1.25)).milliseconds)
         }
     }
 
@@ -93,11 +93,9 @@ struct MovingService: Service {
     /// Keeps the owner mark up to date, and finds a bucket that cannot be used before a block is due.
     private func claim(_ uploader: BlockUploader) async {
         var (waiting, copy) = (false, Reminder(every: Self.reminderInterval, on: clock))
-        await repeatedly(
-            failure: "the bucket cannot be used, trying again later",
-            startsAtOnce: true
-        ) {
-            let right = try await BucketOwner(bucket).claim()
+        var owned: DatabaseIdentity?
+        await inEachTerm(failure: "the bucket cannot be used, trying again later") {
+            let right = try await BucketOwner(bucket).claim(remembering: &owned)
             let wasWaiting = waiting
             let isCopy = if case .copy = right { true } else { false }
             waiting = right != .owner && !isCopy
@@ -122,7 +120,10 @@ struct MovingService: Service {
         var pause = min(interval, Self.deletionInterval)
         await PeriodicJob(every: pause, jitter: 0.75...1.25, on: clock).run {
             // The loop of all descriptions reports a failure.
-            let isDone = (try? await BucketDescriber(bucket).describeDeletions()) != nil
+            var isDone = true
+            do { try await BucketDescriber(bucket).describeDeletions() } catch {
+                isDone = if case .waiting = (error as? NotOwner)?.right { true } else { false }
+            }
             pause = min(interval, isDone ? Self.deletionInterval : pause * 2)
         }
     }

@@ -40,6 +40,7 @@ extension RoleBuilder {
                 ),
                 // The file of a single process may have been replaced by a backup.
                 sweepsAtStart: follower == nil,
+                term: StoreTerm(of: store),
                 interval: compaction.interval,
                 clock: clock,
                 logger: logger

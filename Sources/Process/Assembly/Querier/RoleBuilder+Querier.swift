@@ -21,6 +21,8 @@ extension RoleBuilder {
         var querying = settings.querying
         querying.limits = limits
         querying.losses = losses.copy
+        querying.bucketDoubt =
+            FirstSweepWait(store: store, losses: losses.copy, clock: clock).warning
         // After a failover, queries wait for ingesters.
         let sleep: @Sendable (Duration) async throws -> Void = { [clock] in
             try await clock.sleep($0)

@@ -11,6 +11,8 @@ package struct BucketDescriber: Sendable {
 
     /// Writes the deletion requests that the bucket lacks, which takes no request to it if there is none.
     ///
+    /// A database that waits to become the owner writes each as an ``UnconfirmedRequest`` before it throws.
+    ///
     /// - Throws: `StoreError`, `ObjectStoreError`, `BlockElsewhere`, ``NotOwner``.
     package func describeDeletions() async throws {
         while true {
@@ -18,7 +20,11 @@ package struct BucketDescriber: Sendable {
                 limit: ManagedBucket.pageSize
             )
             guard !deletions.isEmpty else { return }
-            try await BucketOwner(bucket).require()
+            let right = try await BucketOwner(bucket).claim()
+            if case .waiting = right {
+                try await describeAsUnconfirmed(deletions, areUndone: false)
+            }
+            guard right == .owner else { throw NotOwner(right) }
             let keys = try await bucket.catalog.state().keys
             _ = try await deletions.mapTogether { deletion in
                 try await describe(deletion, in: keys)
@@ -48,12 +54,28 @@ package struct BucketDescriber: Sendable {
             of: block.tenant,
             overlapping: block.range
         )
+        if let pointer = ObjectKeys.pointer(to: key) {
+            try await bucket.objects.put(Array(key.utf8), as: pointer)
+        }
         let description = ObjectDescription(of: block, deletions: deletions)
         try await bucket.objects.put(description.bytes, as: ObjectKeys.description(of: key))
     }
 
     func describe(_ deletion: SeriesDeletion, in keys: ObjectKeys) async throws {
         try await bucket.objects.put(deletion.bytes, as: keys.deletion(named: deletion.name))
+    }
+
+    func describeAsUnconfirmed(_ deletions: [SeriesDeletion], areUndone: Bool) async throws {
+        let state = try await bucket.catalog.state()
+        // The same deletions come every few seconds during the wait.
+        let listed = try await bucket.objects.list(prefix: state.keys.unconfirmedPrefix, from: nil)
+        let known = Set(listed.objects.map { ByteString($0.key) })
+        _ = try await deletions.mapTogether { deletion in
+            let key = state.keys.unconfirmed(named: deletion.name)
+            guard areUndone || !known.contains(ByteString(key)) else { return }
+            let request = UnconfirmedRequest(deletion, isUndone: areUndone, in: state)
+            try await bucket.objects.put(request.bytes, as: key)
+        }
     }
 
     /// - Returns: Whether there may be more.

@@ -105,7 +105,14 @@ final class TenantRead: Sendable {
         let ranges = ranges.withLock { exchange(&$0, with: []) }
         // The querier that asks for a part adds the warnings of the whole query.
         guard !ranges.isEmpty, subject.measured != .part else { return [] }
-        let lost = await gate.settings.losses?.warnings(for: tenants.tenants, in: ranges) ?? []
+        var lost: [String] = []
+        if let age = gate.settings.bucketAge,
+            ranges.contains(where: { $0.start < gate.settings.now() - age }),
+            let doubt = await gate.settings.bucketDoubt()
+        {
+            lost.append(doubt)
+        }
+        lost += await gate.settings.losses?.warnings(for: tenants.tenants, in: ranges) ?? []
         return (fetcher.notes?.all ?? []) + (fetcher.partial?.warnings ?? []) + lost
     }
 

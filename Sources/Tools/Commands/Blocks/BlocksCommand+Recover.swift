@@ -31,6 +31,14 @@ extension BlocksCommand {
 
         @Option(
             help: ArgumentHelp(
+                "What to do with requests of a database that did not own the bucket yet.",
+                valueName: "action"
+            )
+        )
+        var unconfirmed: RecoveryOptions.Unconfirmed?
+
+        @Option(
+            help: ArgumentHelp(
                 "What to do with unknown objects that have no description.",
                 valueName: "action"
             )
@@ -66,6 +74,7 @@ extension BlocksCommand {
             options.isDryRun = dryRun
             options.source = adopt.map { .store($0) } ?? .predecessor
             options.undoesDeletions = undoDeletions
+            options.unconfirmed = unconfirmed
             options.undescribed = undescribed
             options.tenants = tenants ?? []
             try await StoreAccess.openForRecovery(flags.arguments, isDryRun: dryRun) { access in
@@ -76,3 +85,5 @@ extension BlocksCommand {
 }
 
 extension RecoveryOptions.Undescribed: ExpressibleByArgument {}
+
+extension RecoveryOptions.Unconfirmed: ExpressibleByArgument {}

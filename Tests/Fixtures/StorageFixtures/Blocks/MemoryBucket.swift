@@ -45,11 +45,16 @@ final class MemoryBucket: ObjectStore {
         return bytes
     }
 
-    /// One object on each page.
+    /// One object on each page; as in MinIO, keys below that of an object are listed only by their own folder.
     func list(prefix: String, from token: String?) async throws -> ObjectPage {
         try await hook.withLock { $0 }(.list)
-        let next = objects.withLock {
-            $0.filter { $0.key > token ?? "" && $0.key.hasPrefix(prefix) }.min { $0.key < $1.key }
+        let next = objects.withLock { all in
+            all.filter { $0.key > token ?? "" && $0.key.hasPrefix(prefix) }.sorted {
+                $0.key < $1.key
+            }.first { object in
+                let folder = object.key.split(separator: "/").prefix(2).joined(separator: "/")
+                return folder == object.key || all[folder] == nil || prefix.count > folder.count + 1
+            }
         }
         return ObjectPage(
             objects: next.map { [ObjectPage.Object(key: $0.key, size: $0.value.count)] } ?? [],

@@ -111,6 +111,9 @@ struct BucketScene {
         _ = try await place.store.removeRetiredBlocks(of: .anonymous, limit: 1000)
     }
 
+    /// Makes the store look like a PostgreSQL that was restarted.
+    func beginTerm(_ name: String) { place.store.memory.fileIdentity.withLock { $0?.term = name } }
+
     /// Copies the file of the store.
     func backUp() throws -> String {
         let path = "\(place.folder)/\(UUID().uuidString).db"

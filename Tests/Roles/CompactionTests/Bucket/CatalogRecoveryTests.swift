@@ -263,4 +263,53 @@ import Testing
             #expect(scene.bucket.objects.withLock { $0.isEmpty })
         }
     }
+
+    @Test(arguments: [false, true])
+    func `objects below the mark of the sweep are found once`(areHidden: Bool) async throws {
+        try await BucketScene.with { scene async throws in
+            try await scene.write(0...3)
+            try await scene.settle()
+            let old = try #require(scene.bucket.keys.first)
+            let key = old.replacing("/anonymous/", with: "/sweep/")
+            scene.bucket.objects.withLock {
+                ($0[key], $0[old], $0[old + ".json"]) = ($0[old], nil, nil)
+            }
+            try await BucketDescriber(scene.managed).describe(try await scene.blocks[0], as: key)
+            if areHidden { try await scene.place.sweep(scene.bucket) }
+            try await scene.withSuccessor(nil) { second async throws in
+                #expect(
+                    try await BucketSurvey.unknownObjects(in: second.managed, pages: .max).count
+                        == 1
+                )
+                try await second.recover()
+                #expect(try await second.faults == [])
+            }
+        }
+    }
+
+    @Test(arguments: [false, true])
+    func `a new or restored catalog awaits a sweep, which need not write`(
+        hasBackup: Bool
+    ) async throws {
+        try await BucketScene.with { scene async throws in
+            try await scene.place.sweep(scene.bucket)
+            let backup = hasBackup ? try scene.backUp() : nil
+            try await scene.write(0...3)
+            try await scene.settle()
+            scene.beginTerm("restarted")
+            #expect(try await !scene.managed.catalog.state().awaitsFirstSweep)
+            let objects = scene.bucket.objects.withLock { $0 }
+            try await scene.withSuccessor(backup) { second async throws in
+                let reader = second.place.managed(second.bucket) {
+                    ($0.movesBlocks, $0.removesObjects) = (false, false)
+                }
+                #expect(try await reader.catalog.state().awaitsFirstSweep)
+                #expect(
+                    try await BucketSweep(reader).run(onlyIfDue: true)?.result.unknown.count == 1
+                )
+                #expect(try await BucketSweep(reader).run(onlyIfDue: true) == nil)
+            }
+            #expect(scene.bucket.objects.withLock { $0 } == objects)
+        }
+    }
 }

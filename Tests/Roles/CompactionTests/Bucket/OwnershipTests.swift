@@ -129,4 +129,35 @@ import Testing
             #expect(scene.bucket.objects.withLock { $0 } == objects)
         }
     }
+
+    @Test func `a process that follows its database into a new term does not wait`() async throws {
+        try await BucketScene.with { scene async throws in
+            let owner = BucketOwner(scene.managed)
+            var owned: DatabaseIdentity?
+            #expect(try await owner.claim(remembering: &owned) == .owner)
+            var outdated = owned
+            for term in ["restarted", "promoted"] {
+                scene.beginTerm(term)
+                #expect(try await owner.claim() != .owner)
+                #expect(try await owner.claim(remembering: &owned) == .owner)
+                #expect(try await owner.claim() == .owner)
+            }
+            scene.beginTerm("snapshot")
+            #expect(try await owner.claim(remembering: &outdated) != .owner)
+        }
+    }
+
+    @Test func `a recovery does not give the bucket to a copy that has seen the owner at work`()
+        async throws
+    {
+        try await BucketScene.with { scene async throws in
+            try await scene.write(0...3)
+            try await scene.settle()
+            let catalog = scene.managed.catalog
+            let text = try await catalog.state().ownership
+            let seen = text.replacing(#""hasRival":false"#, with: #""hasRival":true"#)
+            try #require(try await catalog.setOwnership(seen, replacing: text))
+            #expect(try await scene.recover().right == .copy(.rival))
+        }
+    }
 }

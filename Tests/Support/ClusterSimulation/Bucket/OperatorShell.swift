@@ -57,6 +57,8 @@ struct OperatorShell {
 
     func recover(discards: Bool = false) {
         var options = RecoveryOptions()
+        // Such requests are those of a copy, or were lost when the database went back.
+        options.unconfirmed = .ignore
         options.undescribed = discards ? .discard : .leave
         var settings = roles.settings.compactor
         settings.uploader = BlockUploader(managed())

@@ -34,6 +34,8 @@ extension SimulatedBucket {
     }
 
     func checkChange(of key: String, by process: SimulatedProcess) {
+        // A snapshot cannot know at first that it is a copy.
+        if case .unconfirmed = ObjectKeys.parse(key)?.kind { return }
         if process === bystander { cluster.fail("a copy of the database changes \(key)") }
     }
 
@@ -79,7 +81,7 @@ extension SimulatedBucket {
             case .block: !database.isNamed(key)
             case .description(let block): !database.isNamed(block)
             case .retirement, .probe: true
-            case .deletion, nil: false
+            case .deletion, .unconfirmed, .pointer, nil: false
             }
         }
         return unneeded.sorted()

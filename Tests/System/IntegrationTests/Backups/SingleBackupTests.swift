@@ -111,4 +111,11 @@ extension IntegrationTests.SingleBackupTests {
         #expect(refused.status == 1 && refused.text.contains("has changed since the backup"))
         #expect(!FileManager.default.fileExists(atPath: folder.file("other/engram.db")))
     }
+
+    @Test func `the first answer after the loss of the file has a warning`() throws {
+        let scene = try BackupScene()
+        try scene.importDays(0..<2, into: "sqlite:" + scene.folder.file("lost.db"))
+        let engram = try EngramProcess.single(scene.flags("sqlite:" + scene.folder.file("new.db")))
+        #expect(try BackupScene.answer(of: engram).contains(#""warnings":["data loss"#))
+    }
 }

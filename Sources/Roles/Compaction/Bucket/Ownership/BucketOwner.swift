@@ -14,13 +14,29 @@ package struct BucketOwner: Sendable {
     ///
     /// - Throws: `StoreError`, `ObjectStoreError`, `BlockElsewhere`.
     package func claim() async throws -> BucketRight {
-        try await change { state, ownership in
+        var owned: DatabaseIdentity?
+        return try await claim(remembering: &owned)
+    }
+
+    /// Does the same for a process that outlives restarts and failovers of its database, which then need no wait.
+    ///
+    /// - Parameter owned: The database for which the caller has last owned the bucket.
+    package func claim(remembering owned: inout DatabaseIdentity?) async throws -> BucketRight {
+        var database: DatabaseIdentity?
+        let right = try await change { [owned] state, ownership in
+            database = state.database
             do {
-                return ownership.look(at: try await mark(of: state.keys), as: fresh(state))
+                return ownership.look(
+                    at: try await mark(of: state.keys),
+                    as: fresh(state),
+                    after: owned
+                )
             } catch is DamagedDocument {
                 return .stay(.copy(.damagedMark))
             }
         }
+        if right == .owner { owned = database }
+        return right
     }
 
     /// - Throws: As ``claim()``, and ``NotOwner``.

@@ -4,7 +4,8 @@ internal import JSONCoding
 /// Decides whether a database may change its bucket; `docs/decisions/bucket.md` has the reasons.
 ///
 /// A dump or a copied file knows that it is a copy. A promoted standby looks like a snapshot that runs beside the original,
-/// so in each new term a database first watches the owner mark, and claims it only if nobody renews it.
+/// so in each new term a database first watches the owner mark, and claims it only if nobody renews it. It need not
+/// watch if a process of the owner has come over to it, because a snapshot gets processes of its own.
 struct Ownership: Equatable, Sendable {
     /// The mark that a database in a new term has found.
     struct Watch: Equatable, Sendable {
@@ -57,7 +58,12 @@ struct Ownership: Equatable, Sendable {
     /// - Parameters:
     ///   - found: The mark in the bucket.
     ///   - fresh: A mark of this database and this moment.
-    mutating func look(at found: OwnerMark?, as fresh: OwnerMark) -> Step {
+    ///   - former: The database for which this process has last owned the bucket.
+    mutating func look(
+        at found: OwnerMark?,
+        as fresh: OwnerMark,
+        after former: DatabaseIdentity? = nil
+    ) -> Step {
         let database = fresh.database
         if hasRival { return .stay(.copy(.rival)) }
         if let own, own.database.origin != database.origin { return .stay(.copy(.otherDatabase)) }
@@ -76,7 +82,7 @@ struct Ownership: Equatable, Sendable {
         guard found.database.origin == database.origin || found.generation < generation else {
             return .stay(.copy(.otherDatabase))
         }
-        return watch(found, as: fresh)
+        return watch(found, as: fresh, isSuccessor: found.database == former)
     }
 
     /// Makes this database the owner at once, on the word of an operator.
@@ -97,7 +103,8 @@ struct Ownership: Equatable, Sendable {
         watch = Watch(term: fresh.database.term, began: fresh.time, mark: found, since: since)
     }
 
-    private mutating func watch(_ found: OwnerMark, as fresh: OwnerMark) -> Step {
+    private mutating func watch(_ found: OwnerMark, as fresh: OwnerMark, isSuccessor: Bool) -> Step
+    {
         guard found.count <= (own?.count ?? 0) + found.toleratedLag else {
             return .stay(.copy(.behind))
         }
@@ -116,7 +123,7 @@ struct Ownership: Equatable, Sendable {
         self.watch = watch
         if hasRival { return .stay(.copy(.rival)) }
         let left = watch.since + found.silence - fresh.time
-        return left > 0
+        return left > 0 && !isSuccessor
             ? .stay(.waiting(milliseconds: left))
             : .claim(write(fresh, after: found, isOwner: false))
     }

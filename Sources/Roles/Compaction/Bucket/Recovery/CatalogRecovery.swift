@@ -46,7 +46,8 @@ package struct CatalogRecovery: Sendable {
         else {
             throw RecoveryRefusal(
                 description:
-                    "another process recovers the catalog, or did so a moment ago; try again"
+                    "another process recovers the catalog, or was killed while it did; "
+                    + "try again in \(settings.leaseDuration.components.seconds) s"
             )
         }
         return report
@@ -70,9 +71,10 @@ package struct CatalogRecovery: Sendable {
         var report = RecoveryReport()
         let keys = try chooseKeys(survey, state, &report)
         let deletions = try await RecoveredDeletions(
-            survey.deletions.filter { keys.owns(store: $0.store) },
+            survey,
+            of: keys,
             ownKeys: state.keys,
-            areUndone: options.undoesDeletions,
+            options,
             in: bucket
         )
         var run = RecoveryRun(self, keys: keys, deletions: deletions, report: report)
@@ -87,6 +89,11 @@ package struct CatalogRecovery: Sendable {
         guard !bucket.settings.isReadOnly else { return report }
         // What is entered stays usable if the bucket takes no mark; servers try again.
         report.right = try? await BucketOwner(bucket).claim()
+        if case .copy = report.right { return report }
+        let undone = deletions.all.filter { $0.isUndone && !$0.isKnown }.map(\.deletion)
+        if !undone.isEmpty {
+            try await BucketDescriber(bucket).describeAsUnconfirmed(undone, areUndone: true)
+        }
         return report
     }
 

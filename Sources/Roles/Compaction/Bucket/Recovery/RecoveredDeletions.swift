@@ -11,48 +11,74 @@ struct RecoveredDeletions: Sendable {
         let isKnown: Bool
         /// Whether an earlier or later state of this database has made it, so that it concerns the blocks of the catalog.
         let isOwn: Bool
+        /// Whether this recovery brings its series back.
+        let isUndone: Bool
+
+        /// Whether it has to be applied to the blocks of the catalog.
+        var isRepeated: Bool { !isKnown && isOwn && !isUndone }
     }
+
+    private typealias Listed = (store: String, name: String, key: String)
 
     let all: [Found]
     private let byTenant: [TenantID: [Found]]
-    private let areUndone: Bool
 
-    /// - Parameter listed: Those of the stores that are recovered.
-    /// - Throws: Also if a request is damaged, because its series would come back.
+    /// - Parameters:
+    ///   - keys: Those of the stores that are recovered.
+    ///   - ownKeys: Those of the database before the recovery.
+    /// - Throws: ``RecoveryRefusal`` if a request is damaged, or if the operator has to decide about unconfirmed ones.
     init(
-        _ listed: [(store: String, name: String, key: String)],
+        _ survey: BucketSurvey,
+        of keys: ObjectKeys,
         ownKeys: ObjectKeys,
-        areUndone: Bool,
+        _ options: RecoveryOptions,
         in bucket: ManagedBucket
     ) async throws {
         let stored = try await bucket.catalog.deletions(of: nil, overlapping: .all)
         let known = Set(stored.map { ByteString($0.name) })
-        // What an earlier recovery has left undone stays so.
+        let confirmed = try await Self.read(
+            SeriesDeletion.self,
+            survey.deletions,
+            of: keys,
+            in: bucket
+        )
+        let names = Set(confirmed.map { ByteString($0.listed.name) })
+        let unconfirmed = try await Self.read(
+            UnconfirmedRequest.self,
+            options.unconfirmed == .ignore || options.undoesDeletions ? [] : survey.unconfirmed,
+            of: keys,
+            in: bucket
+        ).filter { $1.isUndone == names.contains(ByteString($0.name)) }
+        if options.unconfirmed == nil {
+            try Self.refuse(
+                unconfirmed.filter { !known.contains(ByteString($0.listed.name)) }.map(\.document)
+            )
+        }
+        // What an earlier recovery has decided stays so.
         let undone = Set(
             stored.filter { $0.number == 0 && $0.phase == .ordered }.map { ByteString($0.name) }
         )
-        all = try await listed.mapTogether { store, name, key -> Found? in
-            do {
-                return try await bucket.objects.document(SeriesDeletion.self, at: key).map {
-                    Found(
-                        deletion: $0,
-                        name: name,
-                        isKnown: known.contains(ByteString(name)),
-                        isOwn: ownKeys.owns(store: store)
-                    )
-                }
-            } catch let error as DamagedDocument {
-                throw RecoveryRefusal(
-                    description:
-                        "\(error); put it back, or remove it and repeat its deletion after the recovery"
-                )
-            }
-        }.compactMap(\.self)
+        let applied = unconfirmed.filter {
+            !known.contains(ByteString($0.name))
+                || $1.isUndone == undone.contains(ByteString($0.name))
+        }
+        let undoneNow = Set(applied.filter(\.document.isUndone).map { ByteString($0.listed.name) })
+        let added = applied.filter { !$0.document.isUndone }.map {
+            (listed: $0, document: $1.deletion)
+        }
+        all = (confirmed + added).map { listed, deletion in
+            Found(
+                deletion: deletion,
+                name: listed.name,
+                isKnown: known.contains(ByteString(listed.name)),
+                isOwn: ownKeys.owns(store: listed.store),
+                isUndone: options.undoesDeletions || undoneNow.contains(ByteString(listed.name))
+            )
+        }
         byTenant = Dictionary(
-            grouping: all.filter { areUndone || !undone.contains(ByteString($0.name)) },
+            grouping: all.filter { $0.isUndone || !undone.contains(ByteString($0.name)) },
             by: \.deletion.tenant
         )
-        self.areUndone = areUndone
     }
 
     /// The requests in the bucket that overlap a block and that its description does not name.
@@ -77,6 +103,39 @@ struct RecoveredDeletions: Sendable {
             $0.number > 0 && $0.number <= seen && $0.range.overlaps(block.range)
                 && !names.contains(ByteString($0.name))
         }
-        return (own + (areUndone ? [] : unseen(by: block, found.description).map(\.deletion)), seen)
+        return (
+            own + unseen(by: block, found.description).filter { !$0.isUndone }.map(\.deletion), seen
+        )
+    }
+
+    private static func read<Document: BucketDocument & Sendable>(
+        _: Document.Type,
+        _ all: [Listed],
+        of keys: ObjectKeys,
+        in bucket: ManagedBucket
+    ) async throws -> [(listed: Listed, document: Document)] {
+        do {
+            return try await all.filter { keys.owns(store: $0.store) }.mapTogether { listed in
+                try await bucket.objects.document(Document.self, at: listed.key).map {
+                    (listed: listed, document: $0)
+                }
+            }.compactMap(\.self)
+        } catch let error as DamagedDocument {
+            throw RecoveryRefusal(
+                description:
+                    "\(error); put it back, or remove it and repeat its deletion after the recovery"
+            )
+        }
+    }
+
+    private static func refuse(_ requests: [UnconfirmedRequest]) throws(RecoveryRefusal) {
+        guard !requests.isEmpty else { return }
+        throw RecoveryRefusal(
+            description:
+                "a database made these requests while it waited to become the owner of the bucket:\n"
+                + requests.map { "  \($0)\n" }.joined()
+                + "run engram blocks recover with --unconfirmed apply if it was yours, "
+                + "or with --unconfirmed ignore if it was a copy"
+        )
     }
 }

@@ -8,6 +8,11 @@ package struct RecoveryOptions: Sendable {
         case leave, enter, discard
     }
 
+    /// What becomes of the requests of a database that was lost while it waited to become the owner.
+    package enum Unconfirmed: String, Sendable, CaseIterable {
+        case apply, ignore
+    }
+
     /// Which objects of other databases are entered.
     package enum Source: Sendable, Equatable {
         case none
@@ -20,6 +25,8 @@ package struct RecoveryOptions: Sendable {
     package var source = Source.predecessor
     /// Whether deletion requests that the database lacks stay undone.
     package var undoesDeletions = false
+    /// With nil, the recovery is refused if there are such requests.
+    package var unconfirmed: Unconfirmed?
     package var undescribed = Undescribed.leave
     /// Tenants whose names the keys of undescribed objects do not spell.
     package var tenants: [TenantID] = []

@@ -31,7 +31,7 @@ struct RecoveryRun {
     mutating func repeatDeletions(_ onProgress: CatalogRecovery.Progress) async throws {
         let lacking = deletions.all.filter { !$0.isKnown }
         report.deletionCount = lacking.count
-        let repeated = options.undoesDeletions ? [] : lacking.filter(\.isOwn)
+        let repeated = lacking.filter(\.isRepeated)
         for tenant in Set(repeated.map(\.deletion.tenant)).sorted() {
             var done: Set<BlockID> = []
             // A compactor may replace a block meanwhile.
@@ -45,7 +45,8 @@ struct RecoveryRun {
                         "deletions of tenant \(tenant), block \(index + 1) of \(blocks.count)"
                     )
                     guard
-                        deletions.unseen(by: block, nil).contains(where: { !$0.isKnown && $0.isOwn }
+                        deletions.unseen(by: block, nil).contains(
+                            where: \.isRepeated
                         )
                     else { continue }
                     // If its successors are in the bucket, they take its place below.
@@ -54,13 +55,14 @@ struct RecoveryRun {
                     {
                         continue
                     }
-                    done.formUnion(try await repeatDeletions(on: block) { !$0.isKnown && $0.isOwn })
+                    done.formUnion(try await repeatDeletions(on: block, where: \.isRepeated))
                 }
             }
         }
         guard !options.isDryRun else { return }
-        for var deletion in lacking.map(\.deletion) {
-            if options.undoesDeletions { deletion.phase = .ordered }
+        for found in lacking {
+            var deletion = found.deletion
+            if found.isUndone { deletion.phase = .ordered }
             try await bucket.catalog.noteRecovered(deletion)
         }
     }
@@ -112,11 +114,12 @@ struct RecoveryRun {
         let areKnown =
             options.isDryRun || known.named.count + known.released.count == successors.count
         let isUndone =
-            options.undoesDeletions
-            ? !deletions.unseen(by: block, try await description(of: block)).isEmpty : false
+            deletions.unseen(by: block, try await description(of: block)).contains(
+                where: \.isUndone
+            )
         // The same block may have been moved back, and then into a new object.
         guard isNew, areKnown, !isUndone, !entered.contains(block.id) else {
-            if !options.undoesDeletions { _ = try await repeatDeletions(on: block) { _ in true } }
+            _ = try await repeatDeletions(on: block) { !$0.isUndone }
             return
         }
         report.replacedCount += 1
@@ -201,7 +204,7 @@ struct RecoveryRun {
         guard var found else { return try await leave(object) }
         let record = found.block.record
         if object.isRetired, try await isReplaced(object.key),
-            !options.undoesDeletions || deletions.unseen(by: record, found.description).isEmpty
+            !deletions.unseen(by: record, found.description).contains(where: \.isUndone)
         {
             return try await release(object, as: record)
         }
@@ -227,7 +230,7 @@ struct RecoveryRun {
         if same == nil || lostKey != nil { report.add(record) } else { report.releasedCount += 1 }
         guard !options.isDryRun else { return }
         // A description that lacks a request which stays undone would let the next recovery apply it.
-        let isRight = found.isDescribed && !options.undoesDeletions
+        let isRight = found.isDescribed && !deletions.all.contains(where: \.isUndone)
         try await bucket.catalog.enter(found.block, isDescribed: isRight, insteadOf: lostKey)
     }
 

@@ -1,4 +1,5 @@
 internal import ClusterInterface
+internal import MetricsModel
 
 /// Lists a bucket page by page, and puts the keys that belong to one block together.
 ///
@@ -24,12 +25,16 @@ struct BucketListing {
     struct Page {
         var blocks: [Block] = []
         var deletions: [(store: String, name: String, key: String)] = []
+        var unconfirmed: [(store: String, name: String, key: String)] = []
         var probes: [(store: String, key: String)] = []
     }
 
     private let objects: any ObjectStore
     private var token: String?
-    private var isAtEnd = false
+    /// The prefixes that are left to list, beginning with the current one.
+    private var prefixes: ArraySlice<String> = [""]
+    /// The pointers to folders that the list has had anyway.
+    private var needlessPointers: Set<ByteString> = []
     /// The last block of a page, of which the next page may have more.
     private var unfinished: Block?
 
@@ -37,9 +42,10 @@ struct BucketListing {
 
     /// nil after the last page.
     mutating func next() async throws -> Page? {
-        guard !isAtEnd else { return nil }
-        let list = try await objects.list(prefix: "", from: token)
-        (token, isAtEnd) = (list.next, list.next == nil)
+        guard let prefix = prefixes.first else { return nil }
+        let list = try await objects.list(prefix: prefix, from: token)
+        token = list.next
+        if token == nil { prefixes.removeFirst() }
         var page = Page(blocks: unfinished.take().map { [$0] } ?? [])
         for object in list.objects.sorted(by: { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
         ) {
@@ -47,6 +53,9 @@ struct BucketListing {
             func change(_ key: String, _ body: (inout Block) -> Void) {
                 if page.blocks.last?.key != key {
                     page.blocks.append(Block(store: store, key: key))
+                    if let pointer = ObjectKeys.pointer(to: key) {
+                        needlessPointers.insert(ByteString(pointer))
+                    }
                 }
                 body(&page.blocks[page.blocks.count - 1])
             }
@@ -55,10 +64,13 @@ struct BucketListing {
             case .description(let key): change(key) { $0.isDescribed = true }
             case .retirement(let key): change(key) { $0.isRetired = true }
             case .deletion(let name): page.deletions.append((store, name, object.key))
+            case .unconfirmed(let name): page.unconfirmed.append((store, name, object.key))
+            case .pointer(let folder):
+                if !needlessPointers.contains(ByteString(object.key)) { prefixes.append(folder) }
             case .probe: page.probes.append((store, object.key))
             }
         }
-        if !isAtEnd { unfinished = page.blocks.popLast() }
+        if token != nil { unfinished = page.blocks.popLast() }
         return page
     }
 }

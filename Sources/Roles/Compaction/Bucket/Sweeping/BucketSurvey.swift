@@ -24,6 +24,7 @@ package struct BucketSurvey {
     private(set) var others: [OtherStore] = []
     /// The deletion requests of all stores.
     private(set) var deletions: [(store: String, name: String, key: String)] = []
+    private(set) var unconfirmed: [(store: String, name: String, key: String)] = []
     private(set) var blockCount = 0
 
     /// Beyond this many, unknown objects are not compared with the blocks of the catalog.
@@ -73,6 +74,7 @@ package struct BucketSurvey {
 
     mutating func add(_ page: BucketListing.Page) async throws -> SortedPage {
         deletions += page.deletions
+        unconfirmed += page.unconfirmed
         blockCount += page.blocks.count
         for block in page.blocks where block.size != nil && !state.keys.owns(store: block.store) {
             if !others.contains(where: { $0.name == block.store }) {

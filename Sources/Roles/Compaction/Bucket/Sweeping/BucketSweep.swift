@@ -52,6 +52,8 @@ package struct BucketSweep: Sendable {
     }
 
     private func isDue(_ state: BucketState) async throws -> Bool {
+        if state.awaitsFirstSweep { return true }
+        guard !bucket.settings.isReadOnly else { return false }
         if bucket.settings.isSweepDue(state) { return true }
         // Otherwise a database that restarts every day would never remove an object.
         return try await state.isSweptByOwner
@@ -59,8 +61,10 @@ package struct BucketSweep: Sendable {
     }
 
     private func sweep(_ name: String, _ state: BucketState) async throws -> Report {
-        var report = Report(right: try await BucketOwner(bucket).claim())
-        let isOwner = report.right == .owner
+        let (owner, isReadOnly) = (BucketOwner(bucket), bucket.settings.isReadOnly)
+        if isReadOnly { try await state.check(bucket.objects) }
+        var report = Report(right: try await isReadOnly ? owner.right(in: state) : owner.claim())
+        let isOwner = report.right == .owner && !isReadOnly
         report.isRestarted =
             try await catalog.beginSweep(name, found: lastSweep(state.keys), isOwner: isOwner)
             && isOwner
@@ -94,6 +98,9 @@ package struct BucketSweep: Sendable {
         // A recovery needs the marks of objects that a restored catalog still names.
         if survey.own.count > 0 || !bucket.settings.removesObjects { repairs.staleMarks = [] }
         if isOwner { try await repair(repairs, survey, state.keys) }
+        if isOwner, bucket.settings.removesObjects {
+            try await removeSettledRequests(survey, state)
+        }
         return report
     }
 
@@ -135,6 +142,30 @@ package struct BucketSweep: Sendable {
         }
     }
 
+    /// Removes the unconfirmed requests that a copy has made, and those of which the bucket has the outcome.
+    private func removeSettledRequests(_ survey: BucketSurvey, _ state: BucketState) async throws {
+        let listed = survey.unconfirmed.filter { state.keys.owns(store: $0.store) }
+        guard !listed.isEmpty else { return }
+        // A full bucket takes nothing, and the requests stay then.
+        try? await BucketDescriber(bucket).describeAll()
+        var settled = Set(
+            try await catalog.deletions(of: nil, overlapping: .all).map { ByteString($0.name) }
+        )
+        settled.formIntersection(survey.deletions.map { ByteString($0.name) })
+        // Only descriptions, and the absence of retirement marks, say that a deletion was undone.
+        if try await !catalog.undescribedBlocks(limit: 1).isEmpty || survey.own.count > 0 {
+            settled = []
+        }
+        for (_, name, key) in listed {
+            if !settled.contains(ByteString(name)) {
+                // A recovery reports one that cannot be read.
+                let request = try? await bucket.objects.document(UnconfirmedRequest.self, at: key)
+                guard request?.ownerTerm == state.database.term else { continue }
+            }
+            try await bucket.objects.delete([key])
+        }
+    }
+
     /// Leaves to the next round of descriptions what is lost or has not been copied into a new bucket.
     private func repair(_ repairs: Repairs, _ survey: BucketSurvey, _ keys: ObjectKeys) async throws
     {
@@ -153,5 +184,15 @@ package struct BucketSweep: Sendable {
                 return
             }
         }
+    }
+}
+
+extension BucketState {
+    /// Whether the database is new, copied or of an earlier time, and has not been compared with the bucket since.
+    package var awaitsFirstSweep: Bool {
+        guard let finished = sweepFinishedAge else { return true }
+        if isSweptInTerm, finished <= sweepBeganAge ?? .max { return false }
+        guard let own = Ownership(ownership).own else { return false }
+        return own.database.origin != database.origin || now - own.time > own.silence
     }
 }

@@ -1,0 +1,39 @@
+internal import ClusterInterface
+internal import JSONCoding
+internal import MetricsModel
+
+/// A deletion, or the undoing of one, by a database that may be the next owner of the bucket or only a copy.
+///
+/// It changes nothing by itself. If that database is lost before it becomes the owner, a recovery asks the operator.
+struct UnconfirmedRequest: BucketDocument, Sendable, CustomStringConvertible {
+    let deletion: SeriesDeletion
+    /// Whether a restore has brought the deleted series back.
+    let isUndone: Bool
+    /// The term that owned the bucket meanwhile; if it still does, a copy has made the request.
+    let ownerTerm: String
+
+    init(_ deletion: SeriesDeletion, isUndone: Bool, in state: BucketState) {
+        self.deletion = deletion
+        self.isUndone = isUndone
+        ownerTerm = Ownership(state.ownership).watch?.mark.database.term ?? ""
+    }
+
+    init?(_ json: JSON) {
+        guard let deletion = SeriesDeletion(json), case .boolean(let isUndone) = json["isUndone"],
+            let ownerTerm = json["ownerTerm"]?.string
+        else { return nil }
+        self.deletion = deletion
+        self.isUndone = isUndone
+        self.ownerTerm = ownerTerm
+    }
+
+    var json: JSON { deletion.json.appending(["isUndone": isUndone, "ownerTerm": ownerTerm]) }
+
+    var description: String {
+        // As JSON, so that a selector cannot control the terminal.
+        let series =
+            deletion.selectors.isEmpty ? "all series" : deletion.json["selectors"]?.text() ?? ""
+        return "tenant \(deletion.tenant): \(isUndone ? "bring back" : "delete") \(series) "
+            + "(deletion of \(CalendarDate.text(milliseconds: deletion.requestedAt)))"
+    }
+}
