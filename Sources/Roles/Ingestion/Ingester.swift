@@ -133,8 +133,8 @@ public final class Ingester: IngesterClient {
             span?.set("engram.series", batch.rowCount)
             return try await self.append(batch, limits)
         }
-        if let ticket = append.ticket { try await journal.wait(for: ticket) }
-        metrics.samplesAppended.increment(by: append.stored.count)
+        for ticket in append.tickets { try await journal.wait(for: ticket) }
+        metrics.samplesAppended.increment(by: append.storedCount)
         metrics.samplesDuplicate.increment(by: append.duplicates)
         if let failure = append.failure { throw failure }
         return append.answer
@@ -144,35 +144,40 @@ public final class Ingester: IngesterClient {
         _ batch: WriteBatch,
         _ limits: TenantLimits
     ) async throws(IngesterError) -> BatchAppend {
-        while true {
-            let tenant = try await replayer.gate.heads(heads).head(of: batch.tenant)
-            let refusal =
-                tenant.isAside
-                ? nil : refusal(ofNewSeries: batch.tenant, weight: limits.tenantWeight)
-            // A second is long for a flood of series, so `watchMemory` alone would be too late.
-            let isMeasured = tenant.memory.charge(batch, step: marks.step)
-            defer { if isMeasured { tenant.measure() } }
-            // Repeated if the head was removed meanwhile.
-            if let append = try append(batch, to: tenant, limits, refusal) { return append }
+        let first = try await replayer.gate.heads(heads).head(of: batch.tenant)
+        // During a replay, the heads do not know yet which series are new.
+        var append = BatchAppend(
+            batch: batch,
+            seed: first.seed,
+            now: now(),
+            lateWindow: limits.lateWindowMilliseconds,
+            limits: first.isAside
+                ? .none : SeriesLimits(limits, share: heads.ringShare.withLock { $0 })
+        )
+        if !first.isAside {
+            append.memoryRefusal = refusal(ofNewSeries: batch.tenant, weight: limits.tenantWeight)
         }
+        // A second is long for a flood of series, so `watchMemory` alone would be too late.
+        let isMeasured = first.memory.charge(batch, step: marks.step)
+        var tenant = first
+        defer { if isMeasured || tenant !== first { tenant.measure() } }
+        while try !appendSlice(of: &append, to: tenant) {
+            await Task.yield()
+            tenant = try await replayer.gate.heads(heads).head(of: batch.tenant)
+        }
+        return append
     }
 
-    /// Adds a batch to head and log under the head's lock, so that both have the same order.
+    /// Adds the next slice of a batch to head and log under the head's lock, so that both have the same order.
     ///
-    /// - Parameter memoryRefusal: Why memory allows no new series; nil if it does.
-    /// - Returns: nil if the head was removed, and nothing has happened.
-    private func append(
-        _ batch: WriteBatch,
-        to tenant: TenantHead,
-        _ limits: TenantLimits,
-        _ memoryRefusal: IngesterError?
-    ) throws(IngesterError) -> BatchAppend? {
-        // During a replay, the heads do not know yet which series are new.
-        let seriesLimits =
-            tenant.isAside
-            ? SeriesLimits.none : SeriesLimits(limits, share: heads.ringShare.withLock { $0 })
+    /// - Returns: Whether the batch is finished. If the head was removed, nothing has happened.
+    private func appendSlice(
+        of append: inout BatchAppend,
+        to tenant: TenantHead
+    ) throws(IngesterError) -> Bool {
+        let batch = append.batch
         return try tenant.state.withLock { state throws(IngesterError) in
-            guard !state.isForgotten else { return nil }
+            guard !state.isForgotten else { return false }
             // Checked again under the lock. A flush that begins after the state has changed takes this lock later, so
             // that it includes all samples.
             let life = life
@@ -182,57 +187,53 @@ public final class Ingester: IngesterClient {
             if let cause = log.failureReason {
                 throw .notAcceptingWrites(state: "read only, its log failed: \(cause)")
             }
-            var append = BatchAppend(
-                batch: batch,
-                seed: tenant.seed,
-                segment: log.currentSegment,
-                now: now(),
-                lateWindow: limits.lateWindowMilliseconds,
-                limits: seriesLimits
-            )
-            append.memoryRefusal = memoryRefusal
-            append.run(on: &state.head)
+            append.runSlice(on: &state.head, segment: log.currentSegment)
             append.stored.note(
                 in: &state.changes,
                 number: latestChange.add(1, ordering: .relaxed).newValue
             )
-            if !batch.exemplarEnds.isEmpty || !batch.metadata.isEmpty {
-                appendExemplars(of: &append, to: &state)
+            var ticket: LogTicket?
+            if append.isFinished, !batch.exemplarEnds.isEmpty || !batch.metadata.isEmpty {
+                ticket = appendExemplars(of: &append, to: &state)
             }
             // The first copy of a duplicate may not be durable yet, so that the answer has to wait for it.
-            guard append.stored.count + append.duplicates > 0 else { return append }
-            state.recent.note(
-                append.stored.count,
-                newest: batch.newestTimestamp,
-                isFromClient: batch.isFromClient,
-                at: append.now
-            )
-            var segment = append.segment
-            var ticket: LogTicket?
-            while ticket == nil {
-                let record = append.stored.record(
-                    of: &state.head,
-                    segment: segment,
-                    with: &state.encoder
+            if append.stored.count + append.duplicates > 0 {
+                state.recent.note(
+                    append.stored.count,
+                    newest: append.newestTimestamp,
+                    isFromClient: batch.isFromClient,
+                    at: append.now
                 )
-                ticket = log.append(
-                    record.bytes,
-                    definitionsSize: record.definitionsSize,
-                    encodedFor: segment
-                )
-                segment = log.currentSegment
-                if ticket != nil {
-                    let size = record.bytes.count - record.definitionsSize
-                    journal.checkpoints.withLock { $0.noteLogged(size) }
-                }
+                ticket = record(append, of: &state)
             }
-            // After the records of exemplars and metadata.
-            append.ticket = ticket
-            return append
+            if let ticket { append.tickets.append(ticket) }
+            return append.isFinished
         }
     }
 
-    private func appendExemplars(of append: inout BatchAppend, to state: inout TenantHead.State) {
+    /// Writes the samples of a slice to the log; the record is encoded again if the log has begun another segment.
+    private func record(_ append: BatchAppend, of state: inout TenantHead.State) -> LogTicket {
+        var segment = append.segment
+        while true {
+            let (bytes, definitionsSize) = append.stored.record(
+                of: &state.head,
+                segment: segment,
+                with: &state.encoder
+            )
+            if let ticket = log.append(bytes, definitionsSize: definitionsSize, encodedFor: segment)
+            {
+                journal.checkpoints.withLock { $0.noteLogged(bytes.count - definitionsSize) }
+                return ticket
+            }
+            segment = log.currentSegment
+        }
+    }
+
+    /// - Returns: The ticket of their last record.
+    private func appendExemplars(
+        of append: inout BatchAppend,
+        to state: inout TenantHead.State
+    ) -> LogTicket? {
         var exemplars = ExemplarAppend(append)
         exemplars.run(
             on: &state,
@@ -241,9 +242,11 @@ public final class Ingester: IngesterClient {
             settings: settings,
             answer: &append.answer
         )
-        for record in exemplars.records { append.ticket = journal.append(record) }
+        var ticket: LogTicket?
+        for record in exemplars.records { ticket = journal.append(record) }
         metrics.exemplarsAppended.increment(by: exemplars.exemplarsStored)
         metrics.metadataOfNewMetrics.increment(by: exemplars.metadataOfNewMetrics)
         metrics.metadataOfFullMetrics.increment(by: exemplars.metadataOfFullMetrics)
+        return ticket
     }
 }

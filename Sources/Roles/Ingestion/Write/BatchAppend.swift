@@ -4,13 +4,16 @@ internal import MetricsModel
 
 /// Appends one batch to a head: finds or creates the series of each row, appends its samples, and collects what the log
 /// and the distributor need to know.
+///
+/// A batch with much work takes several slices, between which the head is not locked and may change in any way.
 struct BatchAppend {
     let batch: WriteBatch
     let seed: TenantSeed
-    /// The log segment in which the samples are recorded.
-    let segment: UInt64
+    /// The log segment in which the samples of the last slice are recorded.
+    private(set) var segment: UInt64 = 0
     let now: Int64
     let lateWindow: Int64
+    let newestTimestamp: Int64
     /// The limits on series; checked only for series that are not in memory.
     private let limits: SeriesLimits
     /// Rows whose series may not be created, with the reason; their exemplars are refused, too.
@@ -20,59 +23,98 @@ struct BatchAppend {
     /// Set if rows were left out for lack of memory; the client has to send the batch again.
     private(set) var failure: IngesterError?
     var answer = WriteAnswer()
+    /// The samples of all slices that were stored, and those that were there already.
+    private(set) var storedCount = 0
     private(set) var duplicates = 0
-    var ticket: LogTicket?
+    /// The last record of each slice that has written any.
+    var tickets: [LogTicket] = []
+    /// The samples that the last slice has stored.
     private(set) var stored: NewSamples
+    /// The next row, and how many of its floats and histograms are done.
+    private var next = (row: 0, floats: 0, histograms: 0)
+    /// How much more work the current slice may do, in floats.
+    private var budget = 0
+
+    /// So many late samples take some tens of milliseconds; the samples of a scrape of known series do not count.
+    static let sliceWork = 4096
 
     init(
         batch: WriteBatch,
         seed: TenantSeed,
-        segment: UInt64,
         now: Int64,
         lateWindow: Int64,
         limits: SeriesLimits
     ) {
         self.batch = batch
         self.seed = seed
-        self.segment = segment
         self.now = now
         self.lateWindow = lateWindow
         self.limits = limits
+        newestTimestamp = batch.newestTimestamp
         stored = NewSamples(of: batch)
     }
 
-    mutating func run(on head: inout Head) {
+    var isFinished: Bool { next.row == batch.rowCount }
+
+    mutating func runSlice(on head: inout Head, segment: UInt64) {
+        (self.segment, budget) = (segment, Self.sliceWork)
+        defer { storedCount += stored.count }
+        guard next == (0, 0, 0) else {
+            stored.removeAll()
+            while !isFinished, budget > 0 { appendRow(to: nil, of: &head) }
+            return
+        }
         // All rows together, so that the index and the records can be prefetched: six times faster than one row at a
         // time.
         var known: [SeriesReference?] = []
         head.lookUp(batch.fingerprints, into: &known)
         head.prefetchFullChunks(of: known)
         let isScrape = batch.hasOneFloatPerRow
-        var row = 0
-        while row < batch.rowCount {
-            if isScrape, known[row] != nil {
+        while !isFinished, budget > 0 {
+            if isScrape, known[next.row] != nil {
                 let end = head.appendInOrder(
                     timestamps: batch.timestamps,
                     values: batch.values,
                     to: known,
-                    from: row,
+                    from: next.row,
                     segment: segment
                 )
-                stored.add(row..<end, of: known)
-                row = end
-                guard row < batch.rowCount else { return }
+                stored.add(next.row..<end, of: known)
+                next.row = end
+                if isFinished { return }
             }
-            append(row: row, to: known[row], of: &head)
-            row += 1
+            appendRow(to: known[next.row], of: &head)
         }
     }
 
-    private mutating func append(row: Int, to known: SeriesReference?, of head: inout Head) {
+    /// Appends the rest of the next row, or as much of it as the budget allows.
+    ///
+    /// - Parameter known: nil if its series has to be looked up or created.
+    private mutating func appendRow(to known: SeriesReference?, of head: inout Head) {
+        let row = next.row
         // Exemplars alone do not create a series.
-        if !batch.isPlain, batch.lacksSamples(inRow: row) { return }
-        guard let series = known ?? create(row, in: &head) else { return }
-        guard batch.isPlain else { return appendAnyKind(ofRow: row, to: series, of: &head) }
-        for sample in batch.sampleRange(ofRow: row) {
+        guard batch.isPlain || !batch.lacksSamples(inRow: row),
+            let series = known ?? create(row, in: &head)
+        else {
+            next = (row + 1, 0, 0)
+            return
+        }
+        if batch.isPlain {
+            appendFloats(ofRow: row, to: series, of: &head)
+        } else {
+            appendAnyKind(ofRow: row, to: series, of: &head)
+        }
+        if known == nil { budget -= batch.keyRange(ofRow: row).count / 1024 }
+    }
+
+    private mutating func appendFloats(
+        ofRow row: Int,
+        to series: SeriesReference,
+        of head: inout Head
+    ) {
+        let rest = batch.sampleRange(ofRow: row).dropFirst(next.floats)
+        let part = rest.prefix(budget)
+        for sample in part {
             let outcome = head.append(
                 timestamp: batch.timestamps[sample],
                 value: batch.values[sample],
@@ -83,6 +125,8 @@ struct BatchAppend {
             )
             note(outcome, series, row: row, sample: sample)
         }
+        budget -= part.count
+        next = part.count < rest.count ? (row, next.floats + part.count, 0) : (row + 1, 0, 0)
     }
 
     /// Appends the floats and histograms of a row in order of time, so that samples of one kind do not make those of
@@ -94,8 +138,11 @@ struct BatchAppend {
     ) {
         let floats = batch.sampleRange(ofRow: row)
         let histograms = batch.histogramRange(ofRow: row)
-        var (float, histogram) = (floats.lowerBound, histograms.lowerBound)
-        while float < floats.upperBound || histogram < histograms.upperBound {
+        while next.floats < floats.count || next.histograms < histograms.count {
+            guard budget > 0 else { return }
+            let (float, histogram) = (
+                floats.lowerBound + next.floats, histograms.lowerBound + next.histograms
+            )
             let isFloat =
                 histogram == histograms.upperBound
                 || float < floats.upperBound
@@ -103,13 +150,17 @@ struct BatchAppend {
             if isFloat {
                 let outcome = appendFloat(float, to: series, of: &head)
                 note(outcome, series, row: row, sample: float)
-                float += 1
+                next.floats += 1
+                budget -= 1
             } else {
                 let outcome = appendHistogram(histogram, to: series, of: &head)
                 note(outcome, series, row: row, sample: batch.timestamps.count + histogram)
-                histogram += 1
+                next.histograms += 1
+                let value = batch.histograms.values[histogram]
+                budget -= 1 + (value.positive.counts.count + value.negative.counts.count) / 64
             }
         }
+        next = (row + 1, 0, 0)
     }
 
     private func appendFloat(

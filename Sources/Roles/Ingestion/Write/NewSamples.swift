@@ -22,6 +22,11 @@ struct NewSamples {
 
     var count: Int { series.count }
 
+    mutating func removeAll() {
+        series.removeAll(keepingCapacity: true)
+        (runs, created) = ([], [])
+    }
+
     mutating func add(_ sample: Int, of series: SeriesReference) {
         addRun(sample..<sample + 1)
         self.series.append(series.number)

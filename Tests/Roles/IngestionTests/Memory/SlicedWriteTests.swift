@@ -1,0 +1,58 @@
+import ClusterInterface
+import MetricsModel
+import TestSupport
+import Testing
+import WriteAheadLog
+
+@testable import Ingestion
+
+/// A batch that is too much work for one hold of the head's lock.
+@Suite struct SlicedWriteTests {
+    @Test(arguments: [1, 2] as [UInt64], [false, true])
+    func `slices store, refuse and log the same as a small batch for each row`(
+        seed: UInt64,
+        hasStarts: Bool
+    ) async throws {
+        var random = SeededGenerator(seed: seed)
+        let rows = (0..<12).map { _ in
+            let samples = (0..<Int.random(in: 500...1500, using: &random)).map { _ in
+                (
+                    Fixture.start - .random(in: 0..<9000, using: &random),
+                    Double(Int.random(in: 0...1, using: &random))
+                )
+            }
+            return WriteBatch.Row(
+                labels: Fixture.labels(.random(in: 0..<4, using: &random)),
+                samples: samples
+            )
+        }
+        func batch(_ rows: [WriteBatch.Row]) -> WriteBatch {
+            var batch = WriteBatch(.anonymous, rows)
+            if hasStarts { batch.startTimestamps = batch.timestamps.map { _ in 1 } }
+            return batch
+        }
+        let (sliced, plain) = (Fixture(), Fixture())
+        var (refused, first) = ([UInt32](), UInt32(0))
+        for row in rows {
+            refused += try await plain.ingester.write(batch([row])).refusals.map {
+                first + $0.sample
+            }
+            first += UInt32(row.samples.count)
+        }
+        #expect(try await sliced.ingester.write(batch(rows)).refusals.map(\.sample) == refused)
+        let records = sliced.log.records
+        #expect(!refused.isEmpty && records.count == (Int(first) - 1) / BatchAppend.sliceWork + 1)
+
+        let replayed = Fixture()
+        for (record, position) in zip(records, records.positions) {
+            replayed.ingester.replay(
+                try record.bytes.withUnsafeBytes { try LogRecord(decoding: $0) },
+                at: position
+            )
+        }
+        let expected = try await SampleSet.memory(of: plain.ingester, [.anonymous])
+        for fixture in [sliced, replayed] {
+            #expect(try await SampleSet.memory(of: fixture.ingester, [.anonymous]) == expected)
+        }
+    }
+}
