@@ -124,8 +124,12 @@ package struct SeriesReader: Sendable {
         _ memory: MemoryAccount,
         _ take: @escaping TakeSamples
     ) async throws {
-        var places = (0..<series.count).map { (labels: series.labels(at: $0), index: $0) }
-        try memory.charge(places.reduce(0) { $0 + $1.labels.key.count + 64 })
+        // Series that share long values take far more as label sets than in their pages.
+        var places = try (0..<series.count).map { index in
+            let labels = series.labels(at: index)
+            try memory.charge(labels.key.count + 64)
+            return (labels: labels, index: index)
+        }
         places.sort { $0.labels < $1.labels }
         var rest = places[...]
         while !rest.isEmpty {
