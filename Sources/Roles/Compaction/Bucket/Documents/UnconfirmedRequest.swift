@@ -33,7 +33,13 @@ struct UnconfirmedRequest: BucketDocument, Sendable, CustomStringConvertible {
         // As JSON, so that a selector cannot control the terminal.
         let series =
             deletion.selectors.isEmpty ? "all series" : deletion.json["selectors"]?.text() ?? ""
+        let range = deletion.range
+        let start =
+            range.start <= 0 ? "the beginning" : CalendarDate.text(milliseconds: range.start)
+        let end =
+            range.end >= deletion.requestedAt
+            ? "the end" : CalendarDate.text(milliseconds: range.end)
         return "tenant \(deletion.tenant): \(isUndone ? "bring back" : "delete") \(series) "
-            + "(deletion of \(CalendarDate.text(milliseconds: deletion.requestedAt)))"
+            + "from \(start) to \(end) (deletion of \(CalendarDate.text(milliseconds: deletion.requestedAt)))"
     }
 }
