@@ -8,7 +8,7 @@ internal import MetricsModel
 ///
 /// It can be sent because it cannot be copied, and only its mutating methods write to its pages.
 struct SymbolTable: ~Copyable, @unchecked Sendable {
-    /// All strings, without separators; no string continues in another page. The table owns this memory.
+    /// All strings, without separators; no string continues in another page.
     private var pages: [UnsafeMutableBufferPointer<UInt8>] = []
     /// The bytes of all pages.
     private(set) var textSize = 0
