@@ -20,7 +20,7 @@ final class FirstSweepWait: Sendable {
     private let clock: any ProcessClock
     private let finding = Mutex<Finding?>(nil)
 
-    /// Queries wait for the sweep during the first milliseconds of a term; that of a small bucket is over by then.
+    /// The milliseconds for which queries wait for the sweep, counted from the first such query of a term.
     private static let patience: Int64 = 5000
 
     init(store: any RoleStore, losses: LossCopy, clock: any ProcessClock) {

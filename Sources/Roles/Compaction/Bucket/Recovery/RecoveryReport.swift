@@ -25,7 +25,7 @@ package struct RecoveryOptions: Sendable {
     package var source = Source.predecessor
     /// Whether deletion requests that the database lacks stay undone.
     package var undoesDeletions = false
-    /// With nil, the recovery is refused if there are such requests.
+    /// The operator's choice for unconfirmed requests; without one, a recovery that finds any is refused.
     package var unconfirmed: Unconfirmed?
     package var undescribed = Undescribed.leave
     /// Tenants whose names the keys of undescribed objects do not spell.
