@@ -103,12 +103,12 @@ extension Head {
         }
     }
 
-    /// The first of some series, as far as their closed chunks fit into a number of bytes, but at least one.
+    /// The first of some series, as far as their samples fit into a number of bytes, but at least one.
     package func prefix(of numbers: Range<Int>, size limit: Int) -> (numbers: Range<Int>, size: Int)
     {
         var size = 0
         for number in numbers where records[UInt32(number)].pointee.flags.contains(.live) {
-            var own = 0
+            var own = others[UInt32(number)]?.size ?? 0
             visitClosedChunks(of: UInt32(number), in: .all) { own += Int($1.size) }
             if size > 0, own > limit - size { return (numbers.lowerBound..<number, size) }
             size += own

@@ -64,4 +64,34 @@ import Testing
         let cellCount = head.head.chunks.arena.usedCount
         #expect(cellCount == 0)
     }
+
+    @Test func `histograms count while they are in memory, and are cut in short slices`() throws {
+        let head = TestHead(settings: .small)
+        let (count, buckets) = (20, 16_000)
+        for series in 0..<count {
+            let histogram = Histogram(
+                count: Double(buckets),
+                sum: 1,
+                positive: .init(
+                    indexes: Array(0..<Int32(buckets)),
+                    counts: Array(repeating: 1, count: buckets)
+                )
+            )
+            _ = try head.add(
+                HeadSample(timestamp: 1, value: .histogram(histogram)),
+                to: ["n": "\(series)"]
+            )
+        }
+        let size = count * buckets * 12
+        #expect(head.statistics.approximateBytes / size == 1)
+        let isStarted = head.head.startCut(id: 1, before: 1000)
+        let hasMore = head.head.continueCut(limit: count)
+        #expect(isStarted && hasMore)
+        // Each series still knows its newest histogram.
+        head.head.finishCut(1, removingSeriesIdleSince: 0)
+        #expect(head.statistics.approximateBytes / size == 1)
+        head.head.startRemovingSeries(idleSince: 1000)
+        while head.head.continueFinishing(limit: count) {}
+        #expect(head.statistics.approximateBytes < size / 4)
+    }
 }

@@ -39,12 +39,19 @@ extension Head {
 
     /// Does a part of the work of the newest cut.
     ///
-    /// - Parameter limit: How many series to visit.
+    /// - Parameter limit: The most series to visit; it is fewer if many buckets of histograms have to be compressed.
     /// - Returns: Whether there is more to do. The cut can be read only once there is not.
     public mutating func continueCut(limit: Int) -> Bool {
         guard let first = unvisited else { return false }
-        let end = first + UInt32(min(limit, records.count - Int(first)))
-        for number in first..<end { visitBeforeChange(number) }
+        let last = first + UInt32(min(limit, records.count - Int(first)))
+        var (end, elementCount) = (first, 0)
+        while end < last, elementCount < Self.elementsPerSlice {
+            if records[end].pointee.flags.contains(.others) {
+                elementCount += others[end]?.elementCount ?? 0
+            }
+            visitBeforeChange(end)
+            end += 1
+        }
         guard Int(end) == records.count else {
             unvisited = end
             return true
@@ -53,6 +60,9 @@ extension Head {
         cuts[cuts.count - 1].series.sort()
         return false
     }
+
+    /// Compressing so many buckets takes some milliseconds.
+    private static let elementsPerSlice = 1 << 17
 
     /// Begins a cut and does all its work.
     ///

@@ -11,7 +11,7 @@ struct OtherSamples {
     ///
     /// It stays here even after its chunk has left memory.
     private(set) var newestHistogram: Histogram?
-    /// Approximate size in bytes of the histograms in ``columns``.
+    /// Approximate size in bytes of the lists of the histograms in ``columns``.
     private var histogramSize = 0
     /// Number of elements of the histograms in ``columns``.
     private(set) var elementCount = 0
@@ -30,7 +30,10 @@ struct OtherSamples {
     var size: Int {
         let times = columns.timestamps.capacity + columns.values.capacity
         let starts = columns.startTimestamps.capacity + columns.histograms.startTimestamps.capacity
-        return MemoryLayout<OtherSamples>.stride + histogramSize
+        // The table of these entries is at least half empty after it has grown.
+        return 2 * MemoryLayout<OtherSamples>.stride + histogramSize
+            + columns.histograms.values.capacity * MemoryLayout<Histogram>.stride
+            + (newestHistogram?.allocatedSize(sharingWith: columns.histograms.values.last) ?? 0)
             + (times + starts + columns.histograms.timestamps.capacity) * 8
     }
 
@@ -57,7 +60,8 @@ struct OtherSamples {
     mutating func insert(timestamp: Int64, histogram: Histogram, start: Int64) {
         let index = columns.histograms.timestamps.position(of: timestamp)
         var kept = histogram
-        if index > 0 { kept.shareLists(with: columns.histograms.values[index - 1]) }
+        let previous = index > 0 ? columns.histograms.values[index - 1] : nil
+        if let previous { kept.shareLists(with: previous) }
         columns.histograms.timestamps.insert(timestamp, at: index)
         columns.histograms.values.insert(kept, at: index)
         columns.histograms.startTimestamps.insertStart(
@@ -65,7 +69,7 @@ struct OtherSamples {
             at: index,
             count: columns.histograms.timestamps.count
         )
-        histogramSize += kept.memorySize
+        histogramSize += kept.allocatedSize(sharingWith: previous)
         elementCount += kept.elementCount
     }
 
@@ -96,8 +100,11 @@ struct OtherSamples {
     mutating func removeAll(before end: Int64) -> SampleColumns {
         let parts = columns.split(at: end)
         columns = parts.after
-        histogramSize = columns.histograms.values.reduce(0) { $0 + $1.memorySize }
-        elementCount = columns.histograms.values.reduce(0) { $0 + $1.elementCount }
+        let left = columns.histograms.values
+        histogramSize = left.indices.reduce(0) {
+            $0 + left[$1].allocatedSize(sharingWith: $1 > 0 ? left[$1 - 1] : nil)
+        }
+        elementCount = left.reduce(0) { $0 + $1.elementCount }
         return parts.before
     }
 }
@@ -128,10 +135,20 @@ enum KnownValue {
 }
 
 extension Histogram {
-    /// Bytes in memory, without the lists that are shared with other histograms.
-    fileprivate var memorySize: Int {
-        let lists = positive.counts.count + negative.counts.count
-        return MemoryLayout<Histogram>.stride + 64 + lists * 8
+    /// The bytes of the lists, without those that are the same memory as the lists of another histogram.
+    fileprivate func allocatedSize(sharingWith other: Histogram?) -> Int {
+        func size<Element>(_ list: [Element], _ other: [Element]?) -> Int {
+            let isShared = list.withUnsafeBufferPointer { own in
+                other?.withUnsafeBufferPointer { $0.baseAddress == own.baseAddress } ?? false
+            }
+            guard !isShared, list.capacity > 0 else { return 0 }
+            return 48 + list.capacity * MemoryLayout<Element>.stride
+        }
+        return size(positive.counts, other?.positive.counts)
+            + size(positive.indexes, other?.positive.indexes)
+            + size(negative.counts, other?.negative.counts)
+            + size(negative.indexes, other?.negative.indexes)
+            + size(customBounds, other?.customBounds)
     }
 
     /// Uses the lists of another histogram where they are equal, so that they are in memory only once.

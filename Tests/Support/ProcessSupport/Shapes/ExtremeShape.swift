@@ -8,15 +8,15 @@ import TestSupport
 package struct ExtremeShape {
     package enum Dimension: String, CaseIterable, Sendable {
         case labelNames, valueLength, buckets, bucketIndexes, samples, shuffledSamples, exemplars
-        case metadata, steps, matchers, alerts
+        case metadata, steps, matchers, alerts, histogramSeries, sharedValues
 
         /// A size far above real use that the default limits allow.
         package var largeSize: Int {
             switch self {
             case .labelNames, .alerts: 20_000
-            case .valueLength: 2000
+            case .valueLength, .histogramSeries: 2000
             case .buckets: 16_000
-            case .bucketIndexes, .metadata, .matchers: 5000
+            case .bucketIndexes, .metadata, .matchers, .sharedValues: 5000
             case .samples, .steps: 1_000_000
             case .shuffledSamples: 500_000
             case .exemplars: 50_000
@@ -56,6 +56,13 @@ package struct ExtremeShape {
         case .valueLength:
             for _ in 0..<200 { addFloats((0..<20).map { ("l\($0)", text(size) + text(8)) }) }
         case .buckets: addHistograms { _ in [(0, size)] }
+        case .histogramSeries:
+            for number in 0..<size {
+                addHistograms([("n", "\(number)")], count: 2) { _ in [(0, 2000)] }
+            }
+        case .sharedValues:
+            let shared = (0..<8).map { ("l\($0)", text(2000)) }
+            for number in 0..<size { addFloats(shared + [("n", "\(number)")]) }
         case .bucketIndexes: addHistograms(spans: Self.scatteredSpans(size))
         case .samples: addFloats([], at: times(size))
         case .shuffledSamples: addFloats([], at: times(size).shuffled(using: &random))
@@ -111,13 +118,15 @@ package struct ExtremeShape {
     }
 
     private mutating func addHistograms(
+        _ labels: [(String, String)] = [],
+        count: Int = 100,
         spans: (inout SeededGenerator) -> [(offset: Int, length: Int)]
     ) {
         seriesCount += 1
         let schema = Int64.random(in: -4...8, using: &random)
-        for time in times(100) + [now] {
+        for time in times(count) + [now] {
             sampleCount += 1
-            add([]) { series, random in
+            add(labels) { series, random in
                 let spans = spans(&random)
                 let counts = (0..<spans.reduce(0) { $0 + $1.length }).map { _ in
                     Double(Int.random(in: 1..<100, using: &random))
