@@ -108,8 +108,36 @@ import Testing
         }
     }
 
-    private func withGroup(_ body: (IngesterGroup, StoreFixture) async throws -> Void) async throws
-    {
+    @Test func `series that share a long value are read in parts`() async throws {
+        try await withGroup(sharing: values[0]) { group, place in
+            #expect(await group.ingesters[0].flushAll().failures.isEmpty)
+            var settings = QueryingSettings()
+            settings.maximumQueryMemory = 8 << 20
+            let querier = Querier(
+                settings: settings,
+                directory: group,
+                store: place.store,
+                workers: InlineWorkers()
+            )
+            let found = Mutex<[Labels]>([])
+            let noFile: @Sendable () throws -> any ScratchFile = { throw QueryError.cancelled }
+            _ = try await querier.seriesReader.readSeries(
+                of: Self.tenants,
+                matching: Self.metric,
+                in: Self.range,
+                newFile: noFile
+            ) { labels, _ in
+                found.withLock { $0.append(labels) }
+            }
+            let isWhole = found.withLock { $0.count == Self.count && $0 == Set($0).sorted() }
+            #expect(isWhole)
+        }
+    }
+
+    private func withGroup(
+        sharing value: String? = nil,
+        _ body: (IngesterGroup, StoreFixture) async throws -> Void
+    ) async throws {
         try await StoreFixture.with { place in
             let group = try await IngesterGroup(
                 count: 1,
@@ -122,7 +150,7 @@ import Testing
                 var batch = WriteBatch(tenant: .anonymous)
                 for number in first..<first + 1000 {
                     let labels = Labels([
-                        ("__name__", "m"), ("i", "\(number)"), ("v", values[number]),
+                        ("__name__", "m"), ("i", "\(number)"), ("v", value ?? values[number]),
                     ])
                     batch.fingerprints.append(
                         Fingerprint(seed: TenantSeed(.anonymous), labels: labels)

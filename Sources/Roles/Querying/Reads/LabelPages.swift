@@ -12,13 +12,15 @@ struct LabelPages {
         var pages: ArraySlice<NeededPage>
         /// Matching series of the last pages, in the order of the block.
         var series: ArraySlice<BlockSeries> = []
+        /// The bytes that each of them takes as a label set; shared values take far less in a page.
+        var sizes: [Int] = []
         /// Accounts for these pages.
         var memory: MemoryAccount?
 
         mutating func nextPages(ofSize size: Int) -> PageDemand {
             var sum = 0
             let end = pages.firstIndex { page in
-                sum += page.range.count
+                sum += max(page.range.count, page.size / 4)
                 return sum > size
             }
             let count = max(1, (end ?? pages.endIndex) - pages.startIndex)
@@ -26,8 +28,18 @@ struct LabelPages {
             return PageDemand(block: block, pages: Array(pages.prefix(count)))
         }
 
-        /// - Parameter count: How many to take if there is no end.
-        mutating func take(through end: Labels?, atMost count: Int) -> StoredSelection? {
+        /// The first series whose labels fit into a number of bytes, but at least one.
+        func prefix(ofSize size: Int) -> ArraySlice<BlockSeries> {
+            var sum = 0
+            let fitting = sizes[series.indices].prefix {
+                sum += $0
+                return sum <= size
+            }
+            return series.prefix(max(1, fitting.count))
+        }
+
+        /// - Parameter size: The bytes of labels to take if there is no end.
+        mutating func take(through end: Labels?, size: Int) -> StoredSelection? {
             var range = series.indices
             if let end {
                 while !range.isEmpty {
@@ -37,7 +49,7 @@ struct LabelPages {
                         ? range.lowerBound..<middle : middle + 1..<range.upperBound
                 }
             } else {
-                let end = series.prefix(count).endIndex
+                let end = prefix(ofSize: size).endIndex
                 range = end..<end
             }
             guard range.lowerBound > series.startIndex else { return nil }
@@ -50,8 +62,8 @@ struct LabelPages {
         }
     }
 
-    /// A guess of the bytes that the labels of a series take in memory.
-    private static let labelSize = 512
+    /// The bytes that a series takes in memory beside its labels.
+    private static let seriesSize = 256
 
     let reader: BlockReader
     private let size: Int
@@ -114,23 +126,28 @@ struct LabelPages {
             let pages = try await QueryError.translating { try await reader.open(demands, account) }
             for (index, pages) in zip(empty, pages) {
                 try Task.checkCancellation()
-                sources[index].series = sources[index].selection.series(in: pages)[...]
+                let series = sources[index].selection.series(in: pages)
+                var builder = BlockSeriesLabels()
+                sources[index].series = series[...]
+                sources[index].sizes = series.map {
+                    Self.seriesSize + builder.labels(of: $0).key.count
+                }
                 sources[index].memory = account
             }
         }
     }
 
-    /// Most series of a block that are taken together.
-    private var maximumCount: Int { max(1, size / Self.labelSize / max(1, sources.count)) }
+    /// The bytes of the labels of one block that are taken together.
+    private var blockShare: Int { size / max(1, sources.count) }
 
     /// The labels up to which series can be taken from all blocks together; nil for the last ones.
     ///
     /// - Precondition: ``isSorted``.
     var end: Labels? {
-        let count = maximumCount
-        return sources.compactMap { source in
-            source.pages.isEmpty && source.series.count <= count
-                ? nil : source.series.prefix(count).last?.labels
+        sources.compactMap { source in
+            let first = source.prefix(ofSize: blockShare)
+            return source.pages.isEmpty && first.count == source.series.count
+                ? nil : first.last?.labels
         }.min()
     }
 
@@ -138,7 +155,7 @@ struct LabelPages {
     ///
     /// - Parameter end: The labels of the last one; nil for the next ones in the order of each block.
     mutating func take(through end: Labels?) -> [StoredSelection] {
-        let count = maximumCount
-        return sources.indices.compactMap { sources[$0].take(through: end, atMost: count) }
+        let share = blockShare
+        return sources.indices.compactMap { sources[$0].take(through: end, size: share) }
     }
 }
