@@ -60,7 +60,7 @@ import Testing
                     sizes: [.queries: 6]
                 )
             ), 429, "too_many_requests",
-            "the 9 bytes for queries are used up (querier.maxMemory), and this tenant has more than its share of 7 "
+            "the 9 bytes for queries are used up (querier.maxMemory), and this tenant needs more than its share of 7 "
                 + "bytes (this tenant holds 6 bytes for queries); ask for fewer series, a shorter range or a longer "
                 + "step, or for less at the same time"
         ),

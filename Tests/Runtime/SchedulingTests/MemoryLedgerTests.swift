@@ -54,7 +54,7 @@ import Testing
         let error = #expect(throws: MemoryShortage.self) { try own.take(1) }
         #expect(
             error?.description
-                == "the 100 bytes for alerts and rules are used up (a.key), and this tenant has more than its share "
+                == "the 100 bytes for alerts and rules are used up (a.key), and this tenant needs more than its share "
                 + "of 70 bytes (this tenant holds 500 bytes for caches, 70 bytes for alerts and rules)"
         )
         try other.take(20)

@@ -100,7 +100,7 @@ public struct QueryAPI: Sendable {
         try checkSize(bytes.readableBytes, tenants)
         // The read has given its memory back, and the text stays until it is compressed and spooled.
         if bytes.readableBytes > AnswerSpool.memorySize {
-            try context.memory.take(bytes.readableBytes, for: .queries)
+            context.memory.add(bytes.readableBytes, for: .queries)
         }
         var response = Response(status: .ok, headers: [.contentType: text.type])
         // Caches have to store each coding separately.

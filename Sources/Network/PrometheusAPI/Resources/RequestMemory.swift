@@ -27,6 +27,9 @@ final class RequestMemory: Sendable {
         try claim(for: use).take(bytes)
     }
 
+    /// Counts bytes that exist already, so that a refusal would only waste the work that made them.
+    func add(_ bytes: Int, for use: MemoryUse) { claim(for: use).add(bytes) }
+
     /// Charges for a long URL or long headers.
     func take(head: HTTPRequest) throws(MemoryShortage) {
         let size = head.headerFields.reduce(head.path?.utf8.count ?? 0) { $0 + $1.value.utf8.count }

@@ -44,7 +44,8 @@ package struct SeriesReader: Sendable {
         newFile: @escaping @Sendable () throws -> any ScratchFile,
         _ body: @escaping @Sendable (SeriesRead) async throws -> Void
     ) async throws -> [String] {
-        try await gate.run(QuerySubject(kind, tenants, matching: selectors, in: range)) { read in
+        let subject = QuerySubject(kind, tenants, matching: selectors, in: range)
+        return try await gate.run(subject, isRepeatable: false) { read in
             try read.charge(selectors)
             admission.recordUse(of: selectors, by: read)
             try await body(SeriesRead(running: read, range: range, newFile: newFile))

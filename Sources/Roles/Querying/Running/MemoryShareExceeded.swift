@@ -1,13 +1,16 @@
 internal import Scheduling
 
-/// The queries of a tenant cannot have more memory now, because those of other tenants need some.
+/// A query cannot have more memory now, because other requests need some.
 public struct MemoryShareExceeded: Error, Sendable, Equatable, CustomStringConvertible {
     /// The tenant's share while others run queries, in bytes.
     public let share: Int
+    /// Whether the other requests are above all those of the same tenant.
+    let mayFitAlone: Bool
     private let cause: String
 
     init(_ shortage: MemoryShortage) {
         share = shortage.share
+        mayFitAlone = shortage.mayFitAlone
         cause = shortage.description
     }
 

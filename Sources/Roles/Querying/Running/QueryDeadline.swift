@@ -20,6 +20,9 @@ final class QueryDeadline: Sendable {
         self.now = now
     }
 
+    /// A deadline at the same time, for another attempt of the query.
+    var renewed: QueryDeadline { QueryDeadline(timeout: end - now(), now: now) }
+
     func cancel() { isCancelled.store(true, ordering: .relaxed) }
 
     /// Ends the query for the good of others.

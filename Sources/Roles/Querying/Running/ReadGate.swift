@@ -39,6 +39,8 @@ final class ReadGate: Sendable {
 
     /// Work on a response that has not taken longer goes on even if memory is short.
     private static let shortWork = Duration.milliseconds(10)
+    /// How often a request runs at most; responses of earlier ones may still hold memory during its second attempt.
+    private static let maximumAttempts = 4
 
     init(
         _ settings: QueryingSettings,
@@ -84,41 +86,41 @@ final class ReadGate: Sendable {
 
     /// Runs a request under the concurrency limit, ends it at its deadline, and counts it.
     ///
+    /// The memory of a request is not known beforehand. So if the requests of a tenant do not fit together, as the panels
+    /// of a dashboard may not, those that had to end run again one at a time.
+    ///
     /// - Parameters:
     ///   - timeout: Milliseconds; it can only shorten the time limit of the settings.
     ///   - partial: If given, the answer may lack samples of ingesters that do not answer.
+    ///   - isRepeatable: False if the body has effects other than its result.
     func run<Value: Sendable>(
         _ subject: QuerySubject,
         timeout: Int64? = nil,
         partial: PartialAnswer? = nil,
+        isRepeatable: Bool = true,
         _ body: @escaping @Sendable (TenantRead) async throws -> Value
     ) async throws -> ReadAnswer<Value> {
         try await traced("query") { span in
             span?.describe(subject)
             try checkMayRead(subject.tenants)
-            let handle = TaskHandle<ReadAnswer<Value>>()
-            let read = makeRead(subject, timeout, partial) { handle.cancel() }
-            // Those with a query have to be parsed first.
-            if !subject.hasQuery {
-                try read.applyRejections(reading: TimeRange(start: subject.start, end: subject.end))
-            }
-            let id = register.add(read) { handle.cancel() }
-            let task = start(read, body)
-            handle.set(task)
-            let watched = deadlines.add(read.deadline) { task.cancel() }
-            defer {
-                deadlines.remove(watched)
-                if let finished = register.finish(id) {
-                    span?.describe(finished)
-                    settings.onFinished(finished)
+            // The time limit includes waiting for the concurrency limit.
+            let limit = min(timeout ?? settings.timeout, settings.timeout)
+            var attempt = Attempt(deadline: deadlines.deadline(after: .milliseconds(limit)))
+            return try await metrics.measure(subject.measured) {
+                while true {
+                    do {
+                        return try await run(attempt, subject, partial, span, body)
+                    } catch let error as MemoryShareExceeded
+                        where error.mayFitAlone && isRepeatable
+                        && attempt.number < Self.maximumAttempts
+                    {
+                        attempt = Attempt(
+                            number: attempt.number + 1,
+                            deadline: attempt.deadline.renewed
+                        )
+                    }
                 }
             }
-            var answer = try await metrics.measure(subject.measured) {
-                try await Self.result(of: task, read.deadline)
-            }
-            // The account refers to the task, so the result of the task must not refer to the account.
-            answer.memory = read.memory
-            return answer
         }
     }
 
@@ -167,16 +169,48 @@ final class ReadGate: Sendable {
         throw .limit("queries of tenant \(blocked) are blocked (limits.blockReads)")
     }
 
+    private struct Attempt {
+        var number = 1
+        let deadline: QueryDeadline
+    }
+
+    private func run<Value: Sendable>(
+        _ attempt: Attempt,
+        _ subject: QuerySubject,
+        _ partial: PartialAnswer?,
+        _ span: TraceSpan?,
+        _ body: @escaping @Sendable (TenantRead) async throws -> Value
+    ) async throws -> ReadAnswer<Value> {
+        let handle = TaskHandle<ReadAnswer<Value>>()
+        let read = makeRead(subject, attempt.deadline, partial) { handle.cancel() }
+        // Those with a query have to be parsed first.
+        if !subject.hasQuery {
+            try read.applyRejections(reading: TimeRange(start: subject.start, end: subject.end))
+        }
+        let id = register.add(read) { handle.cancel() }
+        let task = start(read, isAlone: attempt.number > 1, body)
+        handle.set(task)
+        let watched = deadlines.add(read.deadline) { task.cancel() }
+        defer {
+            deadlines.remove(watched)
+            if let finished = register.finish(id) {
+                span?.describe(finished)
+                settings.onFinished(finished)
+            }
+        }
+        var answer = try await Self.result(of: task, read.deadline)
+        // The account refers to the task, so the result of the task must not refer to the account.
+        answer.memory = read.memory
+        return answer
+    }
+
     /// - Parameter cancel: Cancels the task of the request.
     private func makeRead(
         _ subject: QuerySubject,
-        _ timeout: Int64?,
+        _ deadline: QueryDeadline,
         _ partial: PartialAnswer?,
         cancel: @escaping @Sendable () -> Void
     ) -> TenantRead {
-        let limit = min(timeout ?? settings.timeout, settings.timeout)
-        // The time limit includes waiting for the concurrency limit.
-        let deadline = deadlines.deadline(after: .milliseconds(limit))
         // Whoever asks for the data of several tenants is counted as the first of them.
         let tenant = subject.tenants.tenants[0]
         let claim = ledger.claim(of: tenant, for: .queries) { shortage in
@@ -200,13 +234,14 @@ final class ReadGate: Sendable {
     /// thread to other clients.
     private func start<Value: Sendable>(
         _ read: TenantRead,
+        isAlone: Bool,
         _ body: @escaping @Sendable (TenantRead) async throws -> Value
     ) -> Task<ReadAnswer<Value>, any Error> {
         let (subject, tenant) = (read.subject, read.scheduled.tenant)
         let limiter =
             subject.measured == .part ? partLimiter : subject.isForRule ? ruleLimiter : queryLimiter
         return Task(executorPreference: executor ?? settings.executors(tenant)) {
-            let value = try await limiter.run(for: tenant) {
+            let value = try await limiter.run(for: tenant, isAlone: isAlone) {
                 read.start()
                 // A small read would be over before the watch wakes.
                 try read.check()
@@ -241,7 +276,9 @@ final class ReadGate: Sendable {
 
     /// The error of a request that ends because memory is short.
     private static func error(for shortage: MemoryShortage) -> any Error {
-        guard shortage.refusal == .limit else { return MemoryShareExceeded(shortage) }
+        guard shortage.refusal == .limit, !shortage.mayFitAlone else {
+            return MemoryShareExceeded(shortage)
+        }
         return QueryError.limit(
             "the process is short of memory (\(shortage.key)), and this is its largest request; "
                 + "\(shortage.holdings); ask for fewer series, a shorter range or a longer step"

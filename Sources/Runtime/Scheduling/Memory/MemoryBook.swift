@@ -134,10 +134,8 @@ struct MemoryBook {
                 limit: page.limit
             )
             guard let refusal, refusal != .crowded else { continue }
-            holders[id]?.isEnding = true
-            return (
-                holder.end, describe(refusal, of: bytes, for: other.tenant, in: use, page.limit)
-            )
+            let cause = describe(refusal, of: bytes, for: other.tenant, in: use, page.limit)
+            return end(id, holder, cause)
         }
         return nil
     }
@@ -153,8 +151,24 @@ struct MemoryBook {
         guard let (id, holder) = Self.largest(of: large, by: page(.queries).shares) else {
             return nil
         }
+        return end(id, holder, processShortage(for: holder.asker.tenant, .limit))
+    }
+
+    /// Whether a claim is small enough for its use, of which the tenant's other claims hold a notable part.
+    func mayFitAlone(_ asker: Asker, held: Int, wanting bytes: Int) -> Bool {
+        let others = uses[asker.use.rawValue].shares.amount(of: asker.tenant) - held
+        return bytes <= limit(of: asker.use) - held && others > held / 8
+    }
+
+    private mutating func end(
+        _ id: ObjectIdentifier,
+        _ holder: Holder,
+        _ cause: MemoryShortage
+    ) -> Ending {
         holders[id]?.isEnding = true
-        return (holder.end, processShortage(for: holder.asker.tenant, .limit))
+        var cause = cause
+        cause.mayFitAlone = mayFitAlone(holder.asker, held: holder.size, wanting: 0)
+        return (holder.end, cause)
     }
 
     private func page(_ use: MemoryUse?) -> Page { use.map { uses[$0.rawValue] } ?? whole }

@@ -86,8 +86,8 @@ private final class BufferedClaim: MemorySource {
         do {
             try claim.take(bytes + step)
         } catch {
-            // The same request would succeed without the other tenants, so its client is told to try again.
-            if error.refusal != .limit { claim.end?(error) }
+            // The same request may succeed without the other requests, so it ends with that cause.
+            if error.refusal != .limit || error.mayFitAlone { claim.end?(error) }
             throw MemoryLimitExceeded(
                 name: error.key,
                 limit: error.limit,

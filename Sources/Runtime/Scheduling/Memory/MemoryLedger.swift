@@ -92,7 +92,8 @@ package final class MemoryLedger: Sendable {
 
     func take(_ bytes: Int, for claim: MemoryClaim) throws(MemoryShortage) {
         let (shortage, ending) = book.withLock { book in
-            let shortage = book.shortage(of: bytes, for: claim.asker, held: claim.size)
+            var shortage = book.shortage(of: bytes, for: claim.asker, held: claim.size)
+            shortage?.mayFitAlone = book.mayFitAlone(claim.asker, held: claim.size, wanting: bytes)
             let isAtFault = shortage.map { $0.refusal != .crowded } ?? false
             let ending = isAtFault ? nil : book.chooseEnding(for: claim.asker, wanting: bytes)
             if shortage == nil { Self.add(bytes, to: claim, in: &book) }

@@ -11,6 +11,8 @@ package struct MemoryShortage: Error, Equatable, Sendable, CustomStringConvertib
     package let refusal: TenantShares.Refusal
     /// What the tenant holds for each use.
     package let sizes: [MemoryUse: Int]
+    /// Whether other requests of the tenant hold so much that this one might succeed after them.
+    package var mayFitAlone = false
 
     /// The tenant's share; the whole limit if the share is not the reason.
     package var share: Int { if case .share(let share) = refusal { share } else { limit } }
@@ -29,7 +31,7 @@ package struct MemoryShortage: Error, Equatable, Sendable, CustomStringConvertib
     package var note: String {
         switch refusal {
         case .share(let share):
-            ", and this tenant has more than its share of \(share) bytes (\(holdings))"
+            ", and this tenant needs more than its share of \(share) bytes (\(holdings))"
         case .limit: " (\(holdings))"
         case .crowded: ", and other tenants have yet to give some back (\(holdings))"
         }

@@ -16,6 +16,8 @@ package final class ConcurrencyLimiter: Sendable {
     private struct State {
         var queue: TenantQueue<Waiting>
         var nextID = 0
+        /// The number of a tenant's queries that wait to run alone, or do so.
+        var aloneCounts: [TenantID: Int] = [:]
     }
 
     /// Most queries of one tenant that wait, whatever its own limit is.
@@ -44,20 +46,27 @@ package final class ConcurrencyLimiter: Sendable {
     var waitingCount: Int { state.withLock { $0.queue.waitingCount } }
 
     /// Waits until the tenant may run another query, then runs the body.
+    ///
+    /// - Parameter isAlone: Whether the tenant's queries run one at a time until this one has ended.
     package func run<Value: Sendable>(
         for tenant: TenantID,
+        isAlone: Bool = false,
         _ body: () async throws -> Value
     ) async throws -> Value {
         use.begin(tenant)
         defer { use.end(tenant) }
+        if isAlone { countAlone(1, of: tenant) }
+        defer { if isAlone { countAlone(-1, of: tenant) } }
         try await enter(tenant)
-        defer { leave(tenant) }
+        defer { startWaiting(atMost: 1) { $0.queue.end(tenant) } }
         return try await body()
     }
 
     private func enter(_ tenant: TenantID) async throws {
         let id = state.withLock { state -> Int? in
-            if state.queue.begin(tenant, atMost: mostRunning(tenant)) { return nil }
+            if state.queue.begin(tenant, atMost: mostRunning(tenant, state.aloneCounts)) {
+                return nil
+            }
             state.nextID += 1
             return state.nextID
         }
@@ -82,14 +91,17 @@ package final class ConcurrencyLimiter: Sendable {
     }
 
     /// The tenant's own limit on queries that run at the same time.
-    private func mostRunning(_ tenant: TenantID) -> Int {
+    private func mostRunning(_ tenant: TenantID, _ aloneCounts: [TenantID: Int]) -> Int {
+        guard aloneCounts[tenant] == nil else { return 1 }
         let limit = limits?.limits(for: tenant).maxConcurrentQueries ?? 0
         return limit == 0 ? .max : limit
     }
 
     private func wait(_ tenant: TenantID, _ waiting: Waiting, atMost mostWaiting: Int) {
         let decided = state.withLock { state -> Bool? in
-            if state.queue.begin(tenant, atMost: mostRunning(tenant)) { return true }
+            if state.queue.begin(tenant, atMost: mostRunning(tenant, state.aloneCounts)) {
+                return true
+            }
             guard state.queue.waitingCount(of: tenant) < mostWaiting, !Task.isCancelled else {
                 return false
             }
@@ -104,11 +116,29 @@ package final class ConcurrencyLimiter: Sendable {
         abandoned?.continuation.resume(returning: false)
     }
 
-    private func leave(_ tenant: TenantID) {
-        let next = state.withLock { state in
-            state.queue.end(tenant)
-            return state.queue.next(limit: mostRunning) { use.time(of: $0) }
+    private func countAlone(_ change: Int, of tenant: TenantID) {
+        startWaiting(atMost: .max) { state in
+            let count = state.aloneCounts[tenant, default: 0] + change
+            state.aloneCounts[tenant] = count == 0 ? nil : count
         }
-        next?.work.continuation.resume(returning: true)
+    }
+
+    /// Starts queries that may run after a change.
+    private func startWaiting(atMost count: Int, after change: (inout State) -> Void) {
+        let started = state.withLock { state in
+            change(&state)
+            let alone = state.aloneCounts
+            var started: [Waiting] = []
+            while started.count < count,
+                let next = state.queue.next(
+                    limit: { mostRunning($0, alone) },
+                    time: { use.time(of: $0) }
+                )
+            {
+                started.append(next.work)
+            }
+            return started
+        }
+        for one in started { one.continuation.resume(returning: true) }
     }
 }

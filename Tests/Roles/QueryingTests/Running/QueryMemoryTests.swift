@@ -92,12 +92,51 @@ import Testing
             let other = querier.gate.ledger.claim(of: .anonymous, for: .queries)
             defer { extendLifetime(other) }
             try other.take((1 << 20) - 1000)
-            let error = try #require(await exceeded(querier))
-            #expect(error.name == "querier.maxMemory")
-            #expect(error.limit == 1 << 20)
+            let error = await #expect(throws: MemoryShareExceeded.self) {
+                _ = try await querier.query(request)
+            }
+            #expect(error?.description.contains("querier.maxMemory") == true)
+            #expect(error?.share == 1 << 20)
             try await eventually { querier.chargedSize == (1 << 20) - 1000 }
         }
         #expect(try await !querier.query(request).text.isEmpty)
+        try await eventually { querier.chargedSize == 0 }
+    }
+
+    @Test func `a query that alone exceeds the limit of all queries is not repeated`() async throws
+    {
+        let attempts = Atomic(0)
+        let querier = Querier(ingesters, store) {
+            $0.maximumMemory = 20_000
+            $0.onFinished = { _ in attempts.add(1, ordering: .relaxed) }
+        }
+        #expect(await exceeded(querier)?.name == "querier.maxMemory")
+        #expect(attempts.load(ordering: .relaxed) == 1)
+    }
+
+    @Test func `queries that do not fit together run one at a time`() async throws {
+        let peak = Atomic(0)
+        let attempts = Atomic(0)
+        let plain = Querier(ingesters, store) {
+            $0.onFinished = { peak.store($0.memory, ordering: .relaxed) }
+        }
+        let expected = try await plain.query(request).text
+        let workers = PatientWorkers()
+        var settings = QueryingSettings()
+        settings.maximumConcurrent = 64
+        settings.maximumMemory = peak.load(ordering: .relaxed) * 5 / 2
+        settings.onFinished = { _ in attempts.add(1, ordering: .relaxed) }
+        let querier = Querier(
+            settings: settings,
+            directory: ingesters,
+            store: store,
+            workers: workers
+        )
+        let tasks = (0..<60).map { _ in Task { try await querier.query(request).text } }
+        // No query can be evaluated yet, so this attempt has ended for lack of memory.
+        try await eventually { attempts.load(ordering: .relaxed) > 0 }
+        workers.begin()
+        for task in tasks { #expect(try await task.value == expected) }
         try await eventually { querier.chargedSize == 0 }
     }
 
@@ -112,6 +151,7 @@ import Testing
             )
         }
         let directory = FixedDirectory(ingesters: [MemoryIngester(data: [a: series, b: series])])
+        let attempts = Mutex<[TenantID]>([])
         /// The result is much smaller than the samples.
         func ask(_ tenant: TenantID) -> QueryRequest {
             QueryRequest(
@@ -130,6 +170,9 @@ import Testing
             let workers = PatientWorkers()
             var settings = QueryingSettings()
             settings.maximumMemory = limit
+            settings.onFinished = { query in
+                attempts.withLock { $0 += query.subject.tenants.tenants }
+            }
             let querier = Querier(
                 settings: settings,
                 directory: directory,
@@ -152,14 +195,9 @@ import Testing
 
         let (querier, tasks, workers) = try await start([a, a, b], limit: size * 29 / 10)
         workers.begin()
-        var failures = 0
-        for task in tasks.prefix(2) {
-            guard case .failure(let error) = await task.result else { continue }
-            #expect(error is MemoryShareExceeded)
-            failures += 1
-        }
-        #expect(failures > 0)
-        try await tasks[2].value
+        for task in tasks { try await task.value }
+        #expect(attempts.withLock { $0.count { $0 == a } } > 3)
+        #expect(attempts.withLock { $0.count { $0 == b } } == 1)
         try await eventually { querier.chargedSize == 0 }
     }
 
