@@ -39,6 +39,15 @@ extension BlocksCommand {
 
         @Option(
             help: ArgumentHelp(
+                "Unconfirmed requests that get the other action, with commas.",
+                valueName: "names"
+            ),
+            transform: { $0.lowercased().split(separator: ",").map(String.init) }
+        )
+        var except: [String]?
+
+        @Option(
+            help: ArgumentHelp(
                 "What to do with unknown objects that have no description.",
                 valueName: "action"
             )
@@ -64,6 +73,14 @@ extension BlocksCommand {
             if selection.selector != .init() || format.json || content.directory {
                 throw ValidationError("recover works on all blocks, and has no such option")
             }
+            if except != nil, unconfirmed == nil {
+                throw ValidationError("--except needs --unconfirmed")
+            }
+            if unconfirmed != nil, undoDeletions {
+                throw ValidationError(
+                    "--undo-deletions repeats no deletion, so it takes no --unconfirmed"
+                )
+            }
             if tenants != nil, undescribed != .enter {
                 throw ValidationError("--tenants needs --undescribed enter")
             }
@@ -75,6 +92,7 @@ extension BlocksCommand {
             options.source = adopt.map { .store($0) } ?? .predecessor
             options.undoesDeletions = undoDeletions
             options.unconfirmed = unconfirmed
+            options.exceptions = except ?? []
             options.undescribed = undescribed
             options.tenants = tenants ?? []
             try await StoreAccess.openForRecovery(flags.arguments, isDryRun: dryRun) { access in

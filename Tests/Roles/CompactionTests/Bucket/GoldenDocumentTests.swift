@@ -53,4 +53,13 @@ import Testing
             #expect(!keys.key(for: block, random: 1).hasPrefix(mark + "/"))
         }
     }
+
+    @Test func `an unconfirmed request keeps its bytes`() throws {
+        let request: UnconfirmedRequest = try read(
+            #"{"version":1,"tenant":"a","selectors":["up"],"start":1,"end":2,"requestedAt":3,"isUndone":true,"ownerTerm":"t","checksum":"ad2467be5f97acf6789d7184fff69f29"}"#
+        )
+        #expect(
+            request.isUndone && request.ownerTerm == "t" && request.deletion.selectors == ["up"]
+        )
+    }
 }

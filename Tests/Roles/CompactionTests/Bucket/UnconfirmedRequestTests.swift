@@ -38,11 +38,45 @@ import Testing
             let (backup, before) = (try scene.backUp(), scene.expected)
             try await scene.delete(1)
             try await scene.settle()
-            try await scene.withSuccessor(backup) {
-                try await $0.recover { $0.undoesDeletions = true }
+            try await scene.withSuccessor(backup) { restored in
+                try await restored.recover { $0.undoesDeletions = true }
+                // It has been interrupted before its last step, and is repeated.
+                restored.bucket.objects.withLock {
+                    $0 = $0.filter { !$0.key.contains("/unconfirmed/") }
+                }
+                try await restored.recover { $0.undoesDeletions = true }
             }
             if choice == .apply { scene.expected = before }
             try await recover(scene, choice, naming: "bring back")
+        }
+    }
+
+    @Test(arguments: RecoveryOptions.Unconfirmed.allCases)
+    func `the operator can decide about each request`(
+        choice: RecoveryOptions.Unconfirmed
+    ) async throws {
+        try await BucketScene.with { scene async throws in
+            try await scene.write(0...3)
+            try await scene.settle()
+            scene.beginTerm("restarted")
+            try await scene.delete(1)
+            let afterFirst = scene.expected
+            try await scene.delete(2)
+            scene.expected = afterFirst
+            try? await BucketDescriber(scene.managed).describeDeletions()
+            let requests = try await scene.managed.catalog.deletions(of: nil, overlapping: .all)
+            let name = try #require(requests.first { $0.number == (choice == .apply ? 2 : 1) }).name
+            try await scene.withSuccessor(nil) { next async throws in
+                let refusal = await #expect(throws: RecoveryRefusal.self) {
+                    try await next.recover()
+                }
+                #expect(refusal?.description.contains(name) == true)
+                await #expect(throws: RecoveryRefusal.self) {
+                    try await next.recover { ($0.unconfirmed, $0.exceptions) = (choice, ["typo"]) }
+                }
+                try await next.recover { ($0.unconfirmed, $0.exceptions) = (choice, [name]) }
+                #expect(try await next.faults == [])
+            }
         }
     }
 

@@ -90,7 +90,7 @@ package struct CatalogRecovery: Sendable {
         // What is entered stays usable if the bucket takes no mark; servers try again.
         report.right = try? await BucketOwner(bucket).claim()
         if case .copy = report.right { return report }
-        let undone = deletions.all.filter { $0.isUndone && !$0.isKnown }.map(\.deletion)
+        let undone = deletions.broughtBack
         if !undone.isEmpty {
             try await BucketDescriber(bucket).describeAsUnconfirmed(undone, areUndone: true)
         }

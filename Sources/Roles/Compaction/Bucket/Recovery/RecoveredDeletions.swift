@@ -21,6 +21,8 @@ struct RecoveredDeletions: Sendable {
     private typealias Listed = (store: String, name: String, key: String)
 
     let all: [Found]
+    /// The requests whose series this recovery brings back, or an interrupted one has.
+    let broughtBack: [SeriesDeletion]
     private let byTenant: [TenantID: [Found]]
 
     /// - Parameters:
@@ -45,7 +47,7 @@ struct RecoveredDeletions: Sendable {
         let names = Set(confirmed.map { ByteString($0.listed.name) })
         let unconfirmed = try await Self.read(
             UnconfirmedRequest.self,
-            options.unconfirmed == .ignore || options.undoesDeletions ? [] : survey.unconfirmed,
+            Self.chosen(of: survey.unconfirmed, by: options),
             of: keys,
             in: bucket
         ).filter { $1.isUndone == names.contains(ByteString($0.name)) }
@@ -75,6 +77,9 @@ struct RecoveredDeletions: Sendable {
                 isUndone: options.undoesDeletions || undoneNow.contains(ByteString(listed.name))
             )
         }
+        broughtBack = all.filter {
+            $0.isUndone && (!$0.isKnown || undone.contains(ByteString($0.name)))
+        }.map(\.deletion)
         byTenant = Dictionary(
             grouping: all.filter { $0.isUndone || !undone.contains(ByteString($0.name)) },
             by: \.deletion.tenant
@@ -108,6 +113,22 @@ struct RecoveredDeletions: Sendable {
         )
     }
 
+    /// The unconfirmed requests that are not to be ignored.
+    private static func chosen(
+        of all: [Listed],
+        by options: RecoveryOptions
+    ) throws(RecoveryRefusal) -> [Listed] {
+        for name in options.exceptions where !all.contains(where: { $0.name == name }) {
+            throw RecoveryRefusal(
+                description: "the bucket has no unconfirmed request named \(name)"
+            )
+        }
+        guard !options.undoesDeletions else { return [] }
+        return all.filter {
+            options.exceptions.contains($0.name) == (options.unconfirmed == .ignore)
+        }
+    }
+
     private static func read<Document: BucketDocument & Sendable>(
         _: Document.Type,
         _ all: [Listed],
@@ -133,9 +154,9 @@ struct RecoveredDeletions: Sendable {
         throw RecoveryRefusal(
             description:
                 "a database made these requests while it waited to become the owner of the bucket:\n"
-                + requests.map { "  \($0)\n" }.joined()
+                + requests.map { "  \($0.deletion.name) \($0)\n" }.joined()
                 + "run engram blocks recover with --unconfirmed apply if it was yours, "
-                + "or with --unconfirmed ignore if it was a copy"
+                + "or with --unconfirmed ignore if it was a copy; --except NAMES reverses the choice for some"
         )
     }
 }

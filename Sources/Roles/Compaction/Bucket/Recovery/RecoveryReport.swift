@@ -27,6 +27,8 @@ package struct RecoveryOptions: Sendable {
     package var undoesDeletions = false
     /// The operator's choice for unconfirmed requests; without one, a recovery that finds any is refused.
     package var unconfirmed: Unconfirmed?
+    /// The unconfirmed requests that get the opposite choice, by the names that the refusal lists.
+    package var exceptions: [String] = []
     package var undescribed = Undescribed.leave
     /// Tenants whose names the keys of undescribed objects do not spell.
     package var tenants: [TenantID] = []
