@@ -81,7 +81,7 @@ enum BucketChecks {
                     .critical,
                     "The bucket has \(Words.count(state.unknownCount, "object")) that the catalog has never known.",
                     remedy:
-                        "Queries may lack their samples. Run engram blocks recover, first with --dry-run.",
+                        "Queries may lack samples, or show deleted ones. Run engram blocks recover, first with --dry-run.",
                     page: "docs/backup.md#recover-from-the-bucket"
                 )
             )

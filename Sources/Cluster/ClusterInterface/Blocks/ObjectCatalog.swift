@@ -183,7 +183,7 @@ package struct RetiredObject: Sendable, Equatable {
 /// Objects in the bucket that the catalog has never known.
 package struct UnknownObjects: Sendable, Equatable {
     package var count = 0
-    /// The times of those that may have samples which queries lack; nil if none may.
+    /// The times in which queries may lack samples, or show deleted ones; nil if there are none.
     package var times: TimeRange?
 
     package init() {}

@@ -32,7 +32,7 @@ public struct DataLoss: Sendable, Hashable {
             case .blockDropped: "a block that held them was lost or damaged"
             case .catalogIncomplete: "the catalog has lost rows"
             case .objectsUnknown:
-                "the catalog lacks blocks that are in the bucket; run engram blocks recover"
+                "the catalog lacks blocks or deletions that are in the bucket; run engram blocks recover"
             default: rawValue
             }
         }

@@ -43,8 +43,8 @@ final class FirstSweepWait: Sendable {
             while try await store.objectCatalog.state().awaitsFirstSweep {
                 guard clock.uptime - known.since < Self.patience else {
                     return
-                        "data loss is possible: the database is new or restored, and no sweep has compared it "
-                        + "with the bucket yet; see engram doctor"
+                        "data loss is possible: the database may be new or restored, and no sweep has compared it "
+                        + "with the bucket yet; run engram blocks sweep"
                 }
                 try await clock.sleep(.milliseconds(100))
             }

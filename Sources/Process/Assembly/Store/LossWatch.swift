@@ -85,7 +85,7 @@ extension Logger {
     func report(_ loss: DataLoss) {
         error(
             loss.cause == .objectsUnknown
-                ? "queries lack blocks that are in the bucket; run engram blocks recover"
+                ? "the catalog lacks blocks or deletions that are in the bucket; run engram blocks recover"
                 : "samples may be lost for good; see engram losses",
             metadata: [
                 "tenant": "\(loss.tenant?.name ?? "all")",

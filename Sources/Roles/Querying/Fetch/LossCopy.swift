@@ -109,6 +109,8 @@ extension DataLoss {
     public var sentence: String {
         "samples of \(tenant.map { "tenant \"\($0.name)\"" } ?? "any tenant") from "
             + "\(CalendarDate.text(milliseconds: range.start)) to "
-            + "\(CalendarDate.text(milliseconds: range.end)) may be missing, because \(cause.text)"
+            + "\(CalendarDate.text(milliseconds: range.end)) may be missing"
+            + (cause == .objectsUnknown ? " or shown although deleted" : "")
+            + ", because \(cause.text)"
     }
 }

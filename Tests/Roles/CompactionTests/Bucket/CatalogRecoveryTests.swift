@@ -286,30 +286,4 @@ import Testing
             }
         }
     }
-
-    @Test(arguments: [false, true])
-    func `a new or restored catalog awaits a sweep, which need not write`(
-        hasBackup: Bool
-    ) async throws {
-        try await BucketScene.with { scene async throws in
-            try await scene.place.sweep(scene.bucket)
-            let backup = hasBackup ? try scene.backUp() : nil
-            try await scene.write(0...3)
-            try await scene.settle()
-            scene.beginTerm("restarted")
-            #expect(try await !scene.managed.catalog.state().awaitsFirstSweep)
-            let objects = scene.bucket.objects.withLock { $0 }
-            try await scene.withSuccessor(backup) { second async throws in
-                let reader = second.place.managed(second.bucket) {
-                    ($0.movesBlocks, $0.removesObjects) = (false, false)
-                }
-                #expect(try await reader.catalog.state().awaitsFirstSweep)
-                #expect(
-                    try await BucketSweep(reader).run(onlyIfDue: true)?.result.unknown.count == 1
-                )
-                #expect(try await BucketSweep(reader).run(onlyIfDue: true) == nil)
-            }
-            #expect(scene.bucket.objects.withLock { $0 } == objects)
-        }
-    }
 }

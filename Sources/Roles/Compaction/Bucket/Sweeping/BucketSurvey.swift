@@ -112,8 +112,15 @@ package struct BucketSurvey {
                 ByteString($0.name)
             }
         )
-        unknown.count += deletions.count {
+        let lacking = deletions.filter {
             state.keys.owns(store: $0.store) && !known.contains(ByteString($0.name))
+        }
+        for (index, listed) in lacking.enumerated() {
+            var one = UnknownObjects()
+            one.count = 1
+            one.times =
+                index < Self.maximumCompared ? try await times(ofDeletionAt: listed.key) : past
+            unknown.add(one)
         }
         for other in others where !isNeighbour(other) { unknown.add(other.unknown) }
         return unknown
@@ -127,6 +134,22 @@ package struct BucketSurvey {
     /// Whether another database has been at work beside this one.
     func isNeighbour(_ other: OtherStore) -> Bool {
         heir(of: other).mark?.time ?? .min > state.createdAt
+    }
+
+    private var past: TimeRange { TimeRange(start: 0, end: state.now) }
+
+    /// The times in which queries may show the series of a deletion request that the catalog lacks.
+    private func times(ofDeletionAt key: String) async throws -> TimeRange? {
+        do {
+            return try await bucket.objects.document(SeriesDeletion.self, at: key).map {
+                let start = max(0, $0.range.start)
+                // The deletion of a tenant has no end.
+                let end = $0.range.end == TimeRange.all.end ? $0.requestedAt : $0.range.end
+                return TimeRange(start: start, end: max(start &+ 1, end))
+            }
+        } catch is DamagedDocument {
+            return past
+        }
     }
 
     /// Whether the catalog has the block of an object elsewhere, as after a move that a failover has undone.

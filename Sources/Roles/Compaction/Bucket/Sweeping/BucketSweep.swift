@@ -47,12 +47,20 @@ package struct BucketSweep: Sendable {
         return try await bucket.underLease("sweep") { _ -> Report? in
             let state = try await catalog.state()
             if onlyIfDue, try await !isDue(state) { return nil }
-            return try await sweep(ObjectKeys.sweepName(random: bucket.random()), state)
+            do {
+                return try await sweep(state, isReadOnly: bucket.settings.isReadOnly)
+            } catch let error as ObjectStoreError
+                where state.awaitsFirstSweep && !bucket.settings.isReadOnly
+            {
+                // Queries warn until the comparison is done, and a bucket that refuses writes allows it.
+                _ = try? await sweep(state, isReadOnly: true)
+                throw error
+            }
         } ?? nil
     }
 
     private func isDue(_ state: BucketState) async throws -> Bool {
-        if state.awaitsFirstSweep { return true }
+        if state.awaitsFirstSweep || mayHaveMetNeighbour(state) { return true }
         guard !bucket.settings.isReadOnly else { return false }
         if bucket.settings.isSweepDue(state) { return true }
         // Otherwise a database that restarts every day would never remove an object.
@@ -60,8 +68,15 @@ package struct BucketSweep: Sendable {
             ? false : BucketOwner(bucket).right(in: state) == .owner
     }
 
-    private func sweep(_ name: String, _ state: BucketState) async throws -> Report {
-        let (owner, isReadOnly) = (BucketOwner(bucket), bucket.settings.isReadOnly)
+    /// Whether the last sweep came too early to tell a lost database from another one that uses the same prefix.
+    private func mayHaveMetNeighbour(_ state: BucketState) -> Bool {
+        guard state.unknownCount > 0, let age = state.sweepBeganAge else { return false }
+        let mark = OwnerMark(state, interval: Int64(bucket.interval / .milliseconds(1)))
+        return age >= mark.interval / 2 && state.now - age - state.createdAt < mark.silence
+    }
+
+    private func sweep(_ state: BucketState, isReadOnly: Bool) async throws -> Report {
+        let (owner, name) = (BucketOwner(bucket), ObjectKeys.sweepName(random: bucket.random()))
         if isReadOnly { try await state.check(bucket.objects) }
         var report = Report(right: try await isReadOnly ? owner.right(in: state) : owner.claim())
         let isOwner = report.right == .owner && !isReadOnly
@@ -188,10 +203,13 @@ package struct BucketSweep: Sendable {
 }
 
 extension BucketState {
-    /// Whether the database is new, copied or of an earlier time, and has not been compared with the bucket since.
+    /// Whether the database may be new, copied or of an earlier time, and has not been compared with the bucket since.
+    ///
+    /// A recent base backup looks like a restart or a failover. These await only the beginning of a sweep, because that
+    /// of a large bucket is long.
     package var awaitsFirstSweep: Bool {
-        guard let finished = sweepFinishedAge else { return true }
-        if isSweptInTerm, finished <= sweepBeganAge ?? .max { return false }
+        guard let finished = sweepFinishedAge, isSweptInTerm else { return true }
+        if finished <= sweepBeganAge ?? .max { return false }
         guard let own = Ownership(ownership).own else { return false }
         return own.database.origin != database.origin || now - own.time > own.silence
     }
