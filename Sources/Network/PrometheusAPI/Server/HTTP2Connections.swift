@@ -53,7 +53,8 @@ struct HTTP2Connections: ServerChildChannel {
         channel.eventLoop.makeCompletedFuture {
             try channel.pipeline.syncOperations.addHandlers(
                 ConnectionMemory(ledger, isHTTP1: false),
-                HTTP2Close(isStopping: isStopping)
+                HTTP2Close(isStopping: isStopping),
+                HTTP2Windows(ledger)
             )
         }.flatMap {
             connections.setup(channel: channel, logger: logger)
@@ -90,15 +91,18 @@ private final class StreamWatch: ChannelInboundHandler, RemovableChannelHandler 
     typealias InboundIn = HTTPRequestPart
 
     private var memory: ConnectionMemory?
+    private var window: HTTP2Windows.Stream?
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         memory?.notePassedOn()
+        if case .body(let part) = unwrapInboundIn(data) { window?.notePassedOn(part.readableBytes) }
         context.fireChannelRead(data)
     }
 
     func handlerAdded(context: ChannelHandlerContext) {
         let connection = context.channel.parent?.pipeline.syncOperations
         memory = try? connection?.handler(type: ConnectionMemory.self)
+        window = try? connection?.handler(type: HTTP2Windows.self).window(of: context.channel)
         try? connection?.handler(type: HTTP2Close.self).count(stream: context.channel)
     }
 

@@ -30,16 +30,18 @@ import Testing
         return String(decoding: head, as: UTF8.self) + payload
     }
 
-    /// A whole request on the first stream, with headers that are not compressed.
+    /// A whole request on the first stream.
     private static func get(_ query: String) -> String {
-        let fields = [
-            ":method", "GET", ":scheme", "http", ":authority", "x",
-            ":path", "/api/v1/query?query=\(query)",
-        ]
+        head([":method", "GET", ":path", "/api/v1/query?query=\(query)"], flags: 5)
+    }
+
+    /// Headers that are not compressed.
+    private static func head(_ more: [String], flags: UInt8) -> String {
+        let fields = [":scheme", "http", ":authority", "x"] + more
         let block = fields.enumerated().map { index, text in
             (index % 2 == 0 ? "\0" : "") + String(UnicodeScalar(UInt8(text.utf8.count))) + text
         }
-        return frame(1, block.joined(), flags: 5)
+        return frame(1, block.joined(), flags: flags)
     }
 
     @Test func `a query ends when its client goes away`() async throws {
@@ -49,6 +51,34 @@ import Testing
                 #expect(await server.nextEvent() == .asked)
             }
             #expect(await server.nextEvent() == .cancelled)
+        }
+    }
+
+    @Test(arguments: [0, 1, 60])
+    func `a long body gets a large window, which is charged`(furtherFrames: Int) async throws {
+        let head = Self.head(
+            [
+                ":method", "POST", ":path", "/api/v1/query", "content-type",
+                "application/x-www-form-urlencoded",
+            ],
+            flags: 4
+        )
+        let data = "\0@\0\0\0\0\0\0\u{1}" + String(repeating: "x", count: 16 << 10)
+        let update = Self.frame(8, "\0\u{10}\0\0")
+        let ledger = MemoryLedger()
+        try await LoopbackServer.run(ledger: ledger) { server in
+            try await server.connect { connection in
+                var unsent = Self.preface + head + data + data
+                if furtherFrames > 0 {
+                    try await connection.send(unsent)
+                    #expect(try await connection.receive(until: update).contains(update))
+                    #expect(ledger.size(of: .connections) >= HTTP2Windows.streamSize)
+                    unsent = String(repeating: data, count: furtherFrames)
+                }
+                try await connection.send(unsent + Self.frame(0, "&query=7", flags: 1))
+                let received = try await connection.receive(until: #","7"]"#)
+                #expect(received.contains(#","7"]"#))
+            }
         }
     }
 

@@ -1,0 +1,121 @@
+internal import MetricsModel
+internal import NIOCore
+internal import NIOHTTP2
+internal import Scheduling
+
+/// Widens the flow-control windows of a connection, so that a distant client can send more than 64 KiB in a round trip.
+///
+/// The framework has no setting for them (RFC 9113, 6.9). A stream gets its large window only when its handler reads a long
+/// body, and while the ledger has room. To update a stream whose last frame has arrived is an error, and the framework does
+/// not say when that is; so this handler reads the heads of the frames before the framework gets them.
+final class HTTP2Windows: ChannelInboundHandler {
+    typealias InboundIn = ByteBuffer
+
+    /// The window of one stream.
+    struct Stream {
+        fileprivate let id: UInt32
+        fileprivate let connection: HTTP2Windows
+        /// The bytes that the handler has got since the last update.
+        fileprivate var passedSize = 0
+
+        mutating func notePassedOn(_ size: Int) {
+            passedSize += size
+            if connection.widen(id, after: passedSize) { passedSize = 0 }
+        }
+    }
+
+    static let streamSize = 1 << 20
+    /// This window bounds no memory, because it is renewed when bytes arrive.
+    private static let connectionSize = 16 << 20
+    private static let (prefaceSize, headSize) = (24, 9)
+
+    private let ledger: MemoryLedger
+    private var channel: (any Channel)?
+    /// The bytes before the head of the next frame.
+    private var skipSize = HTTP2Windows.prefaceSize
+    private var head = ByteBuffer()
+    /// What the client may still send of the added window of the connection.
+    private var credit = 0
+    /// The streams whose last frame was a part of the body, and not its end.
+    private var sending: Set<UInt32> = []
+    private var open: Set<UInt32> = []
+    private var claims: [UInt32: MemoryClaim] = [:]
+
+    init(_ ledger: MemoryLedger) { self.ledger = ledger }
+
+    func handlerAdded(context: ChannelHandlerContext) { channel = context.channel }
+
+    func handlerRemoved(context: ChannelHandlerContext) { (channel, claims) = (nil, [:]) }
+
+    func window(of stream: any Channel) throws -> Stream? {
+        guard let found = try stream.syncOptions?.getOption(HTTP2StreamChannelOptions.streamID)
+        else { return nil }
+        let id = UInt32(Int(found))
+        open.insert(id)
+        stream.closeFuture.assumeIsolated().whenComplete { [self] _ in
+            open.remove(id)
+            sending.remove(id)
+            claims[id] = nil
+        }
+        return Stream(id: id, connection: self)
+    }
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        var bytes = unwrapInboundIn(data)
+        while bytes.readableBytes > skipSize {
+            bytes.moveReaderIndex(forwardBy: exchange(&skipSize, with: 0))
+            let count = min(Self.headSize - head.readableBytes, bytes.readableBytes)
+            if let part = bytes.readSlice(length: count) { head.writeImmutableBuffer(part) }
+            readHead()
+        }
+        skipSize -= bytes.readableBytes
+        context.fireChannelRead(data)
+        sending.formIntersection(open)
+    }
+
+    private func readHead() {
+        guard
+            let (start, flags, stream) = head.readMultipleIntegers(as: (UInt32, UInt8, UInt32).self)
+        else { return }
+        head.clear()
+        let (type, id) = (start & 0xFF, stream & 0x7FFF_FFFF)
+        let (data, headers, reset, endStream): (UInt32, UInt32, UInt32, UInt8) = (0, 1, 3, 1)
+        skipSize = Int(start >> 8)
+        if type == data { credit = max(0, credit - skipSize) }
+        if type == data, flags & endStream == 0 {
+            sending.insert(id)
+        } else if type == data || type == headers || type == reset {
+            sending.remove(id)
+        }
+    }
+
+    /// - Returns: Whether the stream has got an update.
+    private func widen(_ id: UInt32, after passedSize: Int) -> Bool {
+        if credit < Self.connectionSize / 2 {
+            send(Self.connectionSize - exchange(&credit, with: Self.connectionSize), to: 0)
+        }
+        guard sending.contains(id),
+            passedSize >= (claims[id] == nil ? 16 << 10 : Self.streamSize / 8)
+        else { return false }
+        guard claims[id] == nil else {
+            send(passedSize, to: id)
+            return true
+        }
+        // Large windows only save time, so they leave half of the limit to long heads.
+        guard ledger.size(of: .connections) < ledger.limit(of: .connections) / 2 else {
+            return false
+        }
+        claims[id] = ledger.claim(of: .anonymous, for: .connections)
+        claims[id]?.add(Self.streamSize)
+        send(Self.streamSize, to: id)
+        return true
+    }
+
+    private func send(_ size: Int, to id: UInt32) {
+        let frame = HTTP2Frame(
+            streamID: HTTP2StreamID(Int(id)),
+            payload: .windowUpdate(windowSizeIncrement: size)
+        )
+        channel?.writeAndFlush(frame, promise: nil)
+    }
+}
