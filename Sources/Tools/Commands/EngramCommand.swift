@@ -29,7 +29,10 @@ public struct EngramCommand: AsyncParsableCommand {
         // A server takes it as the signal to reload, also in its first moments; it ends any other command.
         let hangup = signal(SIGHUP, SIG_IGN)
         do {
-            let arguments = try arranged(Array(CommandLine.arguments.dropFirst()))
+            let arguments = try arranged(
+                Array(CommandLine.arguments.dropFirst()),
+                installed: InstalledConfiguration()
+            )
             if arguments.first != "serve" { signal(SIGHUP, hangup) }
             var command = try await asyncParseAsRoot(arguments)
             if var command = command as? any AsyncParsableCommand {
@@ -55,8 +58,11 @@ public struct EngramCommand: AsyncParsableCommand {
     /// ``ConfigurationFlags``.
     ///
     /// - Throws: A `ValidationError` if the first word is not a command, and a `CleanExit` with the text of `engram help`.
-    static func arranged(_ arguments: [String]) throws -> [String] {
-        let (words, flags) = ConfigurationFlags.separated(from: arguments)
+    static func arranged(
+        _ arguments: [String],
+        installed: InstalledConfiguration? = nil
+    ) throws -> [String] {
+        var (words, flags) = ConfigurationFlags.separated(from: arguments)
         let name = words.first ?? "serve"
         if ["help", "--help", "-h"].contains(name) {
             throw try help(about: words.dropFirst().filter { !$0.hasPrefix("-") })
@@ -76,6 +82,14 @@ public struct EngramCommand: AsyncParsableCommand {
                 "\(name) works on the store, not on a server; in place of --url, name it with "
                     + "--config, --data-directory or --store-url"
             )
+        }
+        // The doctor can also examine the server that the variable names.
+        let needsStore =
+            storeCommands.contains(where: words.starts)
+            || name == "doctor" && installed?.environment["ENGRAM_URL"] == nil
+        if needsStore, let installed, let flag = try installed.flag(beside: arguments) {
+            printError("using the settings in \(installed.path)\n")
+            flags.append(flag)
         }
         let asksServer = (named.configuration.defaultSubcommand ?? named) is any ServerCommand.Type
         let own = flags.filter { asksServer && $0.hasPrefix("--config=") }

@@ -30,9 +30,9 @@ enum OwnNames {
         // Reads a stored object; names that look the same are stored as a list.
         "Ruling/Alerts/TextMap.swift",
         // Keys of the configuration and of limits, names of our own metrics and log fields.
-        "Commands/ConfigurationFlags.swift", "Commands/EngramCommand+Help.swift",
+        "Commands/ConfigurationFlags.swift", "Commands/EngramCommand",
         "Commands/Queries/ParseCommand.swift", "Commands/Demo/DemoCommand.swift",
-        "Services/ServiceMain.swift",
+        "Commands/InstalledConfiguration.swift", "Services/ServiceMain.swift",
         "ConfigurationText/", "Limits/", "Settings/", "Telemetry/",
         "Distribution/DistributionMetrics.swift",
         "Distribution/HighAvailability/ElectionMetrics.swift",

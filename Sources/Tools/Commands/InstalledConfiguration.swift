@@ -1,0 +1,35 @@
+internal import Foundation
+
+/// The settings of the package's unit, which commands use if nothing else says where the store is.
+struct InstalledConfiguration {
+    /// The package is installed, but this user may not read its settings.
+    struct Unreadable: Error, CustomStringConvertible {
+        let path: String
+
+        var description: String {
+            "\(path) cannot be read; run the command with sudo -u engram, "
+                + "or name the store with --config, --data-directory or --store-url"
+        }
+    }
+
+    var path = "/etc/engram/engram.yaml"
+    /// The data directory of a server that was started without flags.
+    var defaultDirectory = "data"
+    var environment = ProcessInfo.processInfo.environment
+
+    /// The flag that names the file; nil if the command has a store or a server without it, or if there is no file.
+    func flag(beside arguments: [String]) throws(Unreadable) -> String? {
+        let flags = [
+            "--config", "--data-directory", "--store-url", "--store-url-file", "--url", "--help",
+            "-h",
+        ]
+        let variables = ["ENGRAM_DATA_DIRECTORY", "ENGRAM_STORE_URL", "ENGRAM_STORE_URL_FILE"]
+        guard !arguments.contains(where: { flags.contains(String($0.prefix { $0 != "=" })) }),
+            variables.allSatisfy({ environment[$0] == nil }),
+            access(defaultDirectory + "/engram.db", F_OK) != 0
+        else { return nil }
+        if access(path, R_OK) == 0 { return "--config=\(path)" }
+        if errno == EACCES { throw Unreadable(path: path) }
+        return nil
+    }
+}
