@@ -24,6 +24,7 @@ public final class EmbeddedStore: SQLStore, RoleStore {
     /// - Throws: ``StoreError``, and ``StoreInUse`` if the settings ask for the main writer and there is one.
     public init(path: String, settings: EmbeddedSettings = EmbeddedSettings()) throws {
         try Self.requireNoRestore(of: path)
+        if settings.isMainWriter { try UnwritableStore.check(path) }
         lock = try Self.prepareFolder(of: path, settings)
         writer = BlockingPool([try .writer(of: path, settings)])
         readers = BlockingPool(

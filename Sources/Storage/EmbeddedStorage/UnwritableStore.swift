@@ -1,0 +1,25 @@
+internal import Glibc
+
+/// A file of the store cannot be written, as after root has put a backup in its place.
+///
+/// SQLite would open it for reading without a word, and only the first flush would fail.
+struct UnwritableStore: Error, CustomStringConvertible {
+    let description: String
+
+    static func check(_ store: String) throws(UnwritableStore) {
+        for path in [store, store + "-wal", store + "-shm"] {
+            var status = stat()
+            guard stat(path, &status) == 0, access(path, W_OK) != 0 else { continue }
+            let cause = String(cString: strerror(errno))
+            throw UnwritableStore(
+                description:
+                    "\(path) cannot be written: \(cause); it belongs to \(name(of: status.st_uid)) and has the mode "
+                    + "\(String(status.st_mode & 0o777, radix: 8)), and this process runs as \(name(of: getuid()))"
+            )
+        }
+    }
+
+    private static func name(of user: uid_t) -> String {
+        getpwuid(user).map { String(cString: $0.pointee.pw_name) } ?? "user \(user)"
+    }
+}
