@@ -34,6 +34,7 @@ package struct Store: Sendable {
             pool.connectionCount = settings.poolSize
             pool.clientName = clientName
             pool.knownPosition = position
+            pool.credentials = { try settings.credentials() }
             kind = try PostgresStore(url: uri, settings: pool)
         }
     }

@@ -48,7 +48,11 @@ public final class PostgresConnection {
             ("keepalives", "1"), ("keepalives_idle", "2"), ("keepalives_interval", "1"),
             ("keepalives_count", "3"), ("tcp_user_timeout", "5000"),
         ]
-        guard let connection = Self.connect(defaults + address.options + fixed) else {
+        let options: [(name: String, value: String)]
+        do { options = try address.options(with: settings) } catch {
+            throw .unavailable("the credentials cannot be read: \(error)")
+        }
+        guard let connection = Self.connect(defaults + options + fixed) else {
             throw .unavailable("no memory for a connection")
         }
         self.address = address

@@ -22,6 +22,11 @@ public struct PostgresSettings: Sendable {
     public var clientName = ""
     /// The newest position that an earlier run of this process knew; older servers are not used.
     public var knownPosition: ServerPosition?
+    /// Called for each new connection; the user and password of this URL, and then this password, replace those of the
+    /// store's URL.
+    package var credentials: @Sendable () throws -> (url: String?, password: String?) = {
+        (nil, nil)
+    }
 
     public init() {}
 }

@@ -32,6 +32,18 @@ struct ServerAddress: Sendable {
         }
     }
 
+    /// The options with the current user and password.
+    func options(with settings: PostgresSettings) throws -> [(name: String, value: String)] {
+        let (url, password) = try settings.credentials()
+        var options = options
+        if let url {
+            guard let current = Self.parse(url) else { throw PostgresURLError() }
+            options += current.filter { $0.name == "user" || $0.name == "password" }
+        }
+        if let password { options.append(("password", password)) }
+        return options
+    }
+
     /// Host and port, for messages.
     var name: String {
         let host = value("host") ?? value("hostaddr") ?? "the server"

@@ -62,6 +62,8 @@ import Testing
                 store:
                   url: "postgres://me:***@db/e?sslpassword=***"  \
                 # environment variable ENGRAM_STORE_URL
+                  urlFile: ""
+                  passwordFile: ""
                   poolSize: 4
 
                 """

@@ -127,6 +127,7 @@ package enum Configuration {
 
         /// Sets defaults that depend on other keys or on the machine.
         mutating func fillDerivedDefaults(_ host: HostFacts) throws(ConfigurationError) {
+            try settings.store.readFiles(&sources)
             if sources["store.url"] == nil {
                 guard executable == .engram else {
                     throw .missingKey(

@@ -4,6 +4,8 @@ package import ConfigurationText
 package struct StoreSettings: Sendable, Equatable {
     /// By default, `engram` uses a file in `data.directory`.
     package var url = StoreURL.sqlite(path: "./data/engram.db")
+    package var urlFile = ""
+    package var passwordFile = ""
     package var poolSize = 4
     package var migrateAtStart = true
 
@@ -18,6 +20,18 @@ package struct StoreSettings: Sendable, Equatable {
             The store: `sqlite:PATH` for `engram` only, or \
             `postgres://user:password@host:port/database?…` (a libpq URI).
             """
+        ),
+        ConfigurationKey(
+            "store.urlFile",
+            \.store.urlFile,
+            .optionalPath,
+            "File with the URL, unless `store.url` is set. Its user and password are read again for each new connection."
+        ),
+        ConfigurationKey(
+            "store.passwordFile",
+            \.store.passwordFile,
+            .optionalPath,
+            "File with the password for PostgreSQL, in place of that in the URL. It is read for each new connection."
         ),
         ConfigurationKey(
             "store.poolSize",
@@ -35,4 +49,34 @@ package struct StoreSettings: Sendable, Equatable {
             """
         ),
     ]
+}
+
+extension StoreSettings {
+    /// What the files say now.
+    package func credentials() throws(ConfigurationError) -> (url: String?, password: String?) {
+        (try Self.line(in: urlFile), try Self.line(in: passwordFile))
+    }
+
+    /// Takes the URL from its file, and checks that both files can be read.
+    mutating func readFiles(_ sources: inout [String: ValueSource]) throws(ConfigurationError) {
+        // A flag of a command may name another database than the configuration does.
+        if sources["store.url"] != nil { urlFile = "" }
+        guard let text = try credentials().url else { return }
+        guard let found = StoreURL(text) else {
+            throw .invalidValue(
+                key: "store.urlFile",
+                value: urlFile,
+                source: sources["store.urlFile"] ?? .standard,
+                reason: "the file has no URL such as postgres://user:password@host:port/database"
+            )
+        }
+        (url, sources["store.url"]) = (found, .file(path: urlFile, line: 1))
+    }
+
+    /// The first line of a file, without a byte order mark; spaces may be part of a password.
+    private static func line(in path: String) throws(ConfigurationError) -> String? {
+        guard !path.isEmpty else { return nil }
+        let bytes = try YAMLFile.read(path, maxSize: 64 << 10).trimmingPrefix([0xEF, 0xBB, 0xBF])
+        return String(decoding: bytes.prefix { $0 != 10 && $0 != 13 }, as: UTF8.self)
+    }
 }

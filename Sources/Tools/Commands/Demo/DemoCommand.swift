@@ -26,7 +26,8 @@ struct DemoCommand: AsyncParsableCommand {
 
     /// Flags that would bring real data into the demo, or hide that its data is made up.
     private static let refusedFlags = [
-        "--config", "--data-directory", "--store-url", "--rules-directory", "--auth-mode",
+        "--config", "--data-directory", "--store-url", "--store-url-file", "--rules-directory",
+        "--auth-mode",
         "--ui-notice",
     ]
 

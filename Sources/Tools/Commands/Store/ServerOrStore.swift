@@ -32,8 +32,8 @@ struct ServerOrStore: ParsableArguments {
 
     /// Whether a flag or a variable may say where the store is.
     var namesStore: Bool {
-        has(["--config", "--data-directory", "--store-url"])
-            || getenv("ENGRAM_DATA_DIRECTORY") != nil || getenv("ENGRAM_STORE_URL") != nil
+        has(["--config", "--data-directory"]) || getenv("ENGRAM_DATA_DIRECTORY") != nil
+            || namesStoreURL
     }
 
     /// Whether there is the URL of a store and no word about a server, which may then be anywhere.
@@ -41,13 +41,18 @@ struct ServerOrStore: ParsableArguments {
         get throws {
             guard try server == nil, !has(["--config", "--http-listen"]) else { return false }
             return getenv("ENGRAM_HTTP_LISTEN") == nil
-                && (has(["--store-url"]) || getenv("ENGRAM_STORE_URL") != nil)
+                && namesStoreURL
         }
     }
 
     /// The access token; nil without a file.
     var token: String? {
         get throws { try tokenFile.map(TextFile.readToken) }
+    }
+
+    private var namesStoreURL: Bool {
+        has(["--store-url", "--store-url-file"]) || getenv("ENGRAM_STORE_URL") != nil
+            || getenv("ENGRAM_STORE_URL_FILE") != nil
     }
 
     private func has(_ names: [String]) -> Bool { names.contains(where: flags.has) }

@@ -235,4 +235,37 @@ extension IntegrationTests.FailoverTests {
             try #require(run.status == 1 && run.text.contains("The database refuses"), "\(run)")
         }
     }
+
+    @Test(arguments: ["url", "password"])
+    func `a new connection has the password that its file has now`(kind: String) throws {
+        let rules = try primary.queryAsSuperuser("show hba_file")
+        try "host all postgres 127.0.0.1/32 trust\nhost all all 127.0.0.1/32 scram-sha-256\n"
+            .write(toFile: rules, atomically: false, encoding: .utf8)
+        try primary.queryAsSuperuser("select pg_reload_conf()")
+        let file = rules + ".secret"
+        func rotate(to password: String) throws {
+            try primary.queryAsSuperuser("alter role engram password '\(password)'")
+            let text =
+                kind == "url"
+                ? database.replacing("engram@", with: "engram:\(password)@") : password
+            try "\(text)\r\n".write(toFile: file, atomically: true, encoding: .utf8)
+        }
+        try rotate(to: "first")
+        let engram = try EngramProcess(
+            .engram,
+            ["--store-\(kind)-file", file] + (kind == "url" ? [] : ["--store-url", database])
+        )
+        try engram.start()
+        try rotate(to: "second")
+        try primary.queryAsSuperuser(
+            "select pg_terminate_backend(pid, 5000) from pg_stat_activity where usename = 'engram'"
+        )
+        try eventually(within: 30, "a read of the catalog: \(engram.log)") {
+            let answer = try engram.send(
+                .get("/prometheus/api/v1/query", [("query", "m"), ("time", "1000")])
+            )
+            return answer.isSuccess && !answer.text.contains("warnings")
+        }
+        #expect(!engram.log.contains("authentication failed"))
+    }
 }
