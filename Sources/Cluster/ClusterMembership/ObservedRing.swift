@@ -117,6 +117,14 @@ public struct ObservedRing: Sendable {
     /// Whether copies in one zone count as one.
     var countsByZone: Bool { zones.countsByZone }
 
+    package var failureMargin: FailureMargin {
+        FailureMargin(
+            shownMembers,
+            replicationFactor: quorum.replicationFactor,
+            readsByZone: countsByZone
+        )
+    }
+
     /// The share of all series that each member has, among those that accept writes.
     public var share: RingShare {
         let writers = zip(ring.members, ring.isHealthy).filter(\.1).map(\.0)

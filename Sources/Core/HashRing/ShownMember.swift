@@ -16,6 +16,8 @@ public struct ShownMember: Sendable {
         self.isSilent = isSilent
     }
 
+    var takesWrites: Bool { !isSilent && member.state.takesWrites }
+
     /// The state that the member has reported, or `UNHEALTHY` if it is silent.
     public var state: String { isSilent ? Self.unhealthy : member.state.rawValue }
 }

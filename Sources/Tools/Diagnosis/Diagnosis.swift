@@ -6,17 +6,27 @@ public struct Diagnosis: Sendable, Equatable {
     private let scope: String
     /// A sentence about what was not looked at; nil if there is nothing.
     private let unexamined: String?
+    /// A sentence about how many further failures a cluster can take.
+    private let margin: String?
 
-    init(_ problems: [Problem], of scope: String = "", unexamined: String? = nil) {
+    init(
+        _ problems: [Problem],
+        of scope: String = "",
+        margin: String? = nil,
+        unexamined: String? = nil
+    ) {
         // Stable, so that problems of one kind stay in the order of the checks.
         self.problems = problems.enumerated()
             .sorted { ($0.element.severity, $0.offset) < ($1.element.severity, $1.offset) }
             .map(\.element)
         self.scope = scope
+        self.margin = margin
         self.unexamined = unexamined
     }
 
-    public var text: String {
+    public var text: String { findings + (margin.map { "\n\($0)\n" } ?? "") }
+
+    private var findings: String {
         guard !problems.isEmpty else {
             return unexamined.map { "No problem found: \(scope).\n\($0)\n" }
                 ?? "All is well: \(scope).\n"

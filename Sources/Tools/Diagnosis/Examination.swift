@@ -28,8 +28,8 @@ public struct Examination: Sendable {
     private static let withoutStore =
         "Not examined, because the store cannot be read: the ring, the processes, rules, alerts and compaction."
 
-    /// What was found, and what was looked at if all is well.
-    private typealias Findings = (problems: [Problem], scope: String)
+    /// What was found, and what was looked at if all is well; for a cluster, also ``RingChecks/margin``.
+    private typealias Findings = (problems: [Problem], scope: String, margin: String?)
 
     public init(store: any SQLStore, singleURL: String) {
         self.store = store
@@ -60,7 +60,8 @@ public struct Examination: Sendable {
             return Diagnosis(
                 (server.map(StoreChecks.problems) ?? []) + lost + processes.problems
                     + StoreChecks.problems(backlog) + failover + moved + space,
-                of: processes.scope
+                of: processes.scope,
+                margin: processes.margin
             )
         } catch let error as StoreError {
             let others = server.map(StoreChecks.problems) ?? []
@@ -89,10 +90,10 @@ public struct Examination: Sendable {
     private func examineSingle(isFile: Bool) async -> Findings {
         onProgress("asking \(singleURL)")
         let report = await ProcessReport.read(ProcessTarget(single: singleURL), token: token)
-        if !isFile, let failure = report.failure { return ([RingChecks.empty(failure)], "") }
+        if !isFile, let failure = report.failure { return ([RingChecks.empty(failure)], "", nil) }
         return (
             ProcessChecks(report, now: SystemClock.seconds()).problems,
-            "\(report.name) is ready"
+            "\(report.name) is ready", nil
         )
     }
 
@@ -142,7 +143,7 @@ public struct Examination: Sendable {
             (ring.isOutdated || isUnused ? [] : roles) + ring.problems
                 + reports.flatMap { ProcessChecks($0, now: now).problems }
                 + ProcessChecks.versions(of: reports),
-            "the database answers, and \(Words.list(counts)) are active"
+            "the database answers, and \(Words.list(counts)) are active", ring.margin
         )
     }
 

@@ -40,6 +40,19 @@ struct RingChecks {
         heartbeats + availability + sharedAddresses + sharedTokens + size + zones
     }
 
+    /// Says how many further failures the cluster can take; nil if it refuses requests already.
+    var margin: String? {
+        let shown = members.map {
+            ShownMember($0, isSilent: dead.contains($0) || unheard.contains($0))
+        }
+        let margin = FailureMargin(shown, replicationFactor: quorum.replicationFactor)
+        guard margin.count >= 0 else { return nil }
+        let failures = Words.count(margin.count, margin.isByZone ? "zone" : "ingester")
+        return "The cluster can take "
+            + (margin.count == 0 ? "no further failure" : "the failure of \(failures)") + " now."
+            + assumption
+    }
+
     /// Whether ingesters run and none of them uses this database, which then tells nothing about the cluster.
     var isOutdated: Bool { !unheard.isEmpty && unheard.count + dead.count == members.count }
 

@@ -35,7 +35,7 @@ extension RoleBuilder {
             ringMemory?.take(observed.members)
             transport.retain(only: observed.members)
             if movesSeries { targets.replace(WriteTargets(ring: observed.ring, client: client)) }
-            states.record(observed.shownMembers)
+            states.record(observed.shownMembers, toleratedFailures: observed.failureMargin.count)
         }
         readiness.set(RingReport.condition, .notReady(reason: "the ring has not been read yet"))
         return (targets, watch)

@@ -30,6 +30,7 @@ extension IntegrationTests.DoctorTests {
         }
         let well =
             "All is well: the database answers, and 2 distributors, 3 ingesters and 2 queriers are active.\n"
+            + "\nThe cluster can take the failure of 1 zone now.\n"
         try awaitText(well, status: 0)
 
         // The database answers, but takes no blocks.

@@ -1,0 +1,33 @@
+/// How many further failures a ring can take before writes or queries are refused.
+package struct FailureMargin: Sendable, Equatable {
+    /// The number of ingesters or zones that may fail; negative if requests are refused already.
+    package let count: Int
+    /// Whether all ingesters of a zone count as one failure.
+    package let isByZone: Bool
+    /// Whether new samples get as many independent copies as the replication factor says.
+    let hasAllCopies: Bool
+
+    /// - Parameter readsByZone: See ``ZoneHistory/countsByZone``; nil if the earlier rings are not known.
+    package init(_ members: [ShownMember], replicationFactor: Int, readsByZone: Bool? = nil) {
+        func domainCount(byZone: Bool, where fits: (ShownMember) -> Bool) -> Int {
+            let zones = members.filter(fits).map(\.member.zone)
+            guard byZone else { return zones.count }
+            return zones.count(where: \.isEmpty) + Set(zones.filter { !$0.isEmpty }).count
+        }
+        let quorum = Quorum(replicationFactor: replicationFactor)
+        let hasZones = domainCount(byZone: true) { !$0.member.tokens.isEmpty } >= replicationFactor
+        let byZone = readsByZone ?? hasZones
+        let writing = domainCount(byZone: hasZones, where: \.takesWrites)
+        let missing = domainCount(byZone: byZone) {
+            $0.member.mayHoldSamples
+                && ($0.isSilent || !$0.member.state.takesReads || $0.member.gap != nil)
+        }
+        // A failed member gets its share of the writes until its heartbeat is too old.
+        count = min(
+            min(writing, replicationFactor) - quorum.write,
+            quorum.missingReadsTolerated - missing
+        )
+        isByZone = byZone && members.allSatisfy { !$0.member.zone.isEmpty }
+        hasAllCopies = writing >= replicationFactor
+    }
+}
