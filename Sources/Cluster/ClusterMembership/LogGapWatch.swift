@@ -21,6 +21,7 @@ public final class LogGapWatch: CallAdmission {
     private struct State {
         var repair: GapRepair
         var identity: IngesterIdentity
+        var claim: NameClaim
     }
 
     private let state: Mutex<State>
@@ -60,7 +61,11 @@ public final class LogGapWatch: CallAdmission {
             lossDelay: 2 * settings.pollInterval.milliseconds
         )
         let identity = IngesterIdentity(cluster: "", instance: instance, logID: logID)
-        state = Mutex(State(repair: repair, identity: identity))
+        let claim = NameClaim(
+            heartbeatInterval: settings.heartbeatInterval.milliseconds,
+            heartbeatTimeout: settings.heartbeatTimeout.milliseconds
+        )
+        state = Mutex(State(repair: repair, identity: identity, claim: claim))
         self.logStamp = logStamp
         self.limits = limits
         self.losses = losses
@@ -109,11 +114,18 @@ public final class LogGapWatch: CallAdmission {
     }
 
     /// Registers the member with the state of its log.
+    ///
+    /// - Throws: ``NameInUse``, and the errors of the store.
     func register(_ member: RingMember, in store: any RingStore) async throws -> RingMember {
         if !knowsPredecessor {
             let began = clock.uptime
             let row = try await store.members().first { $0.instance == member.instance }
             let now = clock.uptime
+            if let row,
+                state.withLock({ $0.repair.namesOtherLog(row) && !$0.claim.isGone(row, at: now) })
+            {
+                throw NameInUse(holder: row)
+            }
             change { $0.notePredecessor(row, readTime: now - began, at: now) }
         }
         let row = try await store.register(described(member, unstoredAge: nil))

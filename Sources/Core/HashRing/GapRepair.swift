@@ -94,14 +94,18 @@ public struct GapRepair: Sendable {
         }
         let unstored = now - row.gapWithoutLog.startAge...now
         self.unstored = unstored
-        // Earlier versions name no log.
-        let isOtherLog = !row.logID.isEmpty && (row.logID != logID || row.logStamp > logStamp)
+        let isOtherLog = namesOtherLog(row)
         if !isOtherLog { storedThrough = row.unstoredAge.map { now - readTime - $0 } }
         if !isOtherLog, !isDamaged, let gap = row.gap {
             state = .gap(now - max(gap.startAge, gap.endAge)...now - gap.endAge)
         } else if isOtherLog || state == .doubtful {
             state = .gap(unstored)
         }
+    }
+
+    /// Whether a row is that of another log, or of a later state of this one; earlier versions name no log.
+    package func namesOtherLog(_ row: RingMember) -> Bool {
+        !row.logID.isEmpty && (row.logID != logID || row.logStamp > logStamp)
     }
 
     /// Call it if the replay has skipped parts of the log, before the member answers reads.

@@ -44,6 +44,15 @@ package struct RingIngester: Sendable {
                 shards.writers(of: $0, on: $1)
             }
         }
+        let name = InstanceFile(
+            disk: builder.environment.disk,
+            instance: member.instance,
+            logID: node.identity.id
+        )
+        do { try name.check() } catch {
+            node.close()
+            throw error
+        }
         let gaps = Self.gapWatch(of: node, builder)
         let marker = ReadOnlyMarker(disk: builder.environment.disk)
         control = MemberControl(isReadOnly: marker.isSet) { try marker.set($0) }
@@ -68,6 +77,7 @@ package struct RingIngester: Sendable {
             Self.membership(of: member, builder),
             of: IngesterMember(
                 node: node,
+                name: name,
                 gaps: gaps,
                 readiness: readiness,
                 clock: builder.clock,
@@ -95,6 +105,7 @@ package struct RingIngester: Sendable {
                     control: control,
                     gaps: gaps,
                     node: node,
+                    name: name,
                     readiness: readiness,
                     logger: logger
                 ),

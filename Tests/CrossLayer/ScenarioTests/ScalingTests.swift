@@ -18,20 +18,6 @@ import Testing
         }
     }
 
-    @Test func `of two processes with one identity the older one stops`() throws {
-        try Scenario.play { scenario in
-            let (first, second) = (scenario.ingesters[0], scenario.cluster.addMachine())
-            second.instance = first.instance
-            for (older, newer) in [(first, second), (second, first)] {
-                try scenario.withoutFailures {
-                    newer.start()
-                    try scenario.wait { !older.isRunning && newer.isReady }
-                }
-                #expect(older.server?.failure?.contains("another process has taken") == true)
-            }
-        }
-    }
-
     @Test func `writes follow the size of a shard, and no query is incomplete meanwhile`() throws {
         try Scenario.play(ingestersPerZone: 2) { scenario in
             for size in [3, 6, 3] {

@@ -11,23 +11,27 @@ internal import Telemetry
 /// An ingester as its ring membership sees it; reports problems in logs and in `/ready`.
 final class IngesterMember: RingParticipant {
     private let node: IngesterNode
+    private let name: InstanceFile
     private let gaps: LogGapWatch
     private let readiness: Readiness
     private let clock: any ProcessClock
     private let logger: Logger
     /// A rollout stops the next ingester as soon as this one is ready, so it is ready only when others know of it.
     private let isKnown = Atomic(false)
+    private let hasToldOfHolder = Atomic(false)
 
     private static let reportInterval = Duration.seconds(10)
 
     init(
         node: IngesterNode,
+        name: InstanceFile,
         gaps: LogGapWatch,
         readiness: Readiness,
         clock: any ProcessClock,
         logger: Logger
     ) {
         self.node = node
+        self.name = name
         self.gaps = gaps
         self.readiness = readiness
         self.clock = clock
@@ -43,6 +47,9 @@ final class IngesterMember: RingParticipant {
     func serve(reads: Bool, writes: Bool, phase: RingMembership.Phase) {
         let life =
             phase == .flushing ? .leaving : MemberLife(takesReads: reads, takesWrites: writes)
+        do { if writes { try name.write() } } catch {
+            logger.warning("cannot save the name of the ingester", metadata: ["error": "\(error)"])
+        }
         node.ingester.setLife(life)
         setReadiness()
         if life == .leaving {
@@ -137,6 +144,10 @@ final class IngesterMember: RingParticipant {
             logger.error("another process has taken the identity", metadata: ["error": "\(error)"])
         case .forgotten:
             logger.warning("the store does not know this ingester any more; it registers again")
+        case .storeFailed where error is NameInUse:
+            readiness.set(RingMemberService.condition, .notReady(reason: "\(error)"))
+            guard !hasToldOfHolder.exchange(true, ordering: .relaxed) else { return }
+            logger.warning("waiting for the name", metadata: ["cause": "\(error)"])
         default:
             logger.warning("ring cannot be written", metadata: ["error": "\(error)"])
         }

@@ -14,6 +14,7 @@ struct RingMemberService: Service {
     let control: MemberControl
     let gaps: LogGapWatch
     let node: IngesterNode
+    let name: InstanceFile
     let readiness: Readiness
     let logger: Logger
 
@@ -39,6 +40,8 @@ struct RingMemberService: Service {
                 "this ingester stays on the ring as missing: others have not stored the samples that its log has lost"
             )
         }
+        // If the file stays, the next start only keeps the name.
+        try? name.remove()
         guard control.wantsStop else { return }
         // The operator ends the process. If it ended by itself, a supervisor would start it again.
         readiness.set(

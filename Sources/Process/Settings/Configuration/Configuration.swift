@@ -138,7 +138,12 @@ package enum Configuration {
                 }
                 settings.store.url = .sqlite(path: settings.roles.defaultStorePath)
             }
-            if sources["ring.instanceID"] == nil { settings.roles.instanceID = host.name }
+            if sources["ring.instanceID"] == nil {
+                let stored =
+                    executable == .ingester
+                    ? InstanceFile.instance(in: settings.roles.directory) : nil
+                settings.roles.instanceID = stored ?? host.name
+            }
             settings.roles.membership.limitsInterval = settings.overrides.reloadInterval
             let address = settings.http.listen.reachable(on: host)
             settings.roles.compactor.holder = address.description

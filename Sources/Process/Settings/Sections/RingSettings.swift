@@ -26,7 +26,7 @@ package struct RingSettings: Sendable, Equatable {
             \.roles.instanceID,
             .name(orEmpty: false),
             for: [.engram, .ingester],
-            default: "the host name",
+            default: "the name that the disk of a killed ingester remembers, else the host name",
             "Name of this ingester in the ring. It must be unique, and the same after a restart."
         ),
         ConfigurationKey(

@@ -49,6 +49,10 @@ final class IngesterMachine: @unchecked Sendable {
     }
 
     func start() {
+        do { try tryToStart() } catch { cluster.fail("\(name) cannot start: \(error)") }
+    }
+
+    func tryToStart() throws {
         guard !isRunning else { return }
         let process = SimulatedProcess(name, clockError: clockError, in: cluster.simulator)
         let server = SimulatedServer(
@@ -80,7 +84,8 @@ final class IngesterMachine: @unchecked Sendable {
             )
             server.run(node.services + node.life, serving: served, at: endpoint)
         } catch {
-            cluster.fail("\(name) cannot start: \(error)")
+            process.kill()
+            throw error
         }
     }
 

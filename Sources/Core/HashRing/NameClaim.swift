@@ -1,0 +1,30 @@
+/// Decides when a process may register under a name whose row belongs to another log.
+///
+/// A registration ends the process that holds the name, so a newcomer waits while that one sends heartbeats. It counts only
+/// the silence that it has watched, because all heartbeats are old after an outage of the store. Times are milliseconds.
+package struct NameClaim: Sendable {
+    private let heartbeatInterval: Int64
+    private let heartbeatTimeout: Int64
+    private var silence: MemberSilence
+    private var lastAge: Int64?
+    private var hasSeenHeartbeat = false
+
+    /// A registration is tried every second, so after a longer pause the store was away.
+    private static let longestPause: Int64 = 2000
+
+    package init(heartbeatInterval: Int64, heartbeatTimeout: Int64) {
+        self.heartbeatInterval = heartbeatInterval
+        self.heartbeatTimeout = heartbeatTimeout
+        silence = MemberSilence(longestPause: Self.longestPause)
+    }
+
+    /// Takes a new reading of the holder's row, and returns whether the holder is gone.
+    package mutating func isGone(_ holder: RingMember, at now: Int64) -> Bool {
+        silence.update([holder], at: now)
+        if let lastAge, holder.heartbeatAge < lastAge { hasSeenHeartbeat = true }
+        lastAge = holder.heartbeatAge
+        // Mostly a disk was replaced, and its ingester should soon take writes again.
+        return silence.silence(of: holder)
+            > (hasSeenHeartbeat ? heartbeatTimeout : 3 * heartbeatInterval)
+    }
+}

@@ -1,0 +1,47 @@
+/// The file by which a disk knows under which name its log is on the ring: one line with the name, one with the log's.
+package struct InstanceFile: Sendable {
+    /// The log has samples for which queries wait under another name.
+    struct OtherName: Error, CustomStringConvertible {
+        let stored: String
+        let wanted: String
+
+        var description: String {
+            "ring.instanceID is \(wanted), but the log in data.directory belongs to the ingester \(stored); "
+                + "start it as \(stored), and rename it only after it has stopped with SIGTERM"
+        }
+    }
+
+    let disk: any ProcessDisk
+    let instance: String
+    let logID: String
+
+    private static let name = "instance"
+
+    /// The name that a data directory remembers, which is the default of `ring.instanceID`.
+    package static func instance(in directory: String) -> String? {
+        fields(LocalDisk(directory: directory).text(of: name))?.instance
+    }
+
+    func check() throws(OtherName) {
+        guard let stored = Self.fields(disk.text(of: Self.name)), stored.logID == logID,
+            stored.instance != instance
+        else { return }
+        throw OtherName(stored: stored.instance, wanted: instance)
+    }
+
+    /// Call it before the ingester takes writes.
+    func write() throws {
+        let text = "\(instance)\n\(logID)\n"
+        if disk.text(of: Self.name) != text { try disk.setText(text, of: Self.name) }
+    }
+
+    /// Call it when the ingester has left the ring.
+    func remove() throws { try disk.setText(nil, of: Self.name) }
+
+    private static func fields(_ text: String?) -> (instance: String, logID: String)? {
+        guard let lines = text?.split(whereSeparator: \.isNewline), lines.count == 2 else {
+            return nil
+        }
+        return (String(lines[0]), String(lines[1]))
+    }
+}
