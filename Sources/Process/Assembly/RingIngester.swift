@@ -97,6 +97,7 @@ package struct RingIngester: Sendable {
             + [RingWatchService(watch: watch), builder.lossWatch(hasIngester: true)]
         life =
             builder.maintenance(of: node, readiness) + [
+                CopyRepairService(of: node.ingester, on: watch, builder),
                 LogStampService(node: node, clock: builder.clock, logger: logger) {
                     gaps.knowsPredecessor
                 },

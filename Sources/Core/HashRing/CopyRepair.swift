@@ -1,0 +1,112 @@
+/// Decides when an ingester flushes early, because other members lack copies of its samples.
+///
+/// A block needs no replicas, so a flush makes up for all missing copies. All times are milliseconds of a clock that does
+/// not go back.
+package struct CopyRepair: Sendable {
+    /// Why a flush is due.
+    package struct Cause: Sendable, Hashable, CustomStringConvertible {
+        package enum Kind: Sendable {
+            /// The member is dead, so some samples have only one copy.
+            case death
+            /// All processes have stopped writing to the dead member, so ``DeadMembers`` removes it after this flush.
+            case removal
+            /// The member takes writes after a crash, or after a time with too few members for all copies.
+            case arrival
+        }
+
+        package let instance: String
+        package let kind: Kind
+
+        package var description: String {
+            "ingester \(instance) " + (kind == .arrival ? "has missed writes" : "is dead")
+        }
+    }
+
+    /// What the last reading said of a member.
+    private struct Sighting {
+        let epoch: Int64
+        let isDead: Bool
+        let takesWrites: Bool
+    }
+
+    /// A member that flaps causes each kind of flush only once in this time.
+    package static let pause: Int64 = 15 * 60_000
+
+    private let instance: String
+    private let replicationFactor: Int
+    /// The time after which all writes of before a change have arrived.
+    private let margin: Int64
+    private var sightings: [String: Sighting] = [:]
+    /// Whether writes got all their copies at the last reading; nil until they first do.
+    private var hadAllCopies: Bool?
+    /// For each cause, the first and the last time before which all samples have to be stored.
+    private var needs: [Cause: ClosedRange<Int64>] = [:]
+    private var lastFlushes: [Cause: Int64] = [:]
+
+    package init(instance: String, replicationFactor: Int, pollInterval: Int64) {
+        self.instance = instance
+        self.replicationFactor = replicationFactor
+        margin = DeadMembers.margin + pollInterval
+    }
+
+    /// Takes a new reading of the ring.
+    ///
+    /// - Parameter unstoredAge: The member's own, as ``RingMember/unstoredAge``.
+    /// - Returns: The causes for which everything has to be flushed now, by instance. A flush that fails is not asked for
+    ///   again, because the ingester keeps trying to store its cuts.
+    package mutating func update(
+        _ members: [ShownMember],
+        unstoredAge: Int64?,
+        at now: Int64
+    ) -> [Cause] {
+        guard replicationFactor > 1 else { return [] }
+        noteChanges(members, at: now)
+        lastFlushes = lastFlushes.filter { now - $0.value < Self.pause }
+        if let unstoredAge { needs = needs.filter { $0.value.upperBound >= now - unstoredAge } }
+        let due = needs.filter { $0.value.lowerBound <= now }.keys
+        // An ingester cannot flush during its replay.
+        guard due.contains(where: { lastFlushes[$0] == nil }),
+            members.contains(where: { $0.member.instance == instance && $0.member.state.takesReads }
+            )
+        else { return [] }
+        for cause in due {
+            needs[cause] = needs[cause].flatMap {
+                $0.upperBound > now ? $0.upperBound...$0.upperBound : nil
+            }
+            lastFlushes[cause] = now
+        }
+        return due.sorted { $0.description < $1.description }
+    }
+
+    private mutating func noteChanges(_ members: [ShownMember], at now: Int64) {
+        var seen: [String: Sighting] = [:]
+        for shown in members where shown.member.instance != instance && shown.member.mayHoldSamples
+        {
+            let (name, before) = (shown.member.instance, sightings[shown.member.instance])
+            seen[name] = Sighting(
+                epoch: shown.member.epoch,
+                isDead: shown.isSilent,
+                takesWrites: shown.takesWrites
+            )
+            if shown.isSilent {
+                guard before?.isDead != true else { continue }
+                need(Cause(instance: name, kind: .death), at: now)
+                need(Cause(instance: name, kind: .removal), at: now + margin)
+                continue
+            }
+            let isBack = before.map { $0.isDead || $0.epoch != shown.member.epoch } ?? false
+            let fillsIn = hadAllCopies == false && shown.takesWrites && before?.takesWrites != true
+            guard isBack || fillsIn else { continue }
+            needs[Cause(instance: name, kind: .removal)] = nil
+            need(Cause(instance: name, kind: .arrival), at: now + margin)
+        }
+        sightings = seen
+        let hasAllCopies = FailureMargin(members, replicationFactor: replicationFactor).hasAllCopies
+        if hasAllCopies || hadAllCopies != nil { hadAllCopies = hasAllCopies }
+    }
+
+    /// Keeps the first time too, so that a member that keeps crashing does not put the flush off for ever.
+    private mutating func need(_ cause: Cause, at time: Int64) {
+        needs[cause] = min(time, needs[cause]?.lowerBound ?? time)...time
+    }
+}

@@ -1,0 +1,56 @@
+internal import BackgroundWork
+internal import ClusterInterface
+internal import ClusterMembership
+internal import HashRing
+internal import Ingestion
+internal import Logging
+internal import ServiceLifecycle
+
+/// Flushes everything when `CopyRepair` finds that other ingesters lack copies.
+struct CopyRepairService: Service {
+    private let repair: CopyRepair
+    private let ingester: Ingester
+    private let readings: AsyncStream<[ShownMember]>
+    private let clock: any ProcessClock
+    private let logger: Logger
+
+    init(of ingester: Ingester, on watch: RingWatch, _ builder: RoleBuilder) {
+        let settings = builder.settings.membership
+        repair = CopyRepair(
+            instance: builder.settings.instanceID,
+            replicationFactor: settings.replicationFactor,
+            pollInterval: settings.pollInterval.milliseconds
+        )
+        let (readings, feed) = AsyncStream.makeStream(
+            of: [ShownMember].self,
+            bufferingPolicy: .bufferingNewest(1)
+        )
+        watch.observe { if case .read(let observed, _) = $0 { feed.yield(observed.shownMembers) } }
+        (self.ingester, self.readings, clock, logger) = (
+            ingester, readings, builder.clock, builder.logger
+        )
+    }
+
+    func run() async throws {
+        await GracefulStop.cancelling {
+            var repair = repair
+            for await members in readings {
+                let causes = repair.update(
+                    members,
+                    unstoredAge: ingester.unstoredAge,
+                    at: clock.uptime
+                )
+                guard let cause = causes.first else { continue }
+                logger.info(
+                    "flushing to make up for missing copies",
+                    metadata: ["cause": "\(cause)"]
+                )
+                guard let failure = await ingester.flushAll().failures.first else { continue }
+                logger.warning(
+                    "not everything is flushed, trying again",
+                    metadata: ["error": "\(failure.cause)"]
+                )
+            }
+        }
+    }
+}
