@@ -35,6 +35,7 @@ public enum SchemaMigrations {
         ("recovery", Files._019_recovery_postgres_sql, Files._019_recovery_sqlite_sql),
         ("copies", Files._020_copies_postgres_sql, Files._020_copies_sqlite_sql),
         ("space", Files._021_space_postgres_sql, Files._021_space_sqlite_sql),
+        ("settings", Files._022_settings_postgres_sql, Files._022_settings_sqlite_sql),
     ]
 
     public static let postgres = steps.enumerated().map { index, step in

@@ -27,6 +27,7 @@ public final class LogGapWatch: CallAdmission {
     private let state: Mutex<State>
     private let logStamp: @Sendable () -> Int64
     private let writeMargin: Int64
+    private let settings: SharedSettings
     private let limits: LimitsTable
     private let losses: any DataLossStore
     private let clock: any ProcessClock
@@ -67,6 +68,7 @@ public final class LogGapWatch: CallAdmission {
         )
         state = Mutex(State(repair: repair, identity: identity, claim: claim))
         self.logStamp = logStamp
+        self.settings = settings.shared
         self.limits = limits
         self.losses = losses
         self.clock = clock
@@ -109,17 +111,20 @@ public final class LogGapWatch: CallAdmission {
         member.logID = identity.logID
         member.logStamp = logStamp()
         member.gap = gap
+        member.settings = settings
         member.unstoredAge = state.withLock { $0.repair.unstoredAge(unstoredAge, at: clock.uptime) }
         return member
     }
 
     /// Registers the member with the state of its log.
     ///
-    /// - Throws: ``NameInUse``, and the errors of the store.
+    /// - Throws: ``NameInUse``, `SharedSettings.Conflict`, and the errors of the store.
     func register(_ member: RingMember, in store: any RingStore) async throws -> RingMember {
         if !knowsPredecessor {
             let began = clock.uptime
-            let row = try await store.members().first { $0.instance == member.instance }
+            let members = try await store.members()
+            try settings.checkFactor(against: members)
+            let row = members.first { $0.instance == member.instance }
             let now = clock.uptime
             if let row,
                 state.withLock({ $0.repair.namesOtherLog(row) && !$0.claim.isGone(row, at: now) })

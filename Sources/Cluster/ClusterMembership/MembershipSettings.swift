@@ -24,6 +24,14 @@ public struct MembershipSettings: Sendable {
     /// The time after which every process has read a change of the ring.
     public var propagationDelay: Duration { pollInterval * 2 }
 
+    var shared: SharedSettings {
+        SharedSettings(
+            replicationFactor: replicationFactor,
+            pollInterval: pollInterval.milliseconds,
+            heartbeatInterval: heartbeatInterval.milliseconds
+        )
+    }
+
     /// When an ingester calls the store, and how long it waits for the others to read the ring.
     public var timing: RingMembership.Timing {
         var timing = RingMembership.Timing()

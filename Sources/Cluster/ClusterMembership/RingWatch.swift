@@ -38,6 +38,9 @@ public final class RingWatch: IngesterDirectory {
         var takenReading = 0
         /// The uptime at which that read began; nil before the first one.
         var begunAt: Int64?
+        /// Whether the intervals have yet to be compared with those of an ingester.
+        var checksTiming = false
+        var conflict: SharedSettings.Conflict?
     }
 
     private let store: any RingStore
@@ -102,7 +105,15 @@ public final class RingWatch: IngesterDirectory {
         observers.withLock { $0.append(body) }
     }
 
-    /// Reads the ring until the task is cancelled.
+    /// Why this process must not use the ring; nil if its settings fit.
+    package var conflict: SharedSettings.Conflict? { work.withLock { $0.conflict } }
+
+    /// Also compares the intervals with those of the first ingesters that it sees.
+    ///
+    /// Later ones are not compared, so that a rollout with other intervals does not end the processes that still serve.
+    package func checkTiming() { work.withLock { $0.checksTiming = true } }
+
+    /// Reads the ring until the task is cancelled, or until there is a ``conflict``.
     public func run() async {
         // Without the limits, series would go to ingesters outside of their tenant's shard.
         while !shards.areKnown {
@@ -110,6 +121,7 @@ public final class RingWatch: IngesterDirectory {
         }
         repeat {
             await poll()
+            guard conflict == nil else { return }
         } while (try? await clock.sleep(about: settings.pollInterval)) != nil
     }
 
@@ -154,6 +166,7 @@ public final class RingWatch: IngesterDirectory {
         // Later reads leave out the first call, which would double the wait during an outage.
         let departedBefore = copy == nil ? await departedMembers() : []
         let members = try await members(since: isWhole ? nil : copy)
+        try checkSettings(against: members)
         // A newcomer takes writes after this delay, so it can have come and gone only in a longer time.
         let mayHaveMissed =
             copy.map { clock.uptime - $0.begunAt > settings.propagationDelay.milliseconds } ?? true
@@ -169,6 +182,21 @@ public final class RingWatch: IngesterDirectory {
                 work.observed.take(departed: departed, wallClock: clock.wallClock)
             }
             return take(members, by: &work.observed)
+        }
+    }
+
+    private func checkSettings(against members: [RingMember]) throws(SharedSettings.Conflict) {
+        do throws(SharedSettings.Conflict) {
+            try settings.shared.checkFactor(against: members)
+            guard !members.isEmpty, work.withLock({ $0.checksTiming }) else { return }
+            try settings.shared.checkTiming(
+                heartbeatTimeout: settings.heartbeatTimeout.milliseconds,
+                against: members
+            )
+            work.withLock { $0.checksTiming = false }
+        } catch {
+            work.withLock { $0.conflict = error }
+            throw error
         }
     }
 

@@ -60,6 +60,8 @@ public struct RingMember: Sendable, Equatable {
     public var registeredAge: Int64?
     /// How long the member has held its place in tenant shards without a break, in milliseconds; nil if it is not known.
     package var placedAge: Int64?
+    /// nil if an earlier version has registered.
+    package var settings: SharedSettings?
 
     /// Whether the member may hold samples, so that a complete answer needs it.
     ///

@@ -6,7 +6,7 @@ import Testing
 
 @Suite struct RingStoreContractTests {
     private func member(_ instance: String = "ingester-1", tokens: [UInt32] = []) -> RingMember {
-        RingMember(
+        var member = RingMember(
             instance: instance,
             address: "10.0.0.1:9021",
             httpAddress: "http://10.0.0.1:9020",
@@ -14,6 +14,12 @@ import Testing
             state: .joining,
             tokens: tokens
         )
+        member.settings = SharedSettings(
+            replicationFactor: 3,
+            pollInterval: 1,
+            heartbeatInterval: 2
+        )
+        return member
     }
 
     /// The member without ages, which depend on the store's clock.

@@ -1,8 +1,9 @@
 internal import BackgroundWork
 package import ClusterMembership
+internal import HashRing
 internal import ServiceLifecycle
 
-/// Keeps the ring up to date until the process stops.
+/// Keeps the ring up to date until the process stops, and ends the process if its settings do not fit the ring.
 package struct RingWatchService: Service {
     let watch: RingWatch
 
@@ -12,5 +13,6 @@ package struct RingWatchService: Service {
 
     func run() async throws {
         await GracefulStop.cancelling { await watch.run() }
+        if let conflict = watch.conflict { throw conflict }
     }
 }

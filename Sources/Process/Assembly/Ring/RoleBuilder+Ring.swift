@@ -29,6 +29,7 @@ extension RoleBuilder {
             departed: { [store] in try await store.departedMembers() },
             client: client
         )
+        watch.checkTiming()
         watch.observe { [ringMemory] event in
             report.note(event)
             guard case .read(let observed, let movesSeries) = event else { return }

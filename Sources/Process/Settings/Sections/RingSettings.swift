@@ -18,7 +18,8 @@ package struct RingSettings: Sendable, Equatable {
             .integer(1...8),
             """
             Ingesters that have a copy of each series; more than half of them must acknowledge a write. It must \
-            be the same in every process. `engram` has only one ingester, so it accepts only 1.
+            be the same in every process; see docs/operations.md#settings-that-must-agree. \
+            `engram` has only one ingester, so it accepts only 1.
             """
         ),
         ConfigurationKey(

@@ -20,24 +20,28 @@ extension SQLStore {
                 """
                 insert into ring_members (instance, address, http_address, zone, state, tokens,
                     epoch, deletions_seen, heartbeat_at, registered_at, stored_through, log_id, log_stamp,
-                    gap_start, gap_end)
+                    gap_start, gap_end, replication_factor, poll_interval, heartbeat_interval)
                 values (\(member.instance), \(member.address), \(member.httpAddress),
                     \(member.zone), \(member.state.rawValue), \(.tokens(member.tokens)),
                     \(epochs[0]), \(deletionsSeen), \(.now), \(.now),
                     \(.ago(milliseconds: member.unstoredAge)), \(member.logID), \(member.logStamp),
-                    \(.ago(milliseconds: member.gap?.startAge)), \(.ago(milliseconds: member.gap?.endAge)))
+                    \(.ago(milliseconds: member.gap?.startAge)), \(.ago(milliseconds: member.gap?.endAge)),
+                    \(member.settings.map { Int64($0.replicationFactor) }), \(member.settings?.pollInterval),
+                    \(member.settings?.heartbeatInterval))
                 on conflict (instance) do update set address = excluded.address,
                     http_address = excluded.http_address, zone = excluded.zone, \(newTokens)
                     state = excluded.state, epoch = excluded.epoch,
                     heartbeat_at = excluded.heartbeat_at, stored_through = excluded.stored_through,
                     log_id = excluded.log_id, log_stamp = excluded.log_stamp,
+                    replication_factor = excluded.replication_factor, poll_interval = excluded.poll_interval,
+                    heartbeat_interval = excluded.heartbeat_interval,
                     gap_start = excluded.gap_start, gap_end = excluded.gap_end, \(Self.placing)
                 returning \(RingMember.columns), tokens, deletions_seen
                 """
             ) { row in
                 var member = try RingMember(row)
-                member.tokens = try row.tokens(15)
-                member.deletionsSeen = try row.optionalInteger(16)
+                member.tokens = try row.tokens(18)
+                member.deletionsSeen = try row.optionalInteger(19)
                 return member
             }
             return rows[0]
@@ -187,10 +191,10 @@ extension SQLStore {
                 """
             ) { row -> (member: RingMember?, rest: RingChanges.Rest) in
                 var rest = RingChanges.Rest()
-                rest.count = try row.count(15)
-                rest.epochSum = try row.integer(16)
-                rest.heartbeatAge = try row.age(17)
-                rest.unstoredAge = try row.age(18)
+                rest.count = try row.count(18)
+                rest.epochSum = try row.integer(19)
+                rest.heartbeatAge = try row.age(20)
+                rest.unstoredAge = try row.age(21)
                 return (try row.optionalInteger(5) == nil ? nil : try RingMember(row), rest)
             }
             var members = rows.compactMap(\.member)
@@ -276,7 +280,7 @@ extension RingMember {
         instance, address, http_address, zone, state, epoch, \(.age(of: "heartbeat_at")),
         \(.age(of: "stored_through")), (select id from cluster), coalesce(log_id, ''),
         \(.age(of: "registered_at")), \(.age(of: "gap_start")), \(.age(of: "gap_end")), log_stamp,
-        \(.age(of: "coalesce(placed_at, registered_at)"))
+        \(.age(of: "coalesce(placed_at, registered_at)")), replication_factor, poll_interval, heartbeat_interval
         """
 
     fileprivate init(_ row: any SQLRow) throws {
@@ -301,6 +305,13 @@ extension RingMember {
         logStamp = try row.integer(13)
         registeredAge = try row.age(10)
         placedAge = try row.age(14)
+        if try row.optionalInteger(15) != nil {
+            settings = SharedSettings(
+                replicationFactor: try row.count(15),
+                pollInterval: try row.integer(16),
+                heartbeatInterval: try row.integer(17)
+            )
+        }
         if try row.optionalInteger(11) != nil {
             gap = LogGap(startAge: try row.age(11), endAge: try row.age(12))
         }

@@ -253,7 +253,12 @@ struct DatabaseClient: BlockMaintenance, LeaseStore, DeletionStore, RingStore, D
     // MARK: RingStore
 
     func register(_ member: RingMember) async throws -> RingMember {
-        try await perform { $0.register(member) }
+        var member = member
+        // These bugs are processes with another replication factor that nobody refuses.
+        if plantedBug == .quorumOfOne || plantedBug == .tooManyMissingTolerated {
+            member.settings = nil
+        }
+        return try await perform { [member] in $0.register(member) }
     }
 
     func heartbeat(_ member: RingMember) async throws {

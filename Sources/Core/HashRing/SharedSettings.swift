@@ -1,0 +1,68 @@
+/// The settings of an ingester on which other processes depend, as stored in its row.
+///
+/// A row lasts as long as its ingester may have samples that are in no block, and so does the factor with which these were
+/// written. An empty ring therefore allows any settings.
+package struct SharedSettings: Sendable, Equatable {
+    /// A setting of this process does not fit those of the ring.
+    package struct Conflict: Error, Equatable, CustomStringConvertible {
+        fileprivate let cause: String
+
+        package var description: String {
+            cause + "; see docs/operations.md#settings-that-must-agree"
+        }
+    }
+
+    package let replicationFactor: Int
+    /// In milliseconds, as all times here.
+    package let pollInterval: Int64
+    package let heartbeatInterval: Int64
+
+    package init(replicationFactor: Int, pollInterval: Int64, heartbeatInterval: Int64) {
+        self.replicationFactor = replicationFactor
+        self.pollInterval = pollInterval
+        self.heartbeatInterval = heartbeatInterval
+    }
+
+    /// Throws unless the ring has this replication factor.
+    ///
+    /// Members that have joined an empty ring at the same moment may differ. Then the majority is right, or in a tie the
+    /// larger factor.
+    package func checkFactor(against members: [RingMember]) throws(Conflict) {
+        var counts: [Int: Int] = [:]
+        for case let other? in members.lazy.map(\.settings) {
+            counts[other.replicationFactor, default: 0] += 1
+        }
+        guard let factor = counts.max(by: { ($0.value, $0.key) < ($1.value, $1.key) })?.key,
+            factor != replicationFactor
+        else { return }
+        throw Conflict(
+            cause:
+                "ring.replicationFactor is \(replicationFactor) in this process, but \(factor) on the ring"
+        )
+    }
+
+    /// Throws if a process that calls ingesters would learn of changes too late, or would take live members for dead.
+    package func checkTiming(
+        heartbeatTimeout: Int64,
+        against members: [RingMember]
+    ) throws(Conflict) {
+        for member in members {
+            guard let other = member.settings, member.heartbeatAge <= 3 * other.heartbeatInterval
+            else { continue }
+            if pollInterval > other.pollInterval {
+                throw Conflict(
+                    cause:
+                        "ring.pollInterval is \(pollInterval) ms in this process, but only \(other.pollInterval) ms in "
+                        + "the ingester \(member.instance)"
+                )
+            }
+            if heartbeatTimeout < 3 * other.heartbeatInterval {
+                throw Conflict(
+                    cause:
+                        "ring.heartbeatTimeout is only \(heartbeatTimeout) ms in this process, but ring.heartbeatInterval "
+                        + "is \(other.heartbeatInterval) ms in the ingester \(member.instance)"
+                )
+            }
+        }
+    }
+}
