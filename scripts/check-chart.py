@@ -41,6 +41,7 @@ REFUSALS: list[tuple[dict[str, Any], str]] = [
     ({"config": {"store": {"url": "postgres://postgres/engram"}}}, "config.store.url cannot be set"),
     ({"config": {"store": {"objects": "s3://metrics"}}}, "use the value objects.url"),
     ({"config": {"objects": {"secretAccessKey": "a"}}}, "use the value objects.secret"),
+    ({"database": {"passwordSecret": "login"}}, "needs database.secret"),
     ({"objects": {"secret": "bucket"}}, "needs objects.url"),
     ({"objects": {"url": "metrics"}}, "url"),
     ({"querier": {"autoscaling": {"enabled": True}}}, "needs database.secret"),
@@ -70,6 +71,15 @@ def render(values: dict[str, Any], *options: str, release: str = "engram") -> st
     if result.returncode != 0:
         sys.exit(f"the chart cannot be rendered with {values}: {result.stderr}")
     return result.stdout
+
+
+def pods(values: dict[str, Any]) -> dict[str, Any]:
+    """The specifications of all pods, including those of hooks, by the name of their workload."""
+    return {
+        each["metadata"]["name"]: each["spec"].get("template", each)["spec"]
+        for each in load(render(values, "--is-upgrade"))
+        if each["kind"] in ("Deployment", "StatefulSet", "Job", "Pod")
+    }
 
 
 def leaves(values: dict[str, Any], defaults: dict[str, Any]) -> Iterator[Path]:
@@ -137,23 +147,24 @@ def check_monitoring() -> None:
             problems.append(f"dashboards.dataSourceUID does not replace exactly the data sources of {path.name}")
 
 
-def check_bucket() -> None:
-    """Only pods that read blocks get the keys of the bucket, in the files that their variables name."""
-    objects = {"url": "s3://metrics", "secret": "keys", "caSecret": "authority"}
-    for each in load(render(CLUSTER | {"objects": objects}, "--is-upgrade")):
-        if each["kind"] not in ("Deployment", "StatefulSet", "Job", "Pod"):
-            continue
-        pod = each["spec"].get("template", each)["spec"]
+def check_secret_files() -> None:
+    """Secrets are in the files that the variables name. Only pods that read blocks get the keys of the bucket."""
+    values = {
+        "database": {"secret": "postgres-app", "passwordSecret": "login"},
+        "objects": {"url": "s3://metrics", "secret": "keys", "caSecret": "authority"},
+    }
+    for name, pod in pods(values).items():
         container = pod["containers"][0]
-        named = {one["value"] for one in container["env"] if re.fullmatch(r"ENGRAM_OBJECTS_\w+_FILE", one["name"])}
-        folders = [mount["mountPath"] for mount in container["volumeMounts"] if mount["name"] == "objects"]
-        sources = [
-            one for volume in pod["volumes"] if volume["name"] == "objects" for one in volume["projected"]["sources"]
-        ]
-        files = {f"{folder}/{item['path']}" for folder in folders for one in sources for item in one["secret"]["items"]}
-        name = each["metadata"]["name"]
-        if named != files or len(files) != (3 if name in ("engram-querier", "engram-check") else 0):
-            problems.append(f"{name} has the files {sorted(files)} for the bucket, and names {sorted(named)}")
+        named = {one["value"] for one in container["env"] if one["name"].endswith("_FILE")}
+        folders = {mount["name"]: mount["mountPath"] for mount in container["volumeMounts"]}
+        files = {
+            f"{folders[volume['name']]}/{item['path']}"
+            for volume in pod["volumes"]
+            for source in volume.get("projected", {}).get("sources", [])
+            for item in source["secret"]["items"]
+        }
+        if named != files or len(files) != (5 if name in ("engram-querier", "engram-check") else 2):
+            problems.append(f"{name} has the files {sorted(files)} from Secrets, and names {sorted(named)}")
 
 
 def data_sources(part: Any) -> Iterator[str]:
@@ -210,7 +221,7 @@ for test, test_values in (tests | {"no values": {}, "only a database": CLUSTER})
     check_objects(test, test_values)
 check_values(tests)
 check_monitoring()
-check_bucket()
+check_secret_files()
 check_refusals()
 check_unusual_values()
 check_version()

@@ -256,9 +256,7 @@ spec:
             - --rpc-tls-server-name=ingester.engram.internal
           env:
             - {name: ENGRAM_DATA_DIRECTORY, value: /var/lib/engram}
-            - name: ENGRAM_STORE_URL
-              valueFrom:
-                secretKeyRef: {name: "engram-database", key: "uri"}
+            - {name: ENGRAM_STORE_URL_FILE, value: /etc/engram/database-login/url}
           ports:
             - {name: http, containerPort: 9010}
           startupProbe:
@@ -286,6 +284,7 @@ spec:
             - {name: overrides, mountPath: /etc/engram/overrides, readOnly: true}
             - {name: tls, mountPath: /etc/engram/tls, readOnly: true}
             - {name: tmp, mountPath: /tmp}
+            - {name: database-login, mountPath: /etc/engram/database-login, readOnly: true}
       volumes:
         - {name: data, emptyDir: {}}
         - name: config
@@ -295,6 +294,13 @@ spec:
         - name: tls
           secret: {secretName: "engram-tls", defaultMode: 288}
         - {name: tmp, emptyDir: {}}
+        - name: database-login
+          projected:
+            defaultMode: 288
+            sources:
+              - secret:
+                  name: "engram-database"
+                  items: [{key: "uri", path: url}]
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -375,9 +381,7 @@ spec:
             - --rpc-tls-server-name=ingester.engram.internal
           env:
             - {name: ENGRAM_DATA_DIRECTORY, value: /var/lib/engram}
-            - name: ENGRAM_STORE_URL
-              valueFrom:
-                secretKeyRef: {name: "engram-database", key: "uri"}
+            - {name: ENGRAM_STORE_URL_FILE, value: /etc/engram/database-login/url}
           ports:
             - {name: http, containerPort: 9030}
           startupProbe:
@@ -405,6 +409,7 @@ spec:
             - {name: overrides, mountPath: /etc/engram/overrides, readOnly: true}
             - {name: tls, mountPath: /etc/engram/tls, readOnly: true}
             - {name: tmp, mountPath: /tmp}
+            - {name: database-login, mountPath: /etc/engram/database-login, readOnly: true}
       volumes:
         - {name: data, emptyDir: {}}
         - name: config
@@ -414,6 +419,13 @@ spec:
         - name: tls
           secret: {secretName: "engram-tls", defaultMode: 288}
         - {name: tmp, emptyDir: {}}
+        - name: database-login
+          projected:
+            defaultMode: 288
+            sources:
+              - secret:
+                  name: "engram-database"
+                  items: [{key: "uri", path: url}]
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -524,9 +536,7 @@ spec:
               valueFrom:
                 fieldRef: {fieldPath: status.podIP}
             - {name: ENGRAM_DATA_DIRECTORY, value: /var/lib/engram}
-            - name: ENGRAM_STORE_URL
-              valueFrom:
-                secretKeyRef: {name: "engram-database", key: "uri"}
+            - {name: ENGRAM_STORE_URL_FILE, value: /etc/engram/database-login/url}
           ports:
             - {name: http, containerPort: 9020}
             - {name: tcp-rpc, containerPort: 9021}
@@ -566,6 +576,7 @@ spec:
             - {name: overrides, mountPath: /etc/engram/overrides, readOnly: true}
             - {name: tls, mountPath: /etc/engram/tls, readOnly: true}
             - {name: tmp, mountPath: /tmp}
+            - {name: database-login, mountPath: /etc/engram/database-login, readOnly: true}
       volumes:
         - name: config
           configMap: {name: "engram"}
@@ -574,6 +585,13 @@ spec:
         - name: tls
           secret: {secretName: "engram-tls", defaultMode: 288}
         - {name: tmp, emptyDir: {}}
+        - name: database-login
+          projected:
+            defaultMode: 288
+            sources:
+              - secret:
+                  name: "engram-database"
+                  items: [{key: "uri", path: url}]
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -691,9 +709,7 @@ spec:
               valueFrom:
                 fieldRef: {fieldPath: status.podIP}
             - {name: ENGRAM_DATA_DIRECTORY, value: /var/lib/engram}
-            - name: ENGRAM_STORE_URL
-              valueFrom:
-                secretKeyRef: {name: "engram-database", key: "uri"}
+            - {name: ENGRAM_STORE_URL_FILE, value: /etc/engram/database-login/url}
           ports:
             - {name: http, containerPort: 9020}
             - {name: tcp-rpc, containerPort: 9021}
@@ -733,6 +749,7 @@ spec:
             - {name: overrides, mountPath: /etc/engram/overrides, readOnly: true}
             - {name: tls, mountPath: /etc/engram/tls, readOnly: true}
             - {name: tmp, mountPath: /tmp}
+            - {name: database-login, mountPath: /etc/engram/database-login, readOnly: true}
       volumes:
         - name: config
           configMap: {name: "engram"}
@@ -741,6 +758,13 @@ spec:
         - name: tls
           secret: {secretName: "engram-tls", defaultMode: 288}
         - {name: tmp, emptyDir: {}}
+        - name: database-login
+          projected:
+            defaultMode: 288
+            sources:
+              - secret:
+                  name: "engram-database"
+                  items: [{key: "uri", path: url}]
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -858,9 +882,7 @@ spec:
               valueFrom:
                 fieldRef: {fieldPath: status.podIP}
             - {name: ENGRAM_DATA_DIRECTORY, value: /var/lib/engram}
-            - name: ENGRAM_STORE_URL
-              valueFrom:
-                secretKeyRef: {name: "engram-database", key: "uri"}
+            - {name: ENGRAM_STORE_URL_FILE, value: /etc/engram/database-login/url}
           ports:
             - {name: http, containerPort: 9020}
             - {name: tcp-rpc, containerPort: 9021}
@@ -900,6 +922,7 @@ spec:
             - {name: overrides, mountPath: /etc/engram/overrides, readOnly: true}
             - {name: tls, mountPath: /etc/engram/tls, readOnly: true}
             - {name: tmp, mountPath: /tmp}
+            - {name: database-login, mountPath: /etc/engram/database-login, readOnly: true}
       volumes:
         - name: config
           configMap: {name: "engram"}
@@ -908,6 +931,13 @@ spec:
         - name: tls
           secret: {secretName: "engram-tls", defaultMode: 288}
         - {name: tmp, emptyDir: {}}
+        - name: database-login
+          projected:
+            defaultMode: 288
+            sources:
+              - secret:
+                  name: "engram-database"
+                  items: [{key: "uri", path: url}]
   volumeClaimTemplates:
     - metadata:
         name: data

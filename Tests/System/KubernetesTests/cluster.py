@@ -58,16 +58,23 @@ class Cluster:
     def new_database(self) -> str:
         """The URL of an empty schema: in the database of the Secret default/postgres-app, or else in a new pod."""
         schema = f"{self.namespace.replace('-', '_')}_{len(self._schemas)}"
-        if self._shared_database:
-            url = self._shared_database
-            run("psql", url, "-c", f"create schema {schema}")
-        else:
-            url = "postgresql://app:app@postgres/app"
-            if not self._schemas:
-                self._start_database()
-            self.kubectl("exec", "postgres", "--", "psql", "-U", "app", "-c", f"create schema {schema}")
+        url = self._shared_database or "postgresql://app:app@postgres/app"
+        if not self._shared_database and not self._schemas:
+            self._start_database()
+        self._execute(f"create schema {schema}")
         self._schemas.append(schema)
         return f"{url}{'&' if '?' in url else '?'}options={urllib.parse.quote(f'-csearch_path={schema}')}"
+
+    def set_password(self, password: str) -> None:
+        """Changes the password of the database's user. Open connections stay."""
+        quoted = password.replace("'", "''")
+        self._execute(f"alter role current_user password '{quoted}'")
+        if self._shared_database:
+            self._shared_database = with_password(self._shared_database, password)
+
+    def end_database_connections(self) -> None:
+        others = "usename = current_user and datname = current_database() and pid <> pg_backend_pid()"
+        self._execute(f"select pg_terminate_backend(pid) from pg_stat_activity where {others}")
 
     def zone(self, node: str) -> str:
         return str(self.nodes[node]["metadata"]["labels"].get("topology.kubernetes.io/zone", node))
@@ -86,6 +93,12 @@ class Cluster:
                 else:
                     raise Skip(f"the test knows no way to cut {node} off")
             yield
+
+    def _execute(self, statement: str) -> None:
+        if self._shared_database:
+            run("psql", self._shared_database, "-c", statement)
+        else:
+            self.kubectl("exec", "postgres", "--", "psql", "-U", "app", "-c", statement)
 
     def _start_database(self) -> None:
         container = {
@@ -123,3 +136,13 @@ class Cluster:
 
 def is_usable(node: Any) -> bool:
     return not node["spec"].get("taints") and not node["spec"].get("unschedulable")
+
+
+def password_of(url: str) -> str:
+    return urllib.parse.unquote(urllib.parse.urlsplit(url).password or "")
+
+
+def with_password(url: str, password: str) -> str:
+    parts = urllib.parse.urlsplit(url)
+    server = parts.netloc.rpartition("@")[2]
+    return parts._replace(netloc=f"{parts.username}:{urllib.parse.quote(password, safe='')}@{server}").geturl()

@@ -10,6 +10,8 @@ import tarfile
 from commands import ROOT, WORK, Failure, run, say
 
 LAST_RELEASE = "2dc748e"
+# The chart of this commit also runs the image of the last release.
+LAST_CHART = "1b0e526"
 
 
 def provide(old: bool, scripts: pathlib.Path | None) -> str:
@@ -22,7 +24,7 @@ def provide(old: bool, scripts: pathlib.Path | None) -> str:
     if scripts is None and not context.startswith("kind-"):
         raise Failure(f"set {prefix}IMAGE to an image that the nodes of {context} can pull")
     say(f"building {name}")
-    checkout = check_out_release() if old else ROOT
+    checkout = check_out(LAST_RELEASE) if old else ROOT
     if scripts is None:
         subprocess.run(["docker", "build", "-f", checkout / "deploy/Dockerfile", "-t", name, checkout], check=True)
         run("kind", "load", "docker-image", "--name", context.removeprefix("kind-"), name)
@@ -41,11 +43,11 @@ def provide(old: bool, scripts: pathlib.Path | None) -> str:
     return name
 
 
-def check_out_release() -> pathlib.Path:
-    checkout = WORK / LAST_RELEASE
+def check_out(commit: str) -> pathlib.Path:
+    checkout = WORK / commit
     if not checkout.exists():
         archive = WORK / "release.tar"
-        run("git", "-C", ROOT, "archive", "--prefix", f"{LAST_RELEASE}/", "--output", archive, LAST_RELEASE)
+        run("git", "-C", ROOT, "archive", "--prefix", f"{commit}/", "--output", archive, commit)
         run("tar", "-xf", archive, "-C", WORK)
         archive.unlink()
     return checkout

@@ -1,6 +1,7 @@
 """The chart as an operator handles it, with the load on it."""
 
 import json
+import pathlib
 import subprocess
 from typing import Any
 
@@ -49,18 +50,18 @@ class Release:
     def helm(self, *arguments: str) -> str:
         return run("helm", "-n", self.cluster.namespace, *arguments)
 
-    def install(self, values: dict[str, Any], wait: bool = True) -> None:
+    def install(self, values: dict[str, Any], wait: bool = True, chart: pathlib.Path = CHART) -> None:
         self.values = image_values(self.image) | values
         say(f"  helm install {json.dumps(values)}")
-        self.helm("install", *self._arguments({}, wait))
+        self.helm("install", *self._arguments({}, wait, chart))
         if wait:
             self.settle()
 
-    def install_cluster(self, image: str) -> None:
+    def install_cluster(self, image: str, chart: pathlib.Path = CHART) -> None:
         """Starts afresh with an empty database, and puts the load on."""
         self.remove()
         self.cluster.apply("Secret", "database", stringData={"uri": self.cluster.new_database()})
-        self.install(image_values(image) | {"database.secret": "database"})
+        self.install(image_values(image) | {"database.secret": "database"}, chart=chart)
         self.start_load()
 
     def upgrade(self, changes: dict[str, Any]) -> None:
@@ -172,9 +173,9 @@ class Release:
                 f"{pod['metadata']['name']} has crashed: {status['lastState']}",
             )
 
-    def _arguments(self, changes: dict[str, Any], wait: bool) -> list[str]:
+    def _arguments(self, changes: dict[str, Any], wait: bool, chart: pathlib.Path = CHART) -> list[str]:
         settings = [f"--set-json={path}={json.dumps(value)}" for path, value in (self.values | changes).items()]
-        return ["engram", str(CHART), f"--timeout={PATIENCE_SECONDS}s", *settings, *(["--wait"] if wait else [])]
+        return ["engram", str(chart), f"--timeout={PATIENCE_SECONDS}s", *settings, *(["--wait"] if wait else [])]
 
     def _expose(self, service: str, name: str) -> Address:
         """A node port with the selector of a Service of the chart, which itself stays as it is by default."""

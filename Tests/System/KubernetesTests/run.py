@@ -12,7 +12,8 @@ variables:
   ENGRAM_OLD_BINARIES  with the scripts: those of the last release
   KUBERNETES_SCRIPTS   another folder of the scripts
 
-PostgreSQL is that of the Secret default/postgres-app, which psql must reach, or else a pod.
+PostgreSQL is that of the Secret default/postgres-app, which psql must reach, or else a pod. The step
+rotated-password changes the password of its user for some minutes, and ends all connections of that user.
 """
 
 import argparse

@@ -1,8 +1,10 @@
 """The steps of the life cycle, in their order. run.py checks the requests of the load after each."""
 
+import base64
 import concurrent.futures
 import dataclasses
 import re
+import secrets
 import time
 import urllib.parse
 from collections.abc import Callable
@@ -10,7 +12,9 @@ from typing import Any
 
 import remote_write
 
-from commands import Skip, expect, run, say, wait_until
+from cluster import password_of, with_password
+from commands import ROOT, Skip, expect, run, say, wait_until
+from images import LAST_CHART, check_out
 from load import TENANT
 from release import CHART, PATIENCE_SECONDS, PODS, Release, image_values, selector
 
@@ -77,8 +81,8 @@ def wrong_url(release: Release) -> None:
 
 @step(installs=True)
 def upgrade_from_release(release: Release) -> None:
-    """`helm upgrade` replaces the executables of the last release, and migrates their schema."""
-    release.install_cluster(release.old_image)
+    """`helm upgrade` replaces the chart and the executables of the last release, and migrates the schema."""
+    release.install_cluster(release.old_image, chart=check_out(LAST_CHART) / CHART.relative_to(ROOT))
     release.upgrade(image_values(release.image))
     images = {pod["spec"]["containers"][0]["image"] for pod in release.pods()}
     expect(images == {release.image}, f"the pods have the images {images}")
@@ -119,6 +123,39 @@ def own_certificate(release: Release) -> None:
     release.expect_refusal({"tls.certManager": True}, "requests would fail")
     release.expect_refusal({"ingester.storage.size": "30Gi"}, "how volumes grow")
     release.upgrade({"tls.secret": "copy"})
+
+
+@step()
+def rotated_password(release: Release) -> None:
+    """The password changes in the URL, and then in a Secret of its own. Pods connect again without a restart."""
+    cluster = release.cluster
+    url = base64.b64decode(cluster.get("secret", "database")["data"]["uri"]).decode()
+    original, temporary = password_of(url), secrets.token_hex(8)
+
+    def rotate(password: str, secret: str, content: dict[str, str], file: str) -> None:
+        say(f"  a new password in the Secret {secret}")
+        before = release.pod_ids()
+        cluster.set_password(password)
+        cluster.apply("Secret", secret, stringData=content)
+        names = [pod["metadata"]["name"] for pod in release.pods()]
+
+        def has_arrived(pod: str) -> bool:
+            return cluster.kubectl("exec", pod, "--", "cat", f"/etc/engram/database-login/{file}") in content.values()
+
+        wait_until("all pods have the new password", lambda: all(map(has_arrived, names)), 180)
+        cluster.end_database_connections()
+        # This takes 75 s, so an ingester that cannot connect exceeds ring.heartbeatTimeout.
+        release.load.run_for(300)
+        release.expect_ring(3)
+        expect(release.pod_ids() == before, "the new password has restarted pods")
+
+    try:
+        rotate(temporary, "database", {"uri": with_password(url, temporary)}, file="url")
+        cluster.apply("Secret", "login", stringData={"password": temporary})
+        release.upgrade({"database.passwordSecret": "login"})
+        rotate(original, "login", {"password": original}, file="password")
+    finally:
+        cluster.set_password(original)
 
 
 @step()

@@ -12,9 +12,12 @@ image:
   pullSecrets: []
 
 database:
-  # A Secret with a PostgreSQL URL, such as NAME-app of CloudNativePG.
+  # A Secret with a PostgreSQL URL, such as NAME-app of CloudNativePG. A new user or password in it needs no restart.
   secret: ""
   key: uri
+  # A Secret with a password, which takes precedence over one in the URL. A change inside it needs no restart.
+  passwordSecret: ""
+  passwordKey: password
   # A Secret whose ca.crt verifies the server, such as NAME-ca. An sslmode in the URL takes precedence.
   caSecret: ""
 

@@ -1,6 +1,6 @@
 # The files of this folder together change every value of the chart. scripts/check-chart.py renders them.
 image: {repository: registry.example/engram, tag: "1.10", pullPolicy: Always, pullSecrets: [registry]}
-database: {secret: postgres-app, key: fqdn-uri, caSecret: postgres-ca}
+database: {secret: postgres-app, key: fqdn-uri, passwordSecret: login, passwordKey: current, caSecret: postgres-ca}
 objects:
   url: s3://metrics/engram
   endpoint: https://{bucket}.s3.example

@@ -85,9 +85,10 @@ securityContext:
 - {name: ENGRAM_DATA_DIRECTORY, value: /var/lib/engram}
 {{- with .root.Values.database }}
 {{- if .secret }}
-- name: ENGRAM_STORE_URL
-  valueFrom:
-    secretKeyRef: {name: {{ quote .secret }}, key: {{ quote .key }}}
+- {name: ENGRAM_STORE_URL_FILE, value: /etc/engram/database-login/url}
+{{- end }}
+{{- if .passwordSecret }}
+- {name: ENGRAM_STORE_PASSWORD_FILE, value: /etc/engram/database-login/password}
 {{- end }}
 {{- if .caSecret }}
 - {name: PGSSLMODE, value: verify-full}
@@ -119,6 +120,9 @@ securityContext:
 {{/* Mounts of the Secrets of the database and the bucket, and those of the user. */}}
 {{- define "engram.mounts" -}}
 - {name: tmp, mountPath: /tmp}
+{{- if .root.Values.database.secret }}
+- {name: database-login, mountPath: /etc/engram/database-login, readOnly: true}
+{{- end }}
 {{- if .root.Values.database.caSecret }}
 - {name: database, mountPath: /etc/engram/database, readOnly: true}
 {{- end }}
@@ -134,6 +138,21 @@ securityContext:
 {{/* The volumes for engram.mounts. */}}
 {{- define "engram.volumes" -}}
 - {name: tmp, emptyDir: {}}
+{{- $database := .root.Values.database }}
+{{- if $database.secret }}
+- name: database-login
+  projected:
+    defaultMode: 288
+    sources:
+      - secret:
+          name: {{ quote $database.secret }}
+          items: [{key: {{ quote $database.key }}, path: url}]
+      {{- with $database.passwordSecret }}
+      - secret:
+          name: {{ quote . }}
+          items: [{key: {{ $database.passwordKey | default "password" | quote }}, path: password}]
+      {{- end }}
+{{- end }}
 {{- with .root.Values.database.caSecret }}
 - name: database
   secret:

@@ -3,7 +3,7 @@
   "http" (list "listen" "tlsCertificateFile" "tlsKeyFile" "tlsTrustRootsFile")
   "rpc" (list "listen" "tlsCertificateFile" "tlsKeyFile" "tlsTrustRootsFile" "tlsServerName")
   "data" (list "directory")
-  "store" (list "url")
+  "store" (list "url" "urlFile" "passwordFile")
   "ring" (list "instanceID" "zone" "advertise")
   "limits" (list "overridesFile")
   "rules" (list "directory") -}}
@@ -35,6 +35,7 @@
 
 {{- if not .Values.database.secret -}}
   {{- range $key, $isSet := dict
+    "database.passwordSecret" .Values.database.passwordSecret
     "database.caSecret" .Values.database.caSecret
     "tls.secret" .Values.tls.secret
     "tls.certManager" .Values.tls.certManager
