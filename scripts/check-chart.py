@@ -190,6 +190,10 @@ def check_unusual_values() -> None:
     nulls["pod"] = dict.fromkeys(["labels", "annotations", "nodeSelector", "env"])
     if render(nulls, "--is-upgrade") != render({}, "--is-upgrade"):
         problems.append("null is not the same as an empty value")
+    own = {"name": "XDG_CACHE_HOME", "value": "/cache"}
+    variables = pods({"pod": {"env": [own]}})["engram"]["containers"][0]["env"]
+    if [each for each in variables if each["name"] == own["name"]] != [own]:
+        problems.append("a variable of pod.env does not replace that of the chart")
     if '"engram:20261226"' not in render({"image": {"tag": 20261226}, "enabled": True}):
         problems.append("a tag that is a number is not kept")
     if not all(each["metadata"]["name"][0].isalpha() for each in load(render(CLUSTER, release="1st.metrics"))):

@@ -255,8 +255,12 @@ spec:
             - --rpc-tls-trust-roots-file=/etc/engram/tls/ca.crt
             - --rpc-tls-server-name=ingester.engram.internal
           env:
-            - {name: ENGRAM_DATA_DIRECTORY, value: /var/lib/engram}
-            - {name: ENGRAM_STORE_URL_FILE, value: /etc/engram/database-login/url}
+            - name: ENGRAM_DATA_DIRECTORY
+              value: /var/lib/engram
+            - name: XDG_CACHE_HOME
+              value: /tmp/cache
+            - name: ENGRAM_STORE_URL_FILE
+              value: /etc/engram/database-login/url
           ports:
             - {name: http, containerPort: 9010}
           startupProbe:
@@ -380,8 +384,12 @@ spec:
             - --rpc-tls-trust-roots-file=/etc/engram/tls/ca.crt
             - --rpc-tls-server-name=ingester.engram.internal
           env:
-            - {name: ENGRAM_DATA_DIRECTORY, value: /var/lib/engram}
-            - {name: ENGRAM_STORE_URL_FILE, value: /etc/engram/database-login/url}
+            - name: ENGRAM_DATA_DIRECTORY
+              value: /var/lib/engram
+            - name: XDG_CACHE_HOME
+              value: /tmp/cache
+            - name: ENGRAM_STORE_URL_FILE
+              value: /etc/engram/database-login/url
           ports:
             - {name: http, containerPort: 9030}
           startupProbe:
@@ -532,11 +540,16 @@ spec:
             - --ring-zone=a
             - --ring-advertise=[$(POD_IP)]:9021
           env:
+            - name: ENGRAM_DATA_DIRECTORY
+              value: /var/lib/engram
+            - name: XDG_CACHE_HOME
+              value: /tmp/cache
             - name: POD_IP
               valueFrom:
-                fieldRef: {fieldPath: status.podIP}
-            - {name: ENGRAM_DATA_DIRECTORY, value: /var/lib/engram}
-            - {name: ENGRAM_STORE_URL_FILE, value: /etc/engram/database-login/url}
+                fieldRef:
+                  fieldPath: status.podIP
+            - name: ENGRAM_STORE_URL_FILE
+              value: /etc/engram/database-login/url
           ports:
             - {name: http, containerPort: 9020}
             - {name: tcp-rpc, containerPort: 9021}
@@ -705,11 +718,16 @@ spec:
             - --ring-zone=b
             - --ring-advertise=[$(POD_IP)]:9021
           env:
+            - name: ENGRAM_DATA_DIRECTORY
+              value: /var/lib/engram
+            - name: XDG_CACHE_HOME
+              value: /tmp/cache
             - name: POD_IP
               valueFrom:
-                fieldRef: {fieldPath: status.podIP}
-            - {name: ENGRAM_DATA_DIRECTORY, value: /var/lib/engram}
-            - {name: ENGRAM_STORE_URL_FILE, value: /etc/engram/database-login/url}
+                fieldRef:
+                  fieldPath: status.podIP
+            - name: ENGRAM_STORE_URL_FILE
+              value: /etc/engram/database-login/url
           ports:
             - {name: http, containerPort: 9020}
             - {name: tcp-rpc, containerPort: 9021}
@@ -878,11 +896,16 @@ spec:
             - --ring-zone=c
             - --ring-advertise=[$(POD_IP)]:9021
           env:
+            - name: ENGRAM_DATA_DIRECTORY
+              value: /var/lib/engram
+            - name: XDG_CACHE_HOME
+              value: /tmp/cache
             - name: POD_IP
               valueFrom:
-                fieldRef: {fieldPath: status.podIP}
-            - {name: ENGRAM_DATA_DIRECTORY, value: /var/lib/engram}
-            - {name: ENGRAM_STORE_URL_FILE, value: /etc/engram/database-login/url}
+                fieldRef:
+                  fieldPath: status.podIP
+            - name: ENGRAM_STORE_URL_FILE
+              value: /etc/engram/database-login/url
           ports:
             - {name: http, containerPort: 9020}
             - {name: tcp-rpc, containerPort: 9021}

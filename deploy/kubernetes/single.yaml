@@ -102,7 +102,10 @@ spec:
             - --config=/etc/engram/config/engram.yaml
             - --http-listen=:9009
           env:
-            - {name: ENGRAM_DATA_DIRECTORY, value: /var/lib/engram}
+            - name: ENGRAM_DATA_DIRECTORY
+              value: /var/lib/engram
+            - name: XDG_CACHE_HOME
+              value: /tmp/cache
           ports:
             - {name: http, containerPort: 9009}
           startupProbe:

@@ -80,9 +80,33 @@ securityContext:
 {{- ternary .root.Values.objects dict (has .role (list "single" "querier" "check")) | toYaml -}}
 {{- end }}
 
-{{/* The variables for the store and the bucket, and those of the user. Commands of `engram` in the pod use them too. */}}
+{{/* The variables of a container. One of the user replaces ours, because Helm 4 cannot apply a name twice. */}}
 {{- define "engram.env" -}}
+{{- $pod := include "engram.podValues" . | fromYaml -}}
+{{- $replaced := dict -}}
+{{- range $pod.env -}}
+  {{- $_ := set $replaced .name true -}}
+{{- end -}}
+env:
+  {{- range include "engram.ownVariables" . | fromYamlArray }}
+  {{- if not (hasKey $replaced .name) }}
+  {{- list . | toYaml | nindent 2 }}
+  {{- end }}
+  {{- end }}
+  {{- with $pod.env }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
+{{- end }}
+
+{{/* The variables that the chart sets. Commands of `engram` in the pod use them too. */}}
+{{- define "engram.ownVariables" -}}
 - {name: ENGRAM_DATA_DIRECTORY, value: /var/lib/engram}
+- {name: XDG_CACHE_HOME, value: /tmp/cache}
+{{- if eq .role "ingester" }}
+- name: POD_IP
+  valueFrom:
+    fieldRef: {fieldPath: status.podIP}
+{{- end }}
 {{- with .root.Values.database }}
 {{- if .secret }}
 - {name: ENGRAM_STORE_URL_FILE, value: /etc/engram/database-login/url}
@@ -111,9 +135,6 @@ securityContext:
 {{- end }}
 {{- if $objects.caSecret }}
 - {name: ENGRAM_OBJECTS_TLS_TRUST_ROOTS_FILE, value: /etc/engram/objects/ca.crt}
-{{- end }}
-{{- with (include "engram.podValues" . | fromYaml).env }}
-{{ toYaml . }}
 {{- end }}
 {{- end }}
 

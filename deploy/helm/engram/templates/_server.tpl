@@ -68,13 +68,7 @@ spec:
         {{- if and (eq .role "querier") (eq .root.Values.istio.mode "sidecar") }}
         - --querier-rpc-listen=:9021
         {{- end }}
-      env:
-        {{- if $isIngester }}
-        - name: POD_IP
-          valueFrom:
-            fieldRef: {fieldPath: status.podIP}
-        {{- end }}
-        {{- include "engram.env" . | nindent 8 }}
+      {{- include "engram.env" . | nindent 6 }}
       ports:
         - {name: http, containerPort: {{ $port }}}
         {{- if $isIngester }}

@@ -47,8 +47,7 @@ spec:
             - {{ .Files.Get "files/check-upgrade" | toJson }}
             - check-upgrade
             - {{ ternary "engram" "engram-querier" (empty .Values.database.secret) }}
-          env:
-            {{- include "engram.env" $role | nindent 12 }}
+          {{- include "engram.env" $role | nindent 10 }}
           resources:
             requests: {cpu: 50m}
             limits: {memory: 256Mi}

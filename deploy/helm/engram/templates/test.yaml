@@ -32,8 +32,7 @@ spec:
         - http://{{ $entrances.write.name }}:{{ $entrances.write.port }}
         - http://{{ $entrances.query.name }}:{{ $entrances.query.port }}
         - {{ quote $mode }}
-      env:
-        {{- include "engram.env" $role | nindent 8 }}
+      {{- include "engram.env" $role | nindent 6 }}
       resources:
         requests: {cpu: 50m}
         limits: {memory: 256Mi}
