@@ -17,6 +17,7 @@ import ruamel.yaml
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 CHART = ROOT / "deploy/helm/engram"
+COMPONENT = "app.kubernetes.io/component"
 problems: list[str] = []
 
 MANIFESTS: dict[str, tuple[dict[str, Any], str]] = {
@@ -163,8 +164,35 @@ def check_secret_files() -> None:
             for source in volume.get("projected", {}).get("sources", [])
             for item in source["secret"]["items"]
         }
-        if named != files or len(files) != (5 if name in ("engram-querier", "engram-check") else 2):
+        if named != files or len(files) != (5 if name.endswith("querier") else 2):
             problems.append(f"{name} has the files {sorted(files)} from Secrets, and names {sorted(named)}")
+
+
+def check_upgrade_jobs(values: dict[str, Any]) -> None:
+    """Each role is checked with its own command, variables and files, in a pod that no Service selects."""
+    if "database" in values:
+        # Without a cluster, Helm cannot see that the chart's own certificate exists.
+        values = values | {"tls": {"secret": "certificate"}}
+    objects = load(render(values, "--is-upgrade"))
+    jobs = {each["metadata"]["name"]: each["spec"]["template"] for each in objects if each["kind"] == "Job"}
+    # Of several zones, the first one is checked.
+    servers = {
+        each["metadata"]["labels"][COMPONENT]: each["spec"]["template"]["spec"]["containers"][0]
+        for each in reversed(objects)
+        if each["kind"] in ("Deployment", "StatefulSet")
+    }
+
+    def surroundings(container: Any) -> list[Any]:
+        mounts = [each for each in container["volumeMounts"] if not each["mountPath"].startswith("/etc/engram/rules")]
+        return [container["env"], container.get("envFrom"), mounts, container["resources"]["limits"]["memory"]]
+
+    for role, server in servers.items():
+        job = jobs[f"engram-check-{role}"]
+        check = job["spec"]["containers"][0]
+        if check["args"] != server["command"] + server["args"] or surroundings(check) != surroundings(server):
+            problems.append(f"the check of the role {role} differs from its server")
+        if job["metadata"]["labels"][COMPONENT] != "check":
+            problems.append(f"the check of the role {role} has the labels of a server")
 
 
 def data_sources(part: Any) -> Iterator[str]:
@@ -223,6 +251,7 @@ if sys.argv[1:] == ["--write"]:
 tests = {path.name: load(path.read_text())[0] for path in sorted((CHART.parent / "tests").glob("*.yaml"))}
 for test, test_values in (tests | {"no values": {}, "only a database": CLUSTER}).items():
     check_objects(test, test_values)
+    check_upgrade_jobs(test_values)
 check_values(tests)
 check_monitoring()
 check_secret_files()

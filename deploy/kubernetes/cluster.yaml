@@ -246,7 +246,8 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
-          command: [engram-distributor]
+          command:
+            - engram-distributor
           args:
             - --config=/etc/engram/config/engram.yaml
             - --http-listen=:9010
@@ -375,7 +376,8 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
-          command: [engram-querier]
+          command:
+            - engram-querier
           args:
             - --config=/etc/engram/config/engram.yaml
             - --http-listen=:9030
@@ -530,7 +532,8 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
-          command: [engram-ingester]
+          command:
+            - engram-ingester
           args:
             - --config=/etc/engram/config/engram.yaml
             - --http-listen=:9020
@@ -708,7 +711,8 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
-          command: [engram-ingester]
+          command:
+            - engram-ingester
           args:
             - --config=/etc/engram/config/engram.yaml
             - --http-listen=:9020
@@ -886,7 +890,8 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
-          command: [engram-ingester]
+          command:
+            - engram-ingester
           args:
             - --config=/etc/engram/config/engram.yaml
             - --http-listen=:9020

@@ -97,7 +97,8 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
-          command: [engram]
+          command:
+            - engram
           args:
             - --config=/etc/engram/config/engram.yaml
             - --http-listen=:9009

@@ -113,6 +113,15 @@ def upgrade(release: Release) -> None:
 
 
 @step()
+def bad_values(release: Release) -> None:
+    """A value that only one role refuses, or that only one role gets, ends the upgrade before any pod stops."""
+    release.expect_refusal({"config.ring.heartbeatTimeout": "10s"}, "ring.heartbeatTimeout")
+    variable = {"name": "ENGRAM_INGESTER_BLOCK_DURATION", "value": "5h"}
+    release.expect_refusal({"ingester.pod.env": [variable]}, "ingester.blockDuration")
+    release.expect_refusal({"config.haTracker.failoverTimeout": "5s"}, "haTracker.failoverTimeout")
+
+
+@step()
 def own_certificate(release: Release) -> None:
     """A running cluster changes only to a certificate of the same authority, and not to other volumes."""
     certificate = release.cluster.get("secret", "engram-tls")["data"]

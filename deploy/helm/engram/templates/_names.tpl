@@ -17,10 +17,10 @@ app.kubernetes.io/name: engram
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
-{{/* The labels that select the pods of one role. Takes root and role, and for ingesters perhaps zone. */}}
+{{/* The labels that select the pods of one role. Takes root and role, and perhaps hook or zone. */}}
 {{- define "engram.selector" -}}
 {{ include "engram.releaseSelector" .root }}
-app.kubernetes.io/component: {{ .role }}
+app.kubernetes.io/component: {{ .hook | default .role }}
 {{- with .zone }}
 zone: {{ .name | quote }}
 {{- end }}

@@ -1,6 +1,6 @@
 {{/*
 The parts of a pod. Each takes root and role, and for ingesters zone.
-The roles `check` and `test` are the pods of the hooks.
+The pod of a hook also takes hook: `check` with the role that it checks, or `test` with the role `test`.
 */}}
 
 {{/* The value `pod`, with that of the role on top. */}}
@@ -77,7 +77,7 @@ securityContext:
 
 {{/* The value `objects` for the roles that use the bucket; the others do not get its keys. */}}
 {{- define "engram.objects" -}}
-{{- ternary .root.Values.objects dict (has .role (list "single" "querier" "check")) | toYaml -}}
+{{- ternary .root.Values.objects dict (has .role (list "single" "querier")) | toYaml -}}
 {{- end }}
 
 {{/* The variables of a container. One of the user replaces ours, because Helm 4 cannot apply a name twice. */}}

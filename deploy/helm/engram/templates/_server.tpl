@@ -20,10 +20,7 @@ Only the configuration has a checksum: overrides, rules and certificates are rea
 {{- $isIngester := eq .role "ingester" -}}
 {{- $rules := $values.rules | default dict -}}
 {{- $ruleConfigMaps := $values.ruleConfigMaps | default dict -}}
-{{- $ruleTenants := list -}}
-{{- if has .role (list "single" "querier") -}}
-  {{- $ruleTenants = keys $rules $ruleConfigMaps | uniq | sortAlpha -}}
-{{- end -}}
+{{- $ruleTenants := include "engram.ruleTenants" . | fromYamlArray -}}
 {{- $annotations := dict "checksum/config" (include "engram.config" .root | sha256sum) -}}
 {{- if and (ne $values.istio.mode "none") (not $values.serviceMonitor.enabled) (ne (include "engram.authMode" .root) "token") -}}
   {{- /* The Prometheus of Istio finds pods by these. */ -}}
@@ -46,28 +43,7 @@ spec:
   containers:
     - name: engram
       {{- include "engram.containerSettings" . | nindent 6 }}
-      command: [{{ ternary "engram" (print "engram-" .role) $isSingle }}]
-      args:
-        - --config=/etc/engram/config/engram.yaml
-        - --http-listen=:{{ $port }}
-        {{- if $ruleTenants }}
-        - --rules-directory=/etc/engram/rules
-        {{- end }}
-        {{- if not $isSingle }}
-        - --rpc-tls-certificate-file=/etc/engram/tls/tls.crt
-        - --rpc-tls-key-file=/etc/engram/tls/tls.key
-        - --rpc-tls-trust-roots-file=/etc/engram/tls/ca.crt
-        {{- end }}
-        {{- if $isIngester }}
-        - --ring-zone={{ .zone.name }}
-        {{- /* The brackets suit both address families. */}}
-        - --ring-advertise=[$(POD_IP)]:9021
-        {{- else if not $isSingle }}
-        - --rpc-tls-server-name={{ include "engram.tlsName" . }}
-        {{- end }}
-        {{- if and (eq .role "querier") (eq .root.Values.istio.mode "sidecar") }}
-        - --querier-rpc-listen=:9021
-        {{- end }}
+      {{- include "engram.commandLine" . | nindent 6 }}
       {{- include "engram.env" . | nindent 6 }}
       ports:
         - {name: http, containerPort: {{ $port }}}

@@ -19,6 +19,15 @@ data:
   "rules-{{ $tenant }}.yml": |
     {{- dict "groups" $groups | toYaml | nindent 4 }}
   {{- end }}
+{{- $isCluster := not (empty .Values.database.secret) }}
+{{- $certificate := .Values.tls.secret | default (print (include "engram.name" .) "-tls") }}
+{{- /* An upgrade from one pod to a cluster makes the certificate only after this check. */}}
+{{- $lacksCertificate := and $isCluster (not .Values.tls.secret) (not (lookup "v1" "Secret" .Release.Namespace $certificate)) }}
+{{- /* Each role has its own variables and volumes, and so its own Job. */}}
+{{- range ternary (list "distributor" "ingester" "querier") (list "single") $isCluster }}
+{{- $role := dict "root" $ "role" . "hook" "check" "suffix" (print "check-" .) }}
+{{- $server := dict "root" $ "role" . "zone" (first $.Values.ingester.zones) "lacksCertificate" $lacksCertificate }}
+{{- $commandLine := include "engram.commandLine" $server | fromYaml }}
 ---
 apiVersion: batch/v1
 kind: Job
@@ -44,23 +53,35 @@ spec:
           command:
             - bash
             - -c
-            - {{ .Files.Get "files/check-upgrade" | toJson }}
+            - {{ $.Files.Get "files/check-upgrade" | toJson }}
             - check-upgrade
-            - {{ ternary "engram" "engram-querier" (empty .Values.database.secret) }}
+          args:
+            {{- concat $commandLine.command $commandLine.args | toYaml | nindent 12 }}
           {{- include "engram.env" $role | nindent 10 }}
           resources:
-            requests: {cpu: 50m}
-            limits: {memory: 256Mi}
+            requests: {cpu: 50m, memory: 256Mi}
+            {{- /* Some defaults follow the limit, and can contradict other keys. */}}
+            {{- with dig . "resources" "limits" "memory" "" $.Values.AsMap }}
+            limits: {memory: {{ toJson . }}}
+            {{- end }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/engram}
             - {name: config, mountPath: /etc/engram/config, readOnly: true}
             - {name: overrides, mountPath: /etc/engram/overrides, readOnly: true}
+            {{- if $isCluster }}
+            - {name: tls, mountPath: /etc/engram/tls, readOnly: true}
+            {{- end }}
             {{- include "engram.mounts" $role | nindent 12 }}
       volumes:
         - {name: data, emptyDir: {}}
         - name: config
           configMap: {name: {{ quote $name }}}
         - name: overrides
-          configMap: {name: {{ .Values.overridesConfigMap | default $name | quote }}}
+          configMap: {name: {{ $.Values.overridesConfigMap | default $name | quote }}}
+        {{- if $isCluster }}
+        - name: tls
+          secret: {secretName: {{ quote $certificate }}, defaultMode: 288, optional: true}
+        {{- end }}
         {{- include "engram.volumes" $role | nindent 8 }}
+{{- end }}
 {{- end }}

@@ -1,4 +1,4 @@
-{{- $role := dict "root" . "role" "test" "suffix" "test" }}
+{{- $role := dict "root" . "role" "test" "hook" "test" "suffix" "test" }}
 {{- $entrances := include "engram.entrances" . | fromYaml }}
 {{- $mode := include "engram.authMode" . }}
 {{- /* A token is made in the store. SQLite is on the volume of the one pod, which only pods on the same node can share. */}}
