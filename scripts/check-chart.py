@@ -51,6 +51,8 @@ REFUSALS: list[tuple[dict[str, Any], str]] = [
     ({"querier": {"resources": {"limits": {"memory": "128Mi"}}}}, "at least 256Mi"),
     ({"single": {"resources": {"limits": {"memory": "512m"}}}}, "at least 256Mi"),
     ({"ingester": {"zones": [{"name": "a"}, {"name": "b"}, {"name": "c" * 40}]}}, "a shorter name"),
+    ({"serviceAccount": {"name": "own", "annotations": {"a": "b"}}}, "not both"),
+    (CLUSTER | {"single": {"existingClaim": "own"}}, "not for a cluster"),
     ({"httpRoute": {"enabled": True}}, "must name a Gateway"),
     ({"config": {"auth": {"mode": "token"}}, "serviceMonitor": {"enabled": True}}, "serviceMonitor.tokenSecret"),
 ]
@@ -195,6 +197,19 @@ def check_upgrade_jobs(values: dict[str, Any]) -> None:
             problems.append(f"the check of the role {role} has the labels of a server")
 
 
+def check_additions() -> None:
+    """All pods get sidecars and the account. Only servers get an anti-affinity, beside that of the chart."""
+    sidecar = {"name": "proxy", "image": "proxy:1"}
+    apart = {"requiredDuringSchedulingIgnoredDuringExecution": [{"topologyKey": "rack"}]}
+    additions = {"sidecars": [sidecar], "affinity": {"podAntiAffinity": apart}}
+    for name, pod in pods(CLUSTER | {"pod": additions, "serviceAccount": {"name": "own"}}).items():
+        if pod["initContainers"] != [sidecar | {"restartPolicy": "Always"}] or pod["serviceAccountName"] != "own":
+            problems.append(f"{name} lacks the native sidecar or the existing account")
+        is_hook = pod.get("restartPolicy") == "Never"
+        if len(pod.get("affinity", {}).get("podAntiAffinity", {})) != (0 if is_hook else 2):
+            problems.append(f"{name} has the wrong affinity: {pod.get('affinity')}")
+
+
 def data_sources(part: Any) -> Iterator[str]:
     if isinstance(part, dict):
         if "datasource" in part:
@@ -255,6 +270,7 @@ for test, test_values in (tests | {"no values": {}, "only a database": CLUSTER})
 check_values(tests)
 check_monitoring()
 check_secret_files()
+check_additions()
 check_refusals()
 check_unusual_values()
 check_version()

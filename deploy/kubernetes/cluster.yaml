@@ -215,28 +215,29 @@ spec:
         runAsGroup: 10001
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
-      terminationGracePeriodSeconds: 335
-      topologySpreadConstraints:
-        - topologyKey: topology.kubernetes.io/zone
-          maxSkew: 1
-          whenUnsatisfiable: ScheduleAnyway
-          matchLabelKeys: [pod-template-hash]
-          labelSelector:
-            matchLabels:
-              app.kubernetes.io/name: engram
-              app.kubernetes.io/instance: "engram"
-              app.kubernetes.io/component: distributor
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels:
-                    app.kubernetes.io/name: engram
-                    app.kubernetes.io/instance: "engram"
-                    app.kubernetes.io/component: distributor
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/component: distributor
+                  app.kubernetes.io/instance: engram
+                  app.kubernetes.io/name: engram
+              topologyKey: kubernetes.io/hostname
+            weight: 100
+      topologySpreadConstraints:
+      - labelSelector:
+          matchLabels:
+            app.kubernetes.io/component: distributor
+            app.kubernetes.io/instance: engram
+            app.kubernetes.io/name: engram
+        matchLabelKeys:
+        - pod-template-hash
+        maxSkew: 1
+        topologyKey: topology.kubernetes.io/zone
+        whenUnsatisfiable: ScheduleAnyway
+      terminationGracePeriodSeconds: 335
       containers:
         - name: engram
           image: "engram:0.1.0"
@@ -345,28 +346,29 @@ spec:
         runAsGroup: 10001
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
-      terminationGracePeriodSeconds: 335
-      topologySpreadConstraints:
-        - topologyKey: topology.kubernetes.io/zone
-          maxSkew: 1
-          whenUnsatisfiable: ScheduleAnyway
-          matchLabelKeys: [pod-template-hash]
-          labelSelector:
-            matchLabels:
-              app.kubernetes.io/name: engram
-              app.kubernetes.io/instance: "engram"
-              app.kubernetes.io/component: querier
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels:
-                    app.kubernetes.io/name: engram
-                    app.kubernetes.io/instance: "engram"
-                    app.kubernetes.io/component: querier
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/component: querier
+                  app.kubernetes.io/instance: engram
+                  app.kubernetes.io/name: engram
+              topologyKey: kubernetes.io/hostname
+            weight: 100
+      topologySpreadConstraints:
+      - labelSelector:
+          matchLabels:
+            app.kubernetes.io/component: querier
+            app.kubernetes.io/instance: engram
+            app.kubernetes.io/name: engram
+        matchLabelKeys:
+        - pod-template-hash
+        maxSkew: 1
+        topologyKey: topology.kubernetes.io/zone
+        whenUnsatisfiable: ScheduleAnyway
+      terminationGracePeriodSeconds: 335
       containers:
         - name: engram
           image: "engram:0.1.0"
@@ -480,49 +482,57 @@ spec:
         runAsGroup: 10001
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
-      terminationGracePeriodSeconds: 1200
       affinity:
         podAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 20
-              podAffinityTerm:
-                topologyKey: topology.kubernetes.io/zone
-                labelSelector:
-                  matchLabels:
-                    app.kubernetes.io/name: engram
-                    app.kubernetes.io/instance: "engram"
-                    app.kubernetes.io/component: ingester
-                    zone: "a"
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/component: ingester
+                  app.kubernetes.io/instance: engram
+                  app.kubernetes.io/name: engram
+                  zone: a
+              topologyKey: topology.kubernetes.io/zone
+            weight: 20
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: topology.kubernetes.io/zone
-                labelSelector:
-                  matchLabels:
-                    app.kubernetes.io/name: engram
-                    app.kubernetes.io/instance: "engram"
-                    app.kubernetes.io/component: ingester
-                  matchExpressions: [{key: zone, operator: NotIn, values: ["a"]}]
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels:
-                    app.kubernetes.io/name: engram
-                    app.kubernetes.io/instance: "engram"
-                    app.kubernetes.io/component: ingester
-                  matchExpressions: [{key: zone, operator: NotIn, values: ["a"]}]
+          - podAffinityTerm:
+              labelSelector:
+                matchExpressions:
+                - key: zone
+                  operator: NotIn
+                  values:
+                  - a
+                matchLabels:
+                  app.kubernetes.io/component: ingester
+                  app.kubernetes.io/instance: engram
+                  app.kubernetes.io/name: engram
+              topologyKey: topology.kubernetes.io/zone
+            weight: 100
+          - podAffinityTerm:
+              labelSelector:
+                matchExpressions:
+                - key: zone
+                  operator: NotIn
+                  values:
+                  - a
+                matchLabels:
+                  app.kubernetes.io/component: ingester
+                  app.kubernetes.io/instance: engram
+                  app.kubernetes.io/name: engram
+              topologyKey: kubernetes.io/hostname
+            weight: 100
       topologySpreadConstraints:
-        - topologyKey: kubernetes.io/hostname
-          maxSkew: 10
-          whenUnsatisfiable: ScheduleAnyway
-          labelSelector:
-            matchLabels:
-              app.kubernetes.io/name: engram
-              app.kubernetes.io/instance: "engram"
-              app.kubernetes.io/component: ingester
-              zone: "a"
+      - labelSelector:
+          matchLabels:
+            app.kubernetes.io/component: ingester
+            app.kubernetes.io/instance: engram
+            app.kubernetes.io/name: engram
+            zone: a
+        maxSkew: 10
+        topologyKey: kubernetes.io/hostname
+        whenUnsatisfiable: ScheduleAnyway
+      terminationGracePeriodSeconds: 1200
       containers:
         - name: engram
           image: "engram:0.1.0"
@@ -659,49 +669,57 @@ spec:
         runAsGroup: 10001
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
-      terminationGracePeriodSeconds: 1200
       affinity:
         podAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 20
-              podAffinityTerm:
-                topologyKey: topology.kubernetes.io/zone
-                labelSelector:
-                  matchLabels:
-                    app.kubernetes.io/name: engram
-                    app.kubernetes.io/instance: "engram"
-                    app.kubernetes.io/component: ingester
-                    zone: "b"
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/component: ingester
+                  app.kubernetes.io/instance: engram
+                  app.kubernetes.io/name: engram
+                  zone: b
+              topologyKey: topology.kubernetes.io/zone
+            weight: 20
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: topology.kubernetes.io/zone
-                labelSelector:
-                  matchLabels:
-                    app.kubernetes.io/name: engram
-                    app.kubernetes.io/instance: "engram"
-                    app.kubernetes.io/component: ingester
-                  matchExpressions: [{key: zone, operator: NotIn, values: ["b"]}]
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels:
-                    app.kubernetes.io/name: engram
-                    app.kubernetes.io/instance: "engram"
-                    app.kubernetes.io/component: ingester
-                  matchExpressions: [{key: zone, operator: NotIn, values: ["b"]}]
+          - podAffinityTerm:
+              labelSelector:
+                matchExpressions:
+                - key: zone
+                  operator: NotIn
+                  values:
+                  - b
+                matchLabels:
+                  app.kubernetes.io/component: ingester
+                  app.kubernetes.io/instance: engram
+                  app.kubernetes.io/name: engram
+              topologyKey: topology.kubernetes.io/zone
+            weight: 100
+          - podAffinityTerm:
+              labelSelector:
+                matchExpressions:
+                - key: zone
+                  operator: NotIn
+                  values:
+                  - b
+                matchLabels:
+                  app.kubernetes.io/component: ingester
+                  app.kubernetes.io/instance: engram
+                  app.kubernetes.io/name: engram
+              topologyKey: kubernetes.io/hostname
+            weight: 100
       topologySpreadConstraints:
-        - topologyKey: kubernetes.io/hostname
-          maxSkew: 10
-          whenUnsatisfiable: ScheduleAnyway
-          labelSelector:
-            matchLabels:
-              app.kubernetes.io/name: engram
-              app.kubernetes.io/instance: "engram"
-              app.kubernetes.io/component: ingester
-              zone: "b"
+      - labelSelector:
+          matchLabels:
+            app.kubernetes.io/component: ingester
+            app.kubernetes.io/instance: engram
+            app.kubernetes.io/name: engram
+            zone: b
+        maxSkew: 10
+        topologyKey: kubernetes.io/hostname
+        whenUnsatisfiable: ScheduleAnyway
+      terminationGracePeriodSeconds: 1200
       containers:
         - name: engram
           image: "engram:0.1.0"
@@ -838,49 +856,57 @@ spec:
         runAsGroup: 10001
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
-      terminationGracePeriodSeconds: 1200
       affinity:
         podAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 20
-              podAffinityTerm:
-                topologyKey: topology.kubernetes.io/zone
-                labelSelector:
-                  matchLabels:
-                    app.kubernetes.io/name: engram
-                    app.kubernetes.io/instance: "engram"
-                    app.kubernetes.io/component: ingester
-                    zone: "c"
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/component: ingester
+                  app.kubernetes.io/instance: engram
+                  app.kubernetes.io/name: engram
+                  zone: c
+              topologyKey: topology.kubernetes.io/zone
+            weight: 20
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: topology.kubernetes.io/zone
-                labelSelector:
-                  matchLabels:
-                    app.kubernetes.io/name: engram
-                    app.kubernetes.io/instance: "engram"
-                    app.kubernetes.io/component: ingester
-                  matchExpressions: [{key: zone, operator: NotIn, values: ["c"]}]
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels:
-                    app.kubernetes.io/name: engram
-                    app.kubernetes.io/instance: "engram"
-                    app.kubernetes.io/component: ingester
-                  matchExpressions: [{key: zone, operator: NotIn, values: ["c"]}]
+          - podAffinityTerm:
+              labelSelector:
+                matchExpressions:
+                - key: zone
+                  operator: NotIn
+                  values:
+                  - c
+                matchLabels:
+                  app.kubernetes.io/component: ingester
+                  app.kubernetes.io/instance: engram
+                  app.kubernetes.io/name: engram
+              topologyKey: topology.kubernetes.io/zone
+            weight: 100
+          - podAffinityTerm:
+              labelSelector:
+                matchExpressions:
+                - key: zone
+                  operator: NotIn
+                  values:
+                  - c
+                matchLabels:
+                  app.kubernetes.io/component: ingester
+                  app.kubernetes.io/instance: engram
+                  app.kubernetes.io/name: engram
+              topologyKey: kubernetes.io/hostname
+            weight: 100
       topologySpreadConstraints:
-        - topologyKey: kubernetes.io/hostname
-          maxSkew: 10
-          whenUnsatisfiable: ScheduleAnyway
-          labelSelector:
-            matchLabels:
-              app.kubernetes.io/name: engram
-              app.kubernetes.io/instance: "engram"
-              app.kubernetes.io/component: ingester
-              zone: "c"
+      - labelSelector:
+          matchLabels:
+            app.kubernetes.io/component: ingester
+            app.kubernetes.io/instance: engram
+            app.kubernetes.io/name: engram
+            zone: c
+        maxSkew: 10
+        topologyKey: kubernetes.io/hostname
+        whenUnsatisfiable: ScheduleAnyway
+      terminationGracePeriodSeconds: 1200
       containers:
         - name: engram
           image: "engram:0.1.0"

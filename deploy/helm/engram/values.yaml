@@ -75,6 +75,8 @@ single:
     size: 20Gi
     # Empty is the default class.
     className: ""
+  # Instead of storage: a PersistentVolumeClaim of your own. Choose at the first install.
+  existingClaim: ""
 
 ingester:
   # Each zone is a StatefulSet, and has one copy of every series. The scheduler keeps different zones in different zones
@@ -127,14 +129,22 @@ pod:
   annotations: {}
   nodeSelector: {}
   tolerations: []
+  # It is merged with the chart's preferences, and its lists replace those. Hooks take only nodeAffinity.
+  affinity: {}
   priorityClassName: ""
   # User, group and owner of the volumes. null leaves the choice to the cluster, as OpenShift needs.
   user: 10001
   env: []
+  envFrom: []
+  # Containers that start before Engram and end after it, such as a proxy for the database. Hooks have them too.
+  # Give each a startupProbe, for which Engram then waits, and the securityContext that your namespace requires.
+  sidecars: []
   volumes: []
   volumeMounts: []
 
 serviceAccount:
+  # An account of your own. If it is empty, the chart makes one with these annotations.
+  name: ""
   annotations: {}
   #  eks.amazonaws.com/role-arn: arn:aws:iam::111122223333:role/engram
   # Only for config.auth.jwtKeySetTokenFile; Engram makes no other call to Kubernetes.

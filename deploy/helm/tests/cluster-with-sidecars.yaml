@@ -50,6 +50,15 @@ pod:
   priorityClassName: medium
   user: 2000000
   env: [{name: no_proxy, value: .svc}]
+  envFrom: [{secretRef: {name: settings}}]
+  sidecars:
+    - name: database-proxy
+      image: database-proxy:1
+      securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+  affinity:
+    nodeAffinity:
+      requiredDuringSchedulingIgnoredDuringExecution:
+        nodeSelectorTerms: [{matchExpressions: [{key: spot, operator: DoesNotExist}]}]
   volumes: [{name: alertmanager, secret: {secretName: alertmanager}}]
   volumeMounts: [{name: alertmanager, mountPath: /secrets}]
 serviceAccount: {annotations: {owner: metrics}, mountToken: true}

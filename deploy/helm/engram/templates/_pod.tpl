@@ -33,7 +33,7 @@ annotations:
 {{/* What the specifications of all pods have in common. */}}
 {{- define "engram.podSettings" -}}
 {{- $pod := include "engram.podValues" . | fromYaml -}}
-serviceAccountName: {{ include "engram.name" .root | quote }}
+serviceAccountName: {{ include "engram.serviceAccount" . | quote }}
 automountServiceAccountToken: {{ .root.Values.serviceAccount.mountToken }}
 enableServiceLinks: false
 securityContext:
@@ -62,6 +62,27 @@ nodeSelector:
 tolerations:
   {{- toYaml . | nindent 2 }}
 {{- end }}
+{{- with $pod.sidecars }}
+{{- /* Native sidecars outlive the last flush, and let the pod of a hook end. */}}
+initContainers:
+  {{- range . }}
+  {{- set . "restartPolicy" "Always" | list | toYaml | nindent 2 }}
+  {{- end }}
+{{- end }}
+{{- include "engram.placement" . }}
+{{- end }}
+
+{{/* The name of the pod's service account. */}}
+{{- define "engram.serviceAccount" -}}
+{{- $own := include "engram.name" .root -}}
+{{- if .root.Values.serviceAccount.name -}}
+  {{- .root.Values.serviceAccount.name -}}
+{{- else if and (eq (.hook | default "") "check") (not (lookup "v1" "ServiceAccount" .root.Release.Namespace $own)) -}}
+  {{- /* An upgrade that returns to the chart's account makes it only after the check. */ -}}
+  default
+{{- else -}}
+  {{- $own -}}
+{{- end -}}
 {{- end }}
 
 {{/* What all containers have in common. */}}
@@ -96,6 +117,10 @@ env:
   {{- with $pod.env }}
   {{- toYaml . | nindent 2 }}
   {{- end }}
+{{- with $pod.envFrom }}
+envFrom:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
 {{- end }}
 
 {{/* The variables that the chart sets. Commands of `engram` in the pod use them too. */}}

@@ -32,13 +32,11 @@ spec:
   {{- include "engram.podSettings" . | nindent 2 }}
   {{- if $isIngester }}
   terminationGracePeriodSeconds: {{ int64 $values.ingester.terminationGracePeriodSeconds }}
-  {{- include "engram.zonePlacement" . | nindent 2 }}
   {{- else if $isSingle }}
   terminationGracePeriodSeconds: 1200
   {{- else }}
   {{- /* The longest http.drainDelay, and 35 s for the last requests. */}}
   terminationGracePeriodSeconds: 335
-  {{- include "engram.spread" . | nindent 2 }}
   {{- end }}
   containers:
     - name: engram
@@ -94,6 +92,9 @@ spec:
   volumes:
     {{- if not (or $isSingle $isIngester) }}
     - {name: data, emptyDir: {}}
+    {{- else if and $isSingle $values.single.existingClaim }}
+    - name: data
+      persistentVolumeClaim: {claimName: {{ quote $values.single.existingClaim }}}
     {{- end }}
     - name: config
       configMap: {name: {{ quote $name }}}
@@ -117,65 +118,6 @@ spec:
           {{- end }}
     {{- end }}
     {{- include "engram.volumes" . | nindent 4 }}
-{{- end }}
-
-{{/*
-Keeps the ingesters of one zone together and those of different zones apart, whatever the zones of the nodes are called.
-These are only preferences, so that a cluster with fewer zones or nodes runs them too.
-*/}}
-{{- define "engram.zonePlacement" -}}
-affinity:
-  podAffinity:
-    preferredDuringSchedulingIgnoredDuringExecution:
-      - weight: 20
-        podAffinityTerm:
-          topologyKey: topology.kubernetes.io/zone
-          labelSelector:
-            matchLabels:
-              {{- include "engram.selector" . | nindent 14 }}
-  podAntiAffinity:
-    preferredDuringSchedulingIgnoredDuringExecution:
-      {{- range list "topology.kubernetes.io/zone" "kubernetes.io/hostname" }}
-      - weight: 100
-        podAffinityTerm:
-          topologyKey: {{ . }}
-          labelSelector:
-            matchLabels:
-              {{- include "engram.selector" (omit $ "zone") | nindent 14 }}
-            matchExpressions: [{key: zone, operator: NotIn, values: [{{ quote $.zone.name }}]}]
-      {{- end }}
-{{- /* The large skew makes this weaker than the affinity. It replaces the scheduler's default, which spreads over zones. */}}
-topologySpreadConstraints:
-  - topologyKey: kubernetes.io/hostname
-    maxSkew: 10
-    whenUnsatisfiable: ScheduleAnyway
-    labelSelector:
-      matchLabels:
-        {{- include "engram.selector" . | nindent 8 }}
-{{- end }}
-
-{{/*
-Spreads the pods of a role over zones and nodes.
-A second constraint would not do for nodes: the scheduler ignores all constraints if the nodes have no zones.
-*/}}
-{{- define "engram.spread" -}}
-topologySpreadConstraints:
-  - topologyKey: topology.kubernetes.io/zone
-    maxSkew: 1
-    whenUnsatisfiable: ScheduleAnyway
-    matchLabelKeys: [pod-template-hash]
-    labelSelector:
-      matchLabels:
-        {{- include "engram.selector" . | nindent 8 }}
-affinity:
-  podAntiAffinity:
-    preferredDuringSchedulingIgnoredDuringExecution:
-      - weight: 100
-        podAffinityTerm:
-          topologyKey: kubernetes.io/hostname
-          labelSelector:
-            matchLabels:
-              {{- include "engram.selector" . | nindent 14 }}
 {{- end }}
 
 {{/* The claim of a StatefulSet. Takes root and role. Kubernetes refuses any change of it. */}}
@@ -220,6 +162,9 @@ A change is refused here, because Kubernetes would refuse it only after Helm has
 {{- define "engram.storage" -}}
 {{- $storage := (get .root.Values .role).storage -}}
 {{- $wanted := list $storage.size $storage.className | compact | join " " -}}
+{{- with (get .root.Values .role).existingClaim -}}
+  {{- $wanted = print "the claim " . -}}
+{{- end -}}
 {{- $live := lookup "apps/v1" "StatefulSet" .root.Release.Namespace .name | dig "metadata" "annotations" "engram/storage-value" $wanted -}}
 {{- if ne $live $wanted -}}
   {{- fail (printf "%s.storage of %s is %s, and Kubernetes cannot change it to %s; docs/kubernetes.md says how volumes grow" .role .name $live $wanted) -}}

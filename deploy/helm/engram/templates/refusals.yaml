@@ -89,6 +89,20 @@
 {{- if and .Values.tls.secret .Values.tls.certManager -}}
   {{- fail "set tls.secret or tls.certManager, not both" -}}
 {{- end -}}
+{{- with .Values.serviceAccount.name -}}
+  {{- if $.Values.serviceAccount.annotations -}}
+    {{- fail "set serviceAccount.name or serviceAccount.annotations, not both: the chart does not change an existing account" -}}
+  {{- end -}}
+  {{- if eq . $name -}}
+    {{- $live := lookup "v1" "ServiceAccount" $.Release.Namespace . -}}
+    {{- if eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $live) $.Release.Name -}}
+      {{- fail (printf "serviceAccount.name is %s, the account of this release, which Helm would then delete; leave the value empty" .) -}}
+    {{- end -}}
+  {{- end -}}
+{{- end -}}
+{{- if and .Values.single.existingClaim .Values.database.secret -}}
+  {{- fail "single.existingClaim is not for a cluster; docs/kubernetes.md says how ingesters take existing claims" -}}
+{{- end -}}
 {{- if and .Values.overrides .Values.overridesConfigMap -}}
   {{- fail "set overrides or overridesConfigMap, not both" -}}
 {{- end -}}

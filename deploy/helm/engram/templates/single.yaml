@@ -16,6 +16,8 @@ spec:
       {{- include "engram.selector" $role | nindent 6 }}
   template:
     {{- include "engram.server" $role | nindent 4 }}
+  {{- if not .Values.single.existingClaim }}
   volumeClaimTemplates:
     {{- include "engram.claim" $role | nindent 4 }}
+  {{- end }}
 {{- end }}

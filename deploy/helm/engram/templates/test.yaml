@@ -10,17 +10,8 @@ kind: Pod
 metadata:
   {{- include "engram.metadata" $role | fromYaml | merge $metadata | toYaml | nindent 2 }}
 spec:
-  {{- include "engram.podSettings" $role | nindent 2 }}
+  {{- include "engram.podSettings" (set (omit $role) "sharesVolume" $sharesVolume) | nindent 2 }}
   restartPolicy: Never
-  {{- if $sharesVolume }}
-  affinity:
-    podAffinity:
-      requiredDuringSchedulingIgnoredDuringExecution:
-        - topologyKey: kubernetes.io/hostname
-          labelSelector:
-            matchLabels:
-              {{- include "engram.selector" (dict "root" . "role" "single") | nindent 14 }}
-  {{- end }}
   containers:
     - name: test
       {{- include "engram.containerSettings" $role | nindent 6 }}
@@ -42,7 +33,7 @@ spec:
   volumes:
     {{- if $sharesVolume }}
     - name: data
-      persistentVolumeClaim: {claimName: "data-{{ include "engram.name" . }}-0"}
+      persistentVolumeClaim: {claimName: {{ .Values.single.existingClaim | default (printf "data-%s-0" (include "engram.name" .)) | quote }}}
     {{- else }}
     - {name: data, emptyDir: {}}
     {{- end }}

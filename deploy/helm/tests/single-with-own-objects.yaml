@@ -1,0 +1,4 @@
+config:
+  auth: {mode: token}
+single: {existingClaim: metrics}
+serviceAccount: {name: metrics}
