@@ -6,10 +6,14 @@ Run by scripts/run-linters, whose environment has ruamel.yaml and helm. With --w
 import concurrent.futures
 import copy
 import json
+import os
 import pathlib
 import re
+import signal
 import subprocess
 import sys
+import tempfile
+import time
 from collections.abc import Iterator
 from typing import Any
 
@@ -210,6 +214,31 @@ def check_additions() -> None:
             problems.append(f"{name} has the wrong affinity: {pod.get('affinity')}")
 
 
+def check_equal_keys() -> None:
+    """The sidecar keeps both files of one name, renames only the earlier one, and removes what has no source."""
+    keys = {"node": ["rules.yml", "disks.yml"], "istio": ["rules.yml"]}
+    pod = pods({"ruleConfigMaps": {"007": list(keys)}})["engram"]
+    sidecar = pod["initContainers"][0]
+    config_maps = {each["name"]: each["configMap"]["name"] for each in pod["volumes"] if "configMap" in each}
+    with tempfile.TemporaryDirectory() as root:
+        for mount in sidecar["volumeMounts"]:
+            folder = pathlib.Path(root + mount["mountPath"])
+            folder.mkdir(parents=True)
+            source = config_maps.get(mount["name"], "")
+            for key in keys.get(source, ["removed.yml"]):
+                (folder / key).write_text(source)
+        marker = pathlib.Path(root + sidecar["startupProbe"]["exec"]["command"][-1])
+        command, directory = sidecar["command"] + sidecar["args"], root + sidecar["workingDir"]
+        with subprocess.Popen(command, cwd=directory, stdout=subprocess.DEVNULL, process_group=0) as process:
+            deadline = time.monotonic() + 30
+            while not marker.exists() and time.monotonic() < deadline:
+                time.sleep(0.05)
+            os.killpg(process.pid, signal.SIGKILL)
+        files = {path.name: path.read_text() for path in marker.parent.iterdir()}
+    if files != {"rules.yml": "istio", "node:rules.yml": "node", "disks.yml": "node", marker.name: ""}:
+        problems.append(f"two ConfigMaps with the same key give the files {files}")
+
+
 def data_sources(part: Any) -> Iterator[str]:
     if isinstance(part, dict):
         if "datasource" in part:
@@ -271,6 +300,7 @@ check_values(tests)
 check_monitoring()
 check_secret_files()
 check_additions()
+check_equal_keys()
 check_refusals()
 check_unusual_values()
 check_version()

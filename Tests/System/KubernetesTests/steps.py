@@ -202,6 +202,31 @@ def limits_and_rules(release: Release) -> None:
 
 
 @step()
+def equal_keys(release: Release) -> None:
+    """Two ConfigMaps with the same key and group both take effect, and a change of keys restarts no pod."""
+
+    def apply(name: str, key: str) -> None:
+        group = {"name": "equal", "interval": "5s", "rules": [{"record": f"from_{name}", "expr": "vector(1)"}]}
+        release.cluster.apply("ConfigMap", name, data={key: str({"groups": [group]})})
+
+    def are_in_force(first: str, second: str) -> bool:
+        reader = release.load.reader()
+        groups = reader.get("/prometheus/api/v1/rules")["data"]["groups"]
+        namespaces = {group["file"]: group["rules"][0]["name"] for group in groups if group["name"] == "equal"}
+        result = reader.get("/prometheus/api/v1/query", query="from_first + from_second")["data"]["result"]
+        return bool(result) and namespaces == {first: "from_first", second: "from_second"}
+
+    apply("first", "rules.yml")
+    apply("second", "rules.yml")
+    release.upgrade({"ruleConfigMaps": {TENANT: ["first", "second"]}})
+    wait_until("both files are in force", lambda: are_in_force("first:rules.yml", "rules.yml"), 180)
+    pods = release.pod_ids()
+    apply("first", "other.yml")
+    wait_until("the new key is in force", lambda: are_in_force("other.yml", "rules.yml"), 180)
+    expect(release.pod_ids() == pods, "a change of keys has restarted pods")
+
+
+@step()
 def scale(release: Release) -> None:
     """From 3 to 6 to 3 ingesters, in all zones at once. An upgrade keeps what `kubectl scale` has set."""
 

@@ -59,7 +59,7 @@ rules: {}
 #    - name: node
 #      rules:
 #        - {record: "job:up:sum", expr: sum by (job) (up)}
-# In addition: ConfigMaps of your own by tenant, whose keys are rule files.
+# In addition: ConfigMaps of your own by tenant, whose keys are rule files. Two may have the same key.
 ruleConfigMaps: {}
 #  team-a: [node-rules, istio-rules]
 

@@ -30,7 +30,7 @@ annotations:
 {{- end }}
 {{- end }}
 
-{{/* What the specifications of all pods have in common. */}}
+{{/* What the specifications of all pods have in common. Also takes sidecars of the caller, and sharesVolume. */}}
 {{- define "engram.podSettings" -}}
 {{- $pod := include "engram.podValues" . | fromYaml -}}
 serviceAccountName: {{ include "engram.serviceAccount" . | quote }}
@@ -62,7 +62,7 @@ nodeSelector:
 tolerations:
   {{- toYaml . | nindent 2 }}
 {{- end }}
-{{- with $pod.sidecars }}
+{{- with concat ($pod.sidecars | default list) (.sidecars | default list) }}
 {{- /* Native sidecars outlive the last flush, and let the pod of a hook end. */}}
 initContainers:
   {{- range . }}

@@ -18,9 +18,7 @@ Only the configuration has a checksum: overrides, rules and certificates are rea
 {{- $port := include "engram.port" .role -}}
 {{- $isSingle := eq .role "single" -}}
 {{- $isIngester := eq .role "ingester" -}}
-{{- $rules := $values.rules | default dict -}}
-{{- $ruleConfigMaps := $values.ruleConfigMaps | default dict -}}
-{{- $ruleTenants := include "engram.ruleTenants" . | fromYamlArray -}}
+{{- $rules := include "engram.rules" . | fromYaml -}}
 {{- $annotations := dict "checksum/config" (include "engram.config" .root | sha256sum) -}}
 {{- if and (ne $values.istio.mode "none") (not $values.serviceMonitor.enabled) (ne (include "engram.authMode" .root) "token") -}}
   {{- /* The Prometheus of Istio finds pods by these. */ -}}
@@ -29,7 +27,7 @@ Only the configuration has a checksum: overrides, rules and certificates are rea
 metadata:
   {{- include "engram.podMetadata" (set (omit .) "annotations" $annotations) | nindent 2 }}
 spec:
-  {{- include "engram.podSettings" . | nindent 2 }}
+  {{- include "engram.podSettings" (set (omit .) "sidecars" $rules.sidecars) | nindent 2 }}
   {{- if $isIngester }}
   terminationGracePeriodSeconds: {{ int64 $values.ingester.terminationGracePeriodSeconds }}
   {{- else if $isSingle }}
@@ -85,8 +83,8 @@ spec:
         {{- if not $isSingle }}
         - {name: tls, mountPath: /etc/engram/tls, readOnly: true}
         {{- end }}
-        {{- range $index, $tenant := $ruleTenants }}
-        - {name: rules-{{ $index }}, mountPath: "/etc/engram/rules/{{ $tenant }}", readOnly: true}
+        {{- with $rules.mounts }}
+        {{- toYaml . | nindent 8 }}
         {{- end }}
         {{- include "engram.mounts" . | nindent 8 }}
   volumes:
@@ -104,18 +102,8 @@ spec:
     - name: tls
       secret: {secretName: {{ $values.tls.secret | default (print $name "-tls") | quote }}, defaultMode: 288}
     {{- end }}
-    {{- range $index, $tenant := $ruleTenants }}
-    - name: rules-{{ $index }}
-      projected:
-        sources:
-          {{- if hasKey $rules $tenant }}
-          - configMap:
-              name: "{{ $name }}-rules"
-              items: [{key: "{{ $tenant }}.yml", path: helm-values.yml}]
-          {{- end }}
-          {{- range get $ruleConfigMaps $tenant | default list }}
-          - configMap: {name: {{ quote . }}}
-          {{- end }}
+    {{- with $rules.volumes }}
+    {{- toYaml . | nindent 4 }}
     {{- end }}
     {{- include "engram.volumes" . | nindent 4 }}
 {{- end }}
