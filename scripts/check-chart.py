@@ -239,6 +239,17 @@ def check_equal_keys() -> None:
         problems.append(f"two ConfigMaps with the same key give the files {files}")
 
 
+def check_querier_zone() -> None:
+    """A querier gets the name that ingesters have for the zone of its node."""
+    zones = [{"name": name, "nodeSelector": {"topology.kubernetes.io/zone": f"west-1{name}"}} for name in "abc"]
+    command = pods(CLUSTER | {"ingester": {"zones": zones}})["engram-querier"]["containers"][0]["command"]
+    for label, expected in {"west-1b": "b", "west-1d": "west-1d", "": ""}.items():
+        environment = os.environ | {"ENGRAM_RING_ZONE": label}
+        zone = subprocess.check_output([*command[:-1], "printenv", "ENGRAM_RING_ZONE"], env=environment, text=True)
+        if zone.strip() != expected:
+            problems.append(f"a querier on a node of the zone {label!r} has the zone {zone!r}")
+
+
 def data_sources(part: Any) -> Iterator[str]:
     if isinstance(part, dict):
         if "datasource" in part:
@@ -301,6 +312,7 @@ check_monitoring()
 check_secret_files()
 check_additions()
 check_equal_keys()
+check_querier_zone()
 check_refusals()
 check_unusual_values()
 check_version()

@@ -392,6 +392,10 @@ spec:
               value: /var/lib/engram
             - name: XDG_CACHE_HOME
               value: /tmp/cache
+            - name: ENGRAM_RING_ZONE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.labels['topology.kubernetes.io/zone']
             - name: ENGRAM_STORE_URL_FILE
               value: /etc/engram/database-login/url
           ports:

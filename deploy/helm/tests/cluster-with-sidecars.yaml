@@ -27,7 +27,7 @@ ruleConfigMaps:
 ingester:
   zones:
     - {name: "1", nodeSelector: {topology.kubernetes.io/zone: "1"}}
-    - {name: "2", nodeSelector: {topology.kubernetes.io/zone: "2"}}
+    - {name: "2", nodeSelector: {topology.kubernetes.io/zone: ap-southeast-2b}}
     - {name: ap-southeast-2c, nodeSelector: {topology.kubernetes.io/zone: ap-southeast-2c}}
   replicas: 2
   resources: {requests: {cpu: 1}, limits: {memory: 8Gi}}

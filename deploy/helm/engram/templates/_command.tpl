@@ -2,6 +2,11 @@
 {{- define "engram.commandLine" -}}
 {{- $isSingle := eq .role "single" -}}
 command:
+  {{- with and (eq .role "querier") (include "engram.zoneCases" .root) }}
+  - bash
+  - -c
+  - {{ printf `case $ENGRAM_RING_ZONE in %sesac; exec "$0" "$@"` . | quote }}
+  {{- end }}
   - {{ ternary "engram" (print "engram-" .role) $isSingle }}
 args:
   - --config=/etc/engram/config/engram.yaml
@@ -27,4 +32,14 @@ args:
   {{- if and (eq .role "querier") (eq .root.Values.istio.mode "sidecar") }}
   - --querier-rpc-listen=:9021
   {{- end }}
+{{- end }}
+
+{{/* The branches of a shell's `case` that turn a zone of nodes into the zone of its ingesters, if their names differ. */}}
+{{- define "engram.zoneCases" -}}
+{{- range .Values.ingester.zones -}}
+  {{- $ofNodes := dig "nodeSelector" "topology.kubernetes.io/zone" .name . -}}
+  {{- if ne $ofNodes .name -}}
+    {{- printf "'%s') ENGRAM_RING_ZONE=%s ;; " $ofNodes .name -}}
+  {{- end -}}
+{{- end -}}
 {{- end }}

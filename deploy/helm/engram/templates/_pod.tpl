@@ -131,6 +131,11 @@ envFrom:
 - name: POD_IP
   valueFrom:
     fieldRef: {fieldPath: status.podIP}
+{{- else if eq .role "querier" }}
+{{- /* Kubernetes copies this label from the node since version 1.35. Without it, the variable is empty. */}}
+- name: ENGRAM_RING_ZONE
+  valueFrom:
+    fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}
 {{- end }}
 {{- with .root.Values.database }}
 {{- if .secret }}
