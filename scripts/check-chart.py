@@ -5,6 +5,7 @@ Run by scripts/run-linters, whose environment has ruamel.yaml and helm. With --w
 
 import concurrent.futures
 import copy
+import itertools
 import json
 import os
 import pathlib
@@ -18,6 +19,8 @@ from collections.abc import Iterator
 from typing import Any
 
 import ruamel.yaml
+
+import chart_routes
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 CHART = ROOT / "deploy/helm/engram"
@@ -122,7 +125,7 @@ def check_values(variants: dict[str, Any]) -> None:
 
 
 def check_objects(name: str, values: dict[str, Any]) -> None:
-    """The objects use keys and routes that the program has, and their names fit even for the longest release."""
+    """The objects use keys that the program has, and their names fit even for the longest release."""
     lint = helm(values, "lint", "--strict", "--quiet")
     if lint.returncode != 0:
         problems.append(f"{name}: {lint.stdout}{lint.stderr}")
@@ -131,10 +134,6 @@ def check_objects(name: str, values: dict[str, Any]) -> None:
     for word in set(re.findall(r"- (--[a-z-]+)=", text) + re.findall(r"name: (ENGRAM_\w+)", text)) - {"--config"}:
         if f"`{word}`" not in keys:
             problems.append(f"{name}: {word} is not a key of the configuration")
-    routes = (ROOT / "docs/api.md").read_text()
-    for path in re.findall(r"(?:- path: |PathPrefix, value: )(/[\w/]*)", text):
-        if not re.search(f"`{path}[`/]", routes) and path != "/ui":
-            problems.append(f"{name}: {path} is not a route")
     for each in load(text):
         if len(each["metadata"]["name"]) > (52 if each["kind"] == "StatefulSet" else 63):
             problems.append(f"{name}: the name of the {each['kind']} {each['metadata']['name']} is too long")
@@ -250,6 +249,24 @@ def check_querier_zone() -> None:
             problems.append(f"a querier on a node of the zone {label!r} has the zone {zone!r}")
 
 
+def check_routes() -> None:
+    """Every way in leads each path to a role that serves it, and a sidecar passes gRPC on."""
+    routes = list(chart_routes.read_routes((ROOT / "docs/api.md").read_text()))
+    ways: list[dict[str, Any]] = [
+        {"ingress": {"enabled": True}},
+        {"ingress": {"enabled": True, "grpcAnnotations": {"protocol": "grpc"}}},
+        {"httpRoute": {"enabled": True, "parentRefs": [{"name": "public"}]}},
+    ]
+    forms: list[dict[str, Any]] = [{}, CLUSTER | {"tls": {"secret": "certificate"}}]
+    for way, form, mode in itertools.product(ways, forms, ("header", "token")):
+        values = way | form | {"config": {"auth": {"mode": mode}}}
+        found = chart_routes.problems_of(load(render(values)), routes, has_tokens=mode == "token")
+        problems.extend(f"{problem}, with {values}" for problem in found)
+    service = load(render({"istio": {"mode": "sidecar"}}, "--show-only", "templates/services.yaml"))[0]
+    if {port["appProtocol"] for port in service["spec"]["ports"]} != {chart_routes.HTTP2}:
+        problems.append("a sidecar may call the port for writes by HTTP/1.1")
+
+
 def data_sources(part: Any) -> Iterator[str]:
     if isinstance(part, dict):
         if "datasource" in part:
@@ -313,6 +330,7 @@ check_secret_files()
 check_additions()
 check_equal_keys()
 check_querier_zone()
+check_routes()
 check_refusals()
 check_unusual_values()
 check_version()

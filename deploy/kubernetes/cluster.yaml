@@ -140,6 +140,7 @@ spec:
     app.kubernetes.io/component: distributor
   ports:
     - {name: http, port: 9010, targetPort: http, appProtocol: http}
+    - {name: grpc, port: 4317, targetPort: http, appProtocol: kubernetes.io/h2c}
 ---
 apiVersion: v1
 kind: Service

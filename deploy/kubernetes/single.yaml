@@ -48,6 +48,7 @@ spec:
     app.kubernetes.io/component: single
   ports:
     - {name: http, port: 9009, targetPort: http, appProtocol: http}
+    - {name: grpc, port: 4317, targetPort: http, appProtocol: kubernetes.io/h2c}
 ---
 apiVersion: apps/v1
 kind: StatefulSet

@@ -174,6 +174,9 @@ ingress:
   annotations:
     nginx.ingress.kubernetes.io/proxy-body-size: 32m
     nginx.ingress.kubernetes.io/proxy-read-timeout: "130"
+  # For a controller that ignores appProtocol: OTLP over gRPC gets a second Ingress, with these annotations added.
+  grpcAnnotations: {}
+  #  nginx.ingress.kubernetes.io/backend-protocol: GRPC
 
 httpRoute:
   enabled: false

@@ -64,7 +64,13 @@ pod:
 serviceAccount: {annotations: {owner: metrics}, mountToken: true}
 service: {type: LoadBalancer, annotations: {internal: "true"}}
 tls: {certManager: true}
-ingress: {enabled: true, className: nginx, host: "*.metrics.example", tlsSecret: metrics, annotations: {owner: metrics}}
+ingress:
+  enabled: true
+  className: nginx
+  host: "*.metrics.example"
+  tlsSecret: metrics
+  annotations: {owner: metrics}
+  grpcAnnotations: {nginx.ingress.kubernetes.io/backend-protocol: GRPC}
 networkPolicy:
   enabled: true
   clients: [{ipBlock: {cidr: 10.0.0.0/8}}]

@@ -52,14 +52,16 @@ labels:
 {{ get (dict "single" 9009 "distributor" 9010 "ingester" 9020 "querier" 9030) . }}
 {{- end }}
 
-{{/* The Services that take writes and queries, as YAML: `write` and `query`, each with name and port. */}}
+{{/* The Services that take writes and queries, as YAML: `write`, `grpc` and `query`, each with name and port. */}}
 {{- define "engram.entrances" -}}
 {{- $name := include "engram.name" . -}}
 {{- if .Values.database.secret -}}
 write: {name: "{{ $name }}-distributor", port: {{ include "engram.port" "distributor" }}}
+grpc: {name: "{{ $name }}-distributor", port: 4317}
 query: {name: "{{ $name }}-querier", port: {{ include "engram.port" "querier" }}}
 {{- else -}}
 write: {name: "{{ $name }}", port: {{ include "engram.port" "single" }}}
+grpc: {name: "{{ $name }}", port: 4317}
 query: {name: "{{ $name }}", port: {{ include "engram.port" "single" }}}
 {{- end -}}
 {{- end }}

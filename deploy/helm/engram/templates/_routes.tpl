@@ -1,4 +1,4 @@
-{{/* The path prefixes that an Ingress or HTTPRoute passes on, as YAML: those for `write` and those for `query`. */}}
+{{/* The path prefixes that an Ingress or HTTPRoute passes on, as YAML: those for `write`, `grpc` and `query`. */}}
 {{- define "engram.paths" -}}
 write:
   - /api/v1/push
@@ -6,6 +6,11 @@ write:
   - /api/v1/discarded
   - /api/prom/push
   - /prometheus/api/v1/write
+  - /prometheus/api/v1/otlp
+  - /prometheus/api/v1/import
+  - /api/prom/api/v1/write
+  - /api/prom/api/v1/otlp
+  - /api/prom/api/v1/import
   - /otlp
   - /api/v1/otlp
   - /v1/metrics
@@ -15,6 +20,12 @@ write:
   - /write
   - /influx
   - /ping
+  {{- if eq (include "engram.authMode" .) "token" }}
+  - /distributor/ha_tracker
+  - /ha-tracker
+  {{- end }}
+grpc:
+  - /opentelemetry.proto.collector.metrics.v1.MetricsService/Export
 query:
   {{- if eq (include "engram.authMode" .) "token" }}
   - /

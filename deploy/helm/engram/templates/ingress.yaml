@@ -1,33 +1,47 @@
 {{- if .Values.ingress.enabled }}
+{{- $values := .Values.ingress }}
 {{- $entrances := include "engram.entrances" . | fromYaml }}
+{{- $paths := include "engram.paths" . | fromYaml }}
+{{- $ingresses := list (dict "paths" $paths "annotations" $values.annotations) }}
+{{- with $values.grpcAnnotations }}
+  {{- /* It inherits the annotations, since they may check clients. Only one Ingress can own the certificate. */}}
+  {{- $inherited := omit ($values.annotations | default dict) "cert-manager.io/issuer" "cert-manager.io/cluster-issuer" "kubernetes.io/tls-acme" }}
+  {{- $ingresses = list
+    (dict "paths" (omit $paths "grpc") "annotations" $values.annotations)
+    (dict "paths" (pick $paths "grpc") "annotations" (mergeOverwrite $inherited .) "suffix" "grpc") }}
+{{- end }}
+{{- range $ingresses }}
+---
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
-  {{- include "engram.metadata" (dict "root" .) | nindent 2 }}
-  {{- with .Values.ingress.annotations }}
+  {{- include "engram.metadata" (dict "root" $ "suffix" .suffix) | nindent 2 }}
+  {{- with .annotations }}
   annotations:
     {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
-  {{- with .Values.ingress.className }}
+  {{- with $values.className }}
   ingressClassName: {{ quote . }}
   {{- end }}
-  {{- with .Values.ingress.tlsSecret }}
+  {{- with $values.tlsSecret }}
   tls:
     - secretName: {{ quote . }}
-      hosts: {{ list $.Values.ingress.host | compact | toJson }}
+      hosts: {{ list $values.host | compact | toJson }}
   {{- end }}
   rules:
-    - host: {{ quote .Values.ingress.host }}
+    - host: {{ quote $values.host }}
       http:
         paths:
-          {{- range $use, $paths := include "engram.paths" . | fromYaml }}
+          {{- range $use, $prefixes := .paths }}
           {{- $service := get $entrances $use }}
-          {{- range $paths }}
+          {{- range $prefixes }}
           - path: {{ . }}
-            pathType: Prefix
+            {{- /* ingress-nginx refuses a dot in paths of the other types. */}}
+            pathType: {{ ternary "ImplementationSpecific" "Prefix" (contains "." .) }}
             backend:
-              service: {name: {{ quote $service.name }}, port: {name: http}}
+              service: {name: {{ quote $service.name }}, port: {name: {{ ternary "grpc" "http" (eq $use "grpc") }}}}
           {{- end }}
           {{- end }}
+{{- end }}
 {{- end }}

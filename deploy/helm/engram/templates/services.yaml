@@ -14,7 +14,13 @@ spec:
   selector:
     {{- include "engram.selector" $role | nindent 4 }}
   ports:
-    - {name: http, port: {{ include "engram.port" . }}, targetPort: http, appProtocol: http}
+    {{- $takesWrites := ne . "querier" }}
+    {{- /* Both ports lead to one port of the pod, for which a sidecar uses only one protocol. gRPC needs HTTP/2. */}}
+    {{- $protocol := ternary "kubernetes.io/h2c" "http" (and $takesWrites (eq $.Values.istio.mode "sidecar")) }}
+    - {name: http, port: {{ include "engram.port" . }}, targetPort: http, appProtocol: {{ $protocol }}}
+    {{- if $takesWrites }}
+    - {name: grpc, port: {{ (include "engram.entrances" $ | fromYaml).grpc.port }}, targetPort: http, appProtocol: kubernetes.io/h2c}
+    {{- end }}
 {{- end }}
 {{- if .Values.database.secret }}
 {{- $role := dict "root" . "role" "ingester" "suffix" "ingester" }}
