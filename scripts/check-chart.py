@@ -267,6 +267,14 @@ def check_routes() -> None:
         problems.append("a sidecar may call the port for writes by HTTP/1.1")
 
 
+def check_rendering_twice(name: str, values: dict[str, Any]) -> None:
+    """Only the chart's own certificate differs between two renderings, and it says what to set."""
+    for first, second in zip(load(render(values)), load(render(values)), strict=True):
+        warning = first["metadata"].get("annotations", {}).get("engram/warning", "")
+        if first != second and ("tls" in values or "tls.secret" not in warning):
+            problems.append(f"{name}: the {first['kind']} {first['metadata']['name']} changes with each rendering")
+
+
 def data_sources(part: Any) -> Iterator[str]:
     if isinstance(part, dict):
         if "datasource" in part:
@@ -324,6 +332,7 @@ tests = {path.name: load(path.read_text())[0] for path in sorted((CHART.parent /
 for test, test_values in (tests | {"no values": {}, "only a database": CLUSTER}).items():
     check_objects(test, test_values)
     check_upgrade_jobs(test_values)
+    check_rendering_twice(test, test_values)
 check_values(tests)
 check_monitoring()
 check_secret_files()

@@ -52,6 +52,10 @@ apiVersion: v1
 kind: Secret
 metadata:
   {{- include "engram.metadata" (dict "root" . "suffix" "tls") | nindent 2 }}
+  annotations:
+    engram/warning: >-
+      Only `helm upgrade` keeps this certificate. `helm template` and Argo CD make a new one each time, which breaks
+      calls between pods during a rollout. With them, set tls.certManager=true, or set tls.secret to a copy of this Secret.
 type: kubernetes.io/tls
 data:
   {{- toYaml $data | nindent 2 }}
