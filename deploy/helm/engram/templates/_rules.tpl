@@ -27,9 +27,11 @@ volumes:
   {{- range $configMaps }}
     {{- $sources = append $sources (dict "name" .) }}
   {{- end }}
-  {{- $mount := dict "name" (print "rules-" $index) "mountPath" (print "/etc/engram/rules/" $tenant) }}
+  {{- $isProjected := le (len $configMaps) 1 }}
+  {{- /* The names differ, so that an upgrade never has to merge two types of volume. */}}
+  {{- $mount := dict "name" (print (ternary "rules-" "collected-rules-" $isProjected) $index) "mountPath" (print "/etc/engram/rules/" $tenant) }}
   {{- $mounts = append $mounts (merge (dict "readOnly" true) $mount) }}
-  {{- if le (len $configMaps) 1 }}
+  {{- if $isProjected }}
   - name: {{ $mount.name }}
     projected:
       sources:
