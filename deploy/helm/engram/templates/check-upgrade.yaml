@@ -59,7 +59,7 @@ spec:
             {{- concat $commandLine.command $commandLine.args | toYaml | nindent 12 }}
           {{- include "engram.env" $role | nindent 10 }}
           resources:
-            requests: {cpu: 50m, memory: 256Mi}
+            requests: {cpu: 50m, memory: 64Mi}
             {{- /* Some defaults follow the limit, and can contradict other keys. */}}
             {{- with dig . "resources" "limits" "memory" "" $.Values.AsMap }}
             limits: {memory: {{ toJson . }}}
