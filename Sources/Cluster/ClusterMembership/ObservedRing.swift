@@ -30,6 +30,7 @@ public struct ObservedRing: Sendable {
     private let quorum: Quorum
     private var silence: MemberSilence
     private var dead: DeadMembers
+    private var places: HeldPlaces
     private var departures = RingDepartures()
     private var history: RingHistory
     private var zones = ZoneHistory()
@@ -44,6 +45,7 @@ public struct ObservedRing: Sendable {
         quorum = Quorum(replicationFactor: settings.replicationFactor)
         silence = MemberSilence(longestPause: 2 * settings.pollInterval.milliseconds)
         dead = DeadMembers(heartbeatTimeout: heartbeatTimeout, quorum: quorum)
+        places = HeldPlaces(quorum: quorum, delay: settings.propagationDelay.milliseconds)
         history = RingHistory(lag: lag)
     }
 
@@ -78,8 +80,15 @@ public struct ObservedRing: Sendable {
         let former = ring
         self.members = members
         silence.update(members, at: uptime)
-        ring = ring.updated(members) { [heartbeatTimeout, silence] in
-            $0.state.takesWrites && silence.silence(of: $0) <= heartbeatTimeout
+        // These stay in their shards as dead members do.
+        let held = places.update(members, byZone: zones.countsByZone, at: uptime)
+        var placed = members
+        for index in placed.indices where held.contains(placed[index].instance) {
+            placed[index].state = .active
+        }
+        ring = ring.updated(placed) { [heartbeatTimeout, silence] in
+            $0.state.takesWrites && !held.contains($0.instance)
+                && silence.silence(of: $0) <= heartbeatTimeout
         }
         let movesSeries = !Self.areAlike(former, ring)
 

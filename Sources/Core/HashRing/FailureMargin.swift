@@ -10,9 +10,7 @@ package struct FailureMargin: Sendable, Equatable {
     /// - Parameter readsByZone: See ``ZoneHistory/countsByZone``; nil if the earlier rings are not known.
     package init(_ members: [ShownMember], replicationFactor: Int, readsByZone: Bool? = nil) {
         func domainCount(byZone: Bool, where fits: (ShownMember) -> Bool) -> Int {
-            let zones = members.filter(fits).map(\.member.zone)
-            guard byZone else { return zones.count }
-            return zones.count(where: \.isEmpty) + Set(zones.filter { !$0.isEmpty }).count
+            members.filter(fits).map(\.member).domainCount(byZone: byZone)
         }
         let quorum = Quorum(replicationFactor: replicationFactor)
         let hasZones = domainCount(byZone: true) { !$0.member.tokens.isEmpty } >= replicationFactor

@@ -105,3 +105,11 @@ public struct RingMember: Sendable, Equatable {
         return self == other
     }
 }
+
+extension [RingMember] {
+    /// The number of failure domains; a member without a zone is one of its own.
+    func domainCount(byZone: Bool) -> Int {
+        guard byZone else { return count }
+        return count(where: \.zone.isEmpty) + Set(lazy.map(\.zone).filter { !$0.isEmpty }).count
+    }
+}

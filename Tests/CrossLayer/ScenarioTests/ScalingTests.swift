@@ -43,7 +43,13 @@ import Testing
                 scenario.cluster.network.cut(from: querier.name, to: "database", true)
             }
             for ingester in shard { ingester.setReadOnly(true) }
-            scenario.wait(10)
+            // The successors take writes only when a querier's copy of the ring has expired.
+            #expect(
+                scenario.writtenIngesters().allSatisfy { written in
+                    shard.contains { $0 === written }
+                }
+            )
+            scenario.wait(15)
             #expect(scenario.writtenIngesters().count == 3)
             for ingester in shard { ingester.setReadOnly(false) }
             scenario.wait(10)

@@ -1,0 +1,34 @@
+/// Keeps the places of members in tenant shards until queriers know their successors.
+///
+/// A member that becomes read-only or leaves still answers, so a querier with an older ring has no reason to ask its
+/// successor. That does no harm unless successors alone can acknowledge a write. Times are milliseconds.
+package struct HeldPlaces: Sendable {
+    private let quorum: Quorum
+    private let delay: Int64
+    /// The members that had a place at the last reading.
+    private var placed: Set<String> = []
+    /// When members were first seen without their place.
+    private var stops: [String: Int64] = [:]
+
+    /// - Parameter delay: The time after which every querier knows a change of the ring.
+    package init(quorum: Quorum, delay: Int64) {
+        self.quorum = quorum
+        self.delay = delay
+    }
+
+    /// Takes a new reading of the ring, and returns the members that no other one may replace yet.
+    package mutating func update(
+        _ members: [RingMember],
+        byZone: Bool,
+        at now: Int64
+    ) -> Set<String> {
+        stops = stops.filter { now - $0.value < delay }
+        let stopped = members.filter { $0.state.takesReads && !$0.holdsPlaceInShards }
+        for member in stopped where placed.contains(member.instance) {
+            stops[member.instance] = now
+        }
+        placed = Set(members.lazy.filter(\.holdsPlaceInShards).map(\.instance))
+        let recent = stopped.filter { stops[$0.instance] != nil }
+        return recent.domainCount(byZone: byZone) < quorum.write ? [] : Set(recent.map(\.instance))
+    }
+}
