@@ -161,11 +161,12 @@ struct SeriesCount: Sendable {
         range = range.union(piece.range)
         guard keepingLabels else { return try tally.add(piece.columns, tenant: tenant) }
         var found: [Labels] = []
-        try tally.add(piece.columns, tenant: tenant) { series in
+        try tally.add(piece.columns, tenant: tenant) { [memory] series in
             let labels = try Self.labels(series, of: piece.columns)
+            // A piece has each value only once, so all of its label sets can be far larger.
+            try memory.charge(labels.sizeInList)
             found.append(tenant.map { TenantSet.labels(labels, of: $0) } ?? labels)
         }
-        try memory.charge(found.reduce(0) { $0 + $1.key.count + 40 })
         labels += found
     }
 

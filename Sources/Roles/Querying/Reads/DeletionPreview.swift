@@ -22,15 +22,16 @@ extension DeletionPreview {
         let subject = QuerySubject(.series, TenantSet(tenant), matching: selectors, in: range)
         self = try await gate.run(subject) { read in
             var preview = DeletionPreview()
-            var seen: Set<Labels> = []
+            var seen: Set<Fingerprint> = []
             // A deletion also removes what retention only hides so far.
             for selection in selectors.flatMap({ read.storedSelections($0, in: range) }) {
                 let series = try await selection.samples(memory: read.memory)
+                try read.memory.charge(4 * MemoryLayout<Fingerprint>.stride * series.count)
                 let known = seen
                 let part = try await read.compute {
                     try series.count(in: range, besides: known, check: read.giveWay)
                 }
-                seen.formUnion(part.labels)
+                seen.formUnion(part.counted)
                 preview.add(part.preview)
             }
             return preview
@@ -49,16 +50,16 @@ extension FetchedSeries {
     /// Counts the samples in the range, except those of known series.
     fileprivate func count(
         in range: TimeRange,
-        besides known: Set<Labels>,
+        besides known: Set<Fingerprint>,
         check: () throws -> Void
-    ) throws -> (preview: DeletionPreview, labels: Set<Labels>) {
+    ) throws -> (preview: DeletionPreview, counted: Set<Fingerprint>) {
         var preview = DeletionPreview()
-        var counted: Set<Labels> = []
+        var counted: Set<Fingerprint> = []
         var samples = SampleColumns()
         for index in 0..<count {
             try check()
-            let labels = labels(at: index)
-            guard !known.contains(labels) else { continue }
+            let fingerprint = Fingerprint(seed: TenantSeed(.anonymous), labels: labels(at: index))
+            guard !known.contains(fingerprint) else { continue }
             try read(index, into: &samples)
             var part = DeletionPreview()
             for times in [samples.timestamps, samples.histograms.timestamps] {
@@ -74,7 +75,7 @@ extension FetchedSeries {
             guard part.sampleCount > 0 else { continue }
             part.seriesCount = 1
             preview.add(part)
-            counted.insert(labels)
+            counted.insert(fingerprint)
         }
         return (preview, counted)
     }

@@ -39,6 +39,11 @@ struct ShapeReader {
         try ask("cardinality/label_names", counted)
         try ask("cardinality/label_values", counted + [("label_names[]", "__name__")])
         try expect(shape.seriesCount, "\"__name__\"", in: ask("cardinality/active_series", counted))
+        let preview = try ask("admin/tsdb/delete_series", selected + [("dry_run", "1")])
+        #expect(
+            preview.text.contains(":\(shape.sampleCount),"),
+            "\(shape.tenant) \(stage): \(preview.text)"
+        )
         let exemplars = try ask("query_exemplars", [("query", shape.selector)] + range)
         try expect(shape.exemplarCount, "\"trace_id\"", in: exemplars)
         try expect(shape.metadataCount, "\"help\"", in: get("api/v1/metadata", []))
