@@ -5,6 +5,12 @@ internal import TextFormats
 /// Writes JSON text straight into a byte buffer; the caller places commas and brackets.
 package struct JSONBuffer {
     package private(set) var bytes: ByteBuffer
+    /// The bytes that escapes have added and that are not charged yet; nil once the request has been refused for them.
+    ///
+    /// Callers charge for their texts, which escapes can make six times as long.
+    private var escapeSize: Int? = 0
+
+    private static let escapeStep = 256 << 10
 
     package init(capacity: Int = 1024) {
         bytes = ByteBufferAllocator().buffer(capacity: capacity)
@@ -33,9 +39,14 @@ package struct JSONBuffer {
             bytes.writeWithUnsafeMutableBytes(minimumWritableBytes: text.count + 2) {
                 PlainText.quote(text, to: $0)
             }
-        } else {
-            let text = String(decoding: text, as: UTF8.self)
-            bytes.writeString(text.jsonQuoted(escaping: Self.isUnsafe))
+        } else if let before = escapeSize {
+            let quoted = String(decoding: text, as: UTF8.self).jsonQuoted(escaping: Self.isUnsafe)
+            let size = before + quoted.utf8.count - text.count - 2
+            escapeSize = size
+            if size >= Self.escapeStep {
+                escapeSize = RequestMemory.current?.takeForText(size) == false ? nil : 0
+            }
+            bytes.writeString(quoted)
         }
     }
 

@@ -186,7 +186,12 @@ public struct QueryAPI: Sendable {
             query,
             // A sample takes three fifths as much in the result as in its text.
             size: { ResultJSON.capacity($0, limit: limit) / 5 * 8 },
-            write: { try ResultJSON.write($0, limit: limit, statistics: statistics, check: $1) }
+            write: { [memory = context.memory] result, check in
+                // A large result is written on a thread without the task of the request.
+                try RequestMemory.$current.withValue(memory) {
+                    try ResultJSON.write(result, limit: limit, statistics: statistics, check: check)
+                }
+            }
         )
     }
 

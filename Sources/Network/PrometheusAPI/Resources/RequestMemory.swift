@@ -11,11 +11,15 @@ final class RequestMemory: Sendable {
     /// A body is there as it was received, as text and as decoded values.
     private static let copiesOfBody = 3
 
+    /// That of the request whose response is being written.
+    @TaskLocal static var current: RequestMemory?
+
     let tenant: TenantID
     let ledger: MemoryLedger
     private let claims = Mutex<[MemoryUse: MemoryClaim]>([:])
     private let parsed = Mutex<MemoryAccount?>(nil)
     private let hasSpool = Atomic(false)
+    private let textRefusal = Mutex<MemoryShortage?>(nil)
 
     init(of tenant: TenantID = .anonymous, in ledger: MemoryLedger = MemoryLedger()) {
         self.tenant = tenant
@@ -29,6 +33,23 @@ final class RequestMemory: Sendable {
 
     /// Counts bytes that exist already, so that a refusal would only waste the work that made them.
     func add(_ bytes: Int, for use: MemoryUse) { claim(for: use).add(bytes) }
+
+    /// Takes bytes for a writer that cannot throw.
+    ///
+    /// - Returns: False if it has to leave out the rest; ``checkText()`` then throws.
+    func takeForText(_ bytes: Int) -> Bool {
+        do {
+            try take(bytes, for: .queries)
+            return true
+        } catch {
+            textRefusal.withLock { $0 = error }
+            return false
+        }
+    }
+
+    func checkText() throws(MemoryShortage) {
+        if let refusal = textRefusal.withLock({ $0 }) { throw refusal }
+    }
 
     /// Charges for a long URL or long headers.
     func take(head: HTTPRequest) throws(MemoryShortage) {

@@ -32,7 +32,10 @@ struct ResourceMiddleware: RouterMiddleware {
             context.executor = resources.executors(tenant)
         }
         return try await withTaskExecutorPreference(context.executor) {
-            var response = try await next(request, context)
+            var response = try await RequestMemory.$current.withValue(context.memory) {
+                try await next(request, context)
+            }
+            try context.memory.checkText()
             // The long responses of other routes are files of the web interface, which all clients share.
             if route.access != .anyone, !context.memory.isResponseSpooled,
                 response.body.contentLength ?? 0 > Self.longResponseSize

@@ -60,6 +60,24 @@ import Testing
         extendLifetime(held)
     }
 
+    @Test(arguments: [("x", 200), ("é", 200), ("<", 422)])
+    func `escapes are charged, and a response that they do not fit is refused whole`(
+        letter: String,
+        status: Int
+    ) async throws {
+        ledger.setLimit(300_000, for: .queries)
+        let route = Route([.get], ["/r"], for: .tenant, "Answers.", answers: [:]) { _, _ in
+            var json = JSONBuffer()
+            json.list(0..<200) { json, _ in json.string(String(repeating: letter, count: 1000)) }
+            #expect(json.bytes.readableBytes < 700_000)
+            return .json(json)
+        }
+        try await Client.serve([route], resources: TenantResources(ledger: ledger)) {
+            client async throws in
+            #expect(try await client.get("/r").status == status)
+        }
+    }
+
     @Test func `operators see who holds the memory, the largest tenant first`() async throws {
         ledger.add(5, of: .anonymous, for: .caches)
         ledger.add(7, of: try TenantID("b"), for: .rules)

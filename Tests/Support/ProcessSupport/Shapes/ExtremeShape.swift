@@ -8,7 +8,7 @@ import TestSupport
 package struct ExtremeShape {
     package enum Dimension: String, CaseIterable, Sendable {
         case labelNames, valueLength, buckets, bucketIndexes, samples, shuffledSamples, exemplars
-        case metadata, steps, matchers, alerts, histogramSeries, sharedValues
+        case metadata, steps, matchers, alerts, histogramSeries, sharedValues, escapes
 
         /// A size far above real use that the default limits allow.
         package var largeSize: Int {
@@ -16,7 +16,7 @@ package struct ExtremeShape {
             case .labelNames, .alerts: 20_000
             case .valueLength, .histogramSeries: 2000
             case .buckets: 16_000
-            case .bucketIndexes, .metadata, .matchers, .sharedValues: 5000
+            case .bucketIndexes, .metadata, .matchers, .sharedValues, .escapes: 5000
             case .samples, .steps: 1_000_000
             case .shuffledSamples: 500_000
             case .exemplars: 50_000
@@ -59,6 +59,10 @@ package struct ExtremeShape {
         case .histogramSeries:
             for number in 0..<size {
                 addHistograms([("n", "\(number)")], count: 2) { _ in [(0, 2000)] }
+            }
+        case .escapes:
+            for number in 0..<size {
+                addFloats([("l1", String(repeating: "<", count: 2000) + "\(number)")])
             }
         case .sharedValues:
             let shared = (0..<8).map { ("l\($0)", text(2000)) }
