@@ -112,8 +112,8 @@ import Testing
         expected: String
     ) {
         let ledger = MemoryLedger(processSize: 100 << 20)
-        ledger.add(900, of: a, for: .samples)
-        ledger.add(100, of: b, for: .samples)
+        ledger.add(9 << 20, of: a, for: .samples)
+        ledger.add(4 << 20, of: b, for: .samples)
         ledger.note(residentSize: percent << 20)
         let found = [a, b].map { tenant in
             if ledger.shortage(of: tenant, weight: 1, for: .samples) != nil { return "w" }
@@ -139,5 +139,12 @@ import Testing
             #expect(ledger.size(of: .caches) == cache.size)
         }
         #expect(cache.size <= 1000 && ledger.sizes[b]?[.caches] ?? 0 > 0)
+    }
+
+    @Test func `a small tenant is not blamed for the memory of a request that has just ended`() {
+        let ledger = MemoryLedger(processSize: 100 << 20)
+        ledger.add(1 << 20, of: a, for: .samples)
+        ledger.note(residentSize: 92 << 20)
+        #expect(ledger.shortage(of: a, weight: 1, for: .samples) == nil)
     }
 }

@@ -7,7 +7,7 @@ struct MemoryBook {
         case none
         /// From 80 % on, large requests end.
         case short
-        /// From 90 % on, tenants that hold more than the average get nothing more.
+        /// From 90 % on, tenants that hold more than the average, and a 32nd of the process, get nothing more.
         case critical
         /// From 95 % on, no tenant gets more.
         case exhausted
@@ -99,6 +99,9 @@ struct MemoryBook {
         if !asker.use.isWriting, let found = shortage(of: bytes, for: asker, in: nil) {
             return found
         }
+        // A small tenant is above the average too, in the moment after a large request has ended.
+        guard pressure == .exhausted || whole.shares.amount(of: asker.tenant) >= processSize / 32
+        else { return nil }
         return shortage(for: asker.tenant, from: .critical)
     }
 
