@@ -81,6 +81,11 @@ public final class LogGapWatch: CallAdmission {
     /// Whether the log has been compared with what the ring knew of it.
     public var knowsPredecessor: Bool { state.withLock { $0.repair.knowsPredecessor } }
 
+    /// Whether another process has the row, so that this one has none to remove.
+    var waitsForName: Bool {
+        state.withLock { !$0.repair.knowsPredecessor && $0.claim.isHolderAlive }
+    }
+
     /// What the ingester lacks; nil if nothing, or if that is not known yet.
     public var gap: LogGap? { state.withLock { $0.repair.gap(at: clock.uptime) } }
 
@@ -126,11 +131,7 @@ public final class LogGapWatch: CallAdmission {
             try settings.checkFactor(against: members)
             let row = members.first { $0.instance == member.instance }
             let now = clock.uptime
-            if let row,
-                state.withLock({ $0.repair.namesOtherLog(row) && !$0.claim.isGone(row, at: now) })
-            {
-                throw NameInUse(holder: row)
-            }
+            if let row { try claim(row, at: member.address, now: now) }
             change { $0.notePredecessor(row, readTime: now - began, at: now) }
         }
         let row = try await store.register(described(member, unstoredAge: nil))
@@ -150,6 +151,21 @@ public final class LogGapWatch: CallAdmission {
                 }
             }
         }
+    }
+
+    /// Throws while another process may hold the row.
+    private func claim(_ row: RingMember, at address: String, now: Int64) throws(NameInUse) {
+        let refusal = state.withLock { state -> NameInUse? in
+            // A fresh copy of a disk has the same log as its original.
+            guard state.repair.namesOtherLog(row) || row.address != address,
+                !state.claim.isGone(row, at: now)
+            else { return nil }
+            return NameInUse(
+                holder: row,
+                isCopy: row.logID == state.identity.logID && state.claim.isHolderAlive
+            )
+        }
+        if let refusal { throw refusal }
     }
 
     private func record(_ lost: LogGap, _ uptime: Int64, _ wallClock: Int64) async {

@@ -153,7 +153,8 @@ public final class MemberLifecycle: Sendable {
     private func events(_ signal: Signal, _ life: inout Life) -> [RingMembership.Event] {
         switch signal {
         case .event(.storeFailed)
-        where life.membership.phase == .unregistering && !life.needsStore && !control.wantsStop:
+        where life.membership.phase == .unregistering && (!life.needsStore || gaps.waitsForName)
+            && !control.wantsStop:
             // With nothing to store, it does not wait for the store. If it has a row, that stays as after a crash.
             life.passage = .before
             return [.unregistered]
@@ -250,6 +251,7 @@ public final class MemberLifecycle: Sendable {
                 // No other process has the identity: the store was restored to a time before this process registered.
                 case StoreError.fenced(_, let epoch) where epoch < member.epoch: .forgotten
                 case StoreError.fenced: .fenced
+                case let use as NameInUse where use.isCopy: .fenced
                 case StoreError.missing: .forgotten
                 default: .storeFailed
                 }

@@ -1,4 +1,4 @@
-/// Decides when a process may register under a name whose row belongs to another log.
+/// Decides when a process may register under a name whose row has another log or another address.
 ///
 /// A registration ends the process that holds the name, so a newcomer waits while that one sends heartbeats. It counts only
 /// the silence that it has watched, because all heartbeats are old after an outage of the store. Times are milliseconds.
@@ -7,7 +7,7 @@ package struct NameClaim: Sendable {
     private let heartbeatTimeout: Int64
     private var silence: MemberSilence
     private var lastAge: Int64?
-    private var hasSeenHeartbeat = false
+    private var heartbeatCount = 0
 
     /// A registration is tried every second, so after a longer pause the store was away.
     private static let longestPause: Int64 = 2000
@@ -18,13 +18,16 @@ package struct NameClaim: Sendable {
         silence = MemberSilence(longestPause: Self.longestPause)
     }
 
+    /// Whether the holder has been seen at work; a single heartbeat may be a late one of a dead process.
+    package var isHolderAlive: Bool { heartbeatCount > 1 }
+
     /// Takes a new reading of the holder's row, and returns whether the holder is gone.
     package mutating func isGone(_ holder: RingMember, at now: Int64) -> Bool {
         silence.update([holder], at: now)
-        if let lastAge, holder.heartbeatAge < lastAge { hasSeenHeartbeat = true }
+        if let lastAge, holder.heartbeatAge < lastAge { heartbeatCount += 1 }
         lastAge = holder.heartbeatAge
         // Mostly a disk was replaced, and its ingester should soon take writes again.
         return silence.silence(of: holder)
-            > (hasSeenHeartbeat ? heartbeatTimeout : 3 * heartbeatInterval)
+            > (isHolderAlive ? heartbeatTimeout : 3 * heartbeatInterval)
     }
 }

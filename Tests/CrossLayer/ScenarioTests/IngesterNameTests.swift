@@ -61,4 +61,19 @@ import Testing
             #expect(scenario.ring == ["ingester-2", "ingester-3", "renamed"])
         }
     }
+
+    @Test func `a fresh copy of a disk ends, and its original goes on`() throws {
+        try Scenario.play { scenario in
+            let (original, copy) = (scenario.ingesters[0], scenario.cluster.addMachine())
+            // This leaves a log, which gets the identity of the other one.
+            copy.start()
+            try scenario.waitUntilReady()
+            copy.terminate()
+            try scenario.wait { !copy.isRunning }
+            (copy.instance, copy.disk.identity) = (original.instance, original.disk.identity)
+            copy.start()
+            try scenario.wait { !copy.isRunning }
+            #expect(original.isReady && scenario.logged("a copy of its disk") == 1)
+        }
+    }
 }
