@@ -23,18 +23,23 @@ package struct SharedSettings: Sendable, Equatable {
         self.heartbeatInterval = heartbeatInterval
     }
 
-    /// Throws unless the ring has this replication factor.
+    /// The replication factor of a ring; nil if no member tells it.
     ///
     /// Members that have joined an empty ring at the same moment may differ. Then the majority is right, or in a tie the
     /// larger factor.
-    package func checkFactor(against members: [RingMember]) throws(Conflict) {
+    package static func replicationFactor(of members: [RingMember]) -> Int? {
         var counts: [Int: Int] = [:]
         for case let other? in members.lazy.map(\.settings) {
             counts[other.replicationFactor, default: 0] += 1
         }
-        guard let factor = counts.max(by: { ($0.value, $0.key) < ($1.value, $1.key) })?.key,
-            factor != replicationFactor
-        else { return }
+        return counts.max { ($0.value, $0.key) < ($1.value, $1.key) }?.key
+    }
+
+    /// Throws if the ring has another replication factor.
+    package func checkFactor(against members: [RingMember]) throws(Conflict) {
+        guard let factor = Self.replicationFactor(of: members), factor != replicationFactor else {
+            return
+        }
         throw Conflict(
             cause:
                 "ring.replicationFactor is \(replicationFactor) in this process, but \(factor) on the ring"

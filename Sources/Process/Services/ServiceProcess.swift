@@ -176,6 +176,7 @@ struct ServiceProcess {
             StoreService(
                 store: store,
                 migrating: migrating,
+                isSingle: configuration.executable == .engram,
                 onPrepared: onPrepared,
                 readiness: readiness,
                 logger: logger

@@ -1,3 +1,6 @@
+internal import ClusterInterface
+internal import ClusterMembership
+internal import HashRing
 internal import Logging
 internal import ServiceLifecycle
 internal import StorageSchema
@@ -7,6 +10,8 @@ internal import Telemetry
 struct StoreService: Service {
     let store: Store
     let migrating: Bool
+    /// Whether the process has all roles, and so would not see the samples of a cluster, nor a cluster its own.
+    let isSingle: Bool
     /// Called once the schema is ready, and before the process is.
     let onPrepared: @Sendable () async -> Void
     let readiness: Readiness
@@ -18,6 +23,7 @@ struct StoreService: Service {
         try await cancelWhenGracefulShutdown {
             do {
                 try await store.prepare(migrating: migrating, logger: logger)
+                if isSingle { try await requireNoCluster() }
                 await onPrepared()
                 readiness.set(Self.condition, .ready)
                 if (try? await store.kind.server())?.bypassesRowSecurity == true { warnOfRole() }
@@ -26,6 +32,23 @@ struct StoreService: Service {
             }
         }
         try await gracefulShutdown()
+    }
+
+    private struct UsedByCluster: Error, CustomStringConvertible {
+        let instance: String
+
+        var description: String {
+            "a cluster uses this database, and the ingester \(instance) is on its ring; "
+                + "stop the ingesters with SIGTERM first, or give engram another store.url"
+        }
+    }
+
+    private func requireNoCluster() async throws(UsedByCluster) {
+        let members = (try? await store.kind.members()) ?? []
+        let timeout = MembershipSettings().heartbeatTimeout.milliseconds
+        if let live = members.first(where: { $0.heartbeatAge <= timeout }) {
+            throw UsedByCluster(instance: live.instance)
+        }
     }
 
     private func warnOfRole() {

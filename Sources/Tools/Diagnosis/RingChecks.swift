@@ -24,6 +24,7 @@ struct RingChecks {
         replicationFactor: Int?
     ) {
         self.members = members
+        let replicationFactor = replicationFactor ?? SharedSettings.replicationFactor(of: members)
         let silent = members.filter { $0.heartbeatAge > heartbeatTimeout }
         dead = silent.filter { !answering.contains($0.instance) }
         unheard = silent.filter { answering.contains($0.instance) }

@@ -36,7 +36,10 @@ extension RingStore {
         }
         let dead = DeadMembers(
             heartbeatTimeout: heartbeatTimeout,
-            quorum: Quorum(replicationFactor: replicationFactor)
+            quorum: Quorum(
+                replicationFactor: SharedSettings.replicationFactor(of: members)
+                    ?? replicationFactor
+            )
         )
         let reason = dead.reasonToKeep(member, among: members, deadFor: member.heartbeatAge)
         if let reason, !force || member.heartbeatAge <= heartbeatTimeout {

@@ -11,7 +11,7 @@ extension RingCommand {
             abstract: "Remove a dead ingester from the ring.",
             discussion: """
                 Without --force, it does so only if other ingesters or the store have all
-                samples of it. It needs --replication-factor to know that.
+                samples of it. --replication-factor counts only if the ring does not know it.
                 """
         )
 
@@ -114,7 +114,10 @@ extension RingCommand {
     ) async throws {
         let rule = DeadMembers(
             heartbeatTimeout: heartbeat.timeout,
-            quorum: Quorum(replicationFactor: replicationFactor)
+            quorum: Quorum(
+                replicationFactor: SharedSettings.replicationFactor(of: members)
+                    ?? replicationFactor
+            )
         )
         let lost = dead.compactMap { rule.loss(byRemoving: $0, among: members) }
         if let start = lost.map(\.startAge).max(), let end = lost.map(\.endAge).min() {

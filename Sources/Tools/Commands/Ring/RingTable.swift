@@ -27,7 +27,7 @@ struct RingTable {
         // Any replication factor above 1 gives the same result here.
         let dead = DeadMembers(
             heartbeatTimeout: heartbeatTimeout,
-            quorum: Quorum(replicationFactor: 3)
+            quorum: Quorum(replicationFactor: SharedSettings.replicationFactor(of: members) ?? 3)
         )
         let tokens = ring.ownership
         let copies = ring.copies(replicationFactor: replicationFactor)

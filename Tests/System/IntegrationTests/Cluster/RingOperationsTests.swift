@@ -85,6 +85,20 @@ extension IntegrationTests.RingOperationsTests {
             try Self.ring(cluster, timeout).text.contains("ingester-b is dead and kept")
         }
         #expect(try forget(["--replication-factor", "3"] + timeout).status == 1)
+        // The ring knows the factor better than the flag.
+        #expect(
+            try !forget(["--replication-factor", "1"] + timeout).text.contains(
+                "replicationFactor 1"
+            )
+        )
+        let single = try CommandRun([
+            "--store-url", cluster.storeURL, "--http-listen", "127.0.0.1:0", "--data-directory",
+            cluster.queriers[0].folder.file("single"),
+        ])
+        #expect(
+            single.status == 1 && single.text.contains("a cluster uses this database"),
+            "\(single.text)"
+        )
         let forced = try forget(["--force"] + timeout)
         #expect(forced.status == 0)
         #expect(
