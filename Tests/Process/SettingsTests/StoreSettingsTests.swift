@@ -15,6 +15,12 @@ import Testing
             #expect(!loaded.effectiveYAML.contains("hidden"))
             let other = try load(.querier, ["--store-url=postgres://other"], environment: variables)
             #expect(try other.settings.store.credentials().url == nil)
+            let flag = try load(
+                .querier,
+                ["--store-url-file", path],
+                environment: ["ENGRAM_STORE_URL": "postgres://other"]
+            )
+            #expect(flag.settings.store.url == .postgres(uri: Self.url))
         }
     }
 

@@ -25,7 +25,7 @@ package struct StoreSettings: Sendable, Equatable {
             "store.urlFile",
             \.store.urlFile,
             .optionalPath,
-            "File with the URL, unless `store.url` is set. Its user and password are read again for each new connection."
+            "File with the URL, in place of `store.url`. Its user and password are read again for each new connection."
         ),
         ConfigurationKey(
             "store.passwordFile",
@@ -60,7 +60,10 @@ extension StoreSettings {
     /// Takes the URL from its file, and checks that both files can be read.
     mutating func readFiles(_ sources: inout [String: ValueSource]) throws(ConfigurationError) {
         // A flag of a command may name another database than the configuration does.
-        if sources["store.url"] != nil { urlFile = "" }
+        switch (sources["store.url"], sources["store.urlFile"]) {
+        case (nil, _), (.file, .environment), (.file, .flag), (.environment, .flag): break
+        default: urlFile = ""
+        }
         guard let text = try credentials().url else { return }
         guard let found = StoreURL(text) else {
             throw .invalidValue(
@@ -77,6 +80,10 @@ extension StoreSettings {
     private static func line(in path: String) throws(ConfigurationError) -> String? {
         guard !path.isEmpty else { return nil }
         let bytes = try YAMLFile.read(path, maxSize: 64 << 10).trimmingPrefix([0xEF, 0xBB, 0xBF])
-        return String(decoding: bytes.prefix { $0 != 10 && $0 != 13 }, as: UTF8.self)
+        let line = bytes.prefix { $0 != 10 && $0 != 13 }
+        guard !line.isEmpty else {
+            throw .fileUnreadable(path: path, reason: "its first line is empty")
+        }
+        return String(decoding: line, as: UTF8.self)
     }
 }
