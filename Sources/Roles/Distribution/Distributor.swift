@@ -136,6 +136,9 @@ public final class Distributor: Sendable {
         metrics.record(inFlightRequests: total)
     }
 
+    /// Brings the gauge up to date; a request gives its bytes back only when its last replica has answered.
+    package func recordInFlightBytes() { metrics.record(inFlightBytes: ledger.size(of: .writes)) }
+
     /// Stores decoded series.
     ///
     /// - Parameter now: Wall clock, in milliseconds since the Unix epoch.
@@ -229,7 +232,7 @@ public final class Distributor: Sendable {
             throw PushError(error)
         }
         let reservation = try reserve(body.count + size, of: tenant)
-        metrics.record(inFlightBytes: ledger.size(of: .writes))
+        recordInFlightBytes()
         let request = DecodedRequest(pool.take(), from: pool)
         do throws(WriteRequestError) {
             try reader.read(body, limits: bounds, into: &request.scratch.series)

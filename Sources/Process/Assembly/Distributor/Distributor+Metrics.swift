@@ -4,6 +4,7 @@ package import Telemetry
 extension Distributor {
     /// The metrics that are computed at each scrape.
     package func collectMetrics(at now: Int64) -> [MetricFamily] {
+        recordInFlightBytes()
         let gauges: [MetricFamily?] = [
             .gauge(
                 "engram_distributor_in_flight_limit_bytes",
