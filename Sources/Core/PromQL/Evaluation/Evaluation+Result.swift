@@ -147,6 +147,7 @@ extension Evaluation {
             )
             samplesProcessed += window.count
             let labels = input.source.labels(at: index)
+            try budget.charge(0, extraSize: labels.key.count)
             result.append(
                 QueryResult.ResultSeries(
                     labels: input.dropsName(at: index) ? labels.dropping(.reserved) : labels,

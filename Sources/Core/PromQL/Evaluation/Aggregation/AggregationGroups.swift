@@ -18,10 +18,12 @@ struct AggregationGroups {
     init(
         _ columns: [SeriesColumn],
         _ projection: LabelProjection,
-        _ control: EvaluationControl
+        _ control: EvaluationControl,
+        _ budget: SampleBudget
     ) throws(EvaluationError) {
         var index = GroupIndex()
         let numbers = try index.groups(of: columns, projection, control)
+        try budget.charge(0, extraSize: 2 * index.keySize)
         let members = GroupMembers(numbers, groupCount: index.count)
         groups = (0..<index.count).map { number in
             let members = members[number]

@@ -31,7 +31,8 @@ extension Evaluation {
         let groups = try AggregationGroups(
             columns,
             LabelProjection(grouping: node.grouping, isWithout: node.isWithout),
-            control
+            control,
+            budget
         ).groups
         switch node.operation {
         case .quantile: return try quantiles(columns, groups, parameter)

@@ -17,16 +17,16 @@ extension Evaluation {
         let columns = try vector(node.expression, grid)
         let grouping = node.isWithout ? node.grouping : node.grouping + [label]
         let projection = LabelProjection(grouping: grouping, isWithout: node.isWithout)
-        var counts = ValueCounts(label: label, projection: projection)
+        var counts = ValueCounts(label: label, projection: projection, budget: budget)
         for column in columns {
             try control.check()
             try budget.charge(column)
             counts.begin(column.labels)
             for (step, histogram) in zip(column.steps, column.histograms) {
-                if let histogram { counts.add(histogram.text, at: step) }
+                if let histogram { try counts.add(histogram.text, at: step) }
             }
             for (step, value) in zip(column.steps, column.values) where !value.isAbsent {
-                counts.add(value, at: step)
+                try counts.add(value, at: step)
             }
         }
         return try counts.columns(control)
@@ -38,6 +38,7 @@ private struct ValueCounts {
     /// The label for the value.
     private var label: String
     private let projection: LabelProjection
+    private let budget: SampleBudget
     /// Whether the result keeps the label.
     ///
     /// It is removed if `without` names it.
@@ -53,7 +54,8 @@ private struct ValueCounts {
     private var known: [UInt64: Int] = [:]
     private var newest: (bits: UInt64, group: Int)?
 
-    init(label: String, projection: LabelProjection) {
+    init(label: String, projection: LabelProjection, budget: SampleBudget) {
+        self.budget = budget
         self.label = label
         self.projection = projection
         var name = label
@@ -70,23 +72,26 @@ private struct ValueCounts {
     /// Counts a float.
     ///
     /// Neighbouring values are often equal, and the label is made only once for each distinct value.
-    mutating func add(_ value: Double, at step: Int) {
+    mutating func add(_ value: Double, at step: Int) throws(EvaluationError) {
         let bits = value.bitPattern
         if let newest, newest.bits == bits { return count(newest.group, at: step) }
-        let group = known[bits] ?? group(FloatText.plain(value))
+        let group =
+            if let group = known[bits] { group } else { try self.group(FloatText.plain(value)) }
         if let newest { known[newest.bits] = newest.group }
         newest = (bits, group)
         count(group, at: step)
     }
 
-    mutating func add(_ text: String, at step: Int) { count(group(text), at: step) }
+    mutating func add(_ text: String, at step: Int) throws(EvaluationError) {
+        count(try group(text), at: step)
+    }
 
     private mutating func count(_ group: Int, at step: Int) {
         groups.append(group)
         steps.append(Int32(truncatingIfNeeded: step))
     }
 
-    private mutating func group(_ text: String) -> Int {
+    private mutating func group(_ text: String) throws(EvaluationError) -> Int {
         guard keepsLabel else { return index.group(base) }
         var text = text
         key.removeAll(keepingCapacity: true)
@@ -97,7 +102,11 @@ private struct ValueCounts {
                 }
             }
         }
-        return index.group(key)
+        let count = index.count
+        let group = index.group(key)
+        // Each distinct value has all labels of its element, in the index and in the result.
+        if group == count { try budget.charge(0, extraSize: 3 * key.count + 128) }
+        return group
     }
 
     /// One column for each group, in the order in which they first occurred.
@@ -109,6 +118,7 @@ private struct ValueCounts {
             var builder = ColumnBuilder()
             try stop.count(members[group].count + 1)
             let sorted = members[group].map { steps[$0] }.sorted()
+            try budget.charge(0, extraSize: 8 * Int((sorted.last ?? 0) - (sorted.first ?? 0)))
             var index = 0
             while index < sorted.count {
                 var end = index

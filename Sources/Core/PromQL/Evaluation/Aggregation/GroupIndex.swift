@@ -13,6 +13,9 @@ struct GroupIndex: Sendable {
 
     var count: Int { ends.count }
 
+    /// The bytes of all keys.
+    var keySize: Int { bytes.count }
+
     func labels(_ group: Int) -> Labels { Labels(unchecked: Array(bytes[range(group)])) }
 
     /// Calls the body with the key of a group.

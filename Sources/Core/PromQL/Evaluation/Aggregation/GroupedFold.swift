@@ -17,6 +17,9 @@ struct GroupedFold<Fold: GroupFold>: Sendable {
 
     var groupCount: Int { index.count }
 
+    /// The bytes of the groups' labels: in the index, in its copy while it grows, and in the result.
+    var labelSize: Int { 3 * index.keySize }
+
     /// The approximate number of bytes of the accumulated histograms.
     var histogramSize: Int { histograms.size }
 

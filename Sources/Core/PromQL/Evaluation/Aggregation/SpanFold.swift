@@ -41,8 +41,9 @@ final class SpanFold<Fold: GroupFold>: Sendable {
             key.removeAll(keepingCapacity: true)
             keys.append(index, to: &key)
             let (groupCount, histogramSize) = (part.groupCount, part.histogramSize)
+            let labelSize = part.labelSize
             let group = part.number(of: key)
-            if group == groupCount { try charge(groups: 1) }
+            if group == groupCount { try charge(groups: 1, labelSize: part.labelSize - labelSize) }
             part.add(memory.column, to: group, dropsName: stream.dropsName(at: index))
             guard !memory.column.histograms.isEmpty else { continue }
             if let ignored { memory.annotations.add(ignored, at: place) }
@@ -53,21 +54,28 @@ final class SpanFold<Fold: GroupFold>: Sendable {
 
     /// Counts a part that another querier has made.
     func charge(_ part: Part) throws(EvaluationError) {
-        try charge(groups: part.groupCount)
+        try charge(groups: part.groupCount, labelSize: part.labelSize)
         try budget.charge(0, extraSize: part.histogramSize)
     }
 
-    /// Charges for the slots of groups, and for the floats of their results.
-    private func charge(groups count: Int) throws(EvaluationError) {
-        try budget.charge(count * stepCount, extraSize: count * stepCount * Fold.slotSize)
+    /// Charges for the slots and labels of groups, and for the floats of their results.
+    private func charge(groups count: Int, labelSize: Int) throws(EvaluationError) {
+        try budget.charge(
+            count * stepCount,
+            extraSize: count * stepCount * Fold.slotSize + labelSize
+        )
     }
 
     @Sendable func merge(_ groups: inout Part, _ part: inout Part) throws(EvaluationError) {
         guard groups.groupCount > 0 else { return swap(&groups, &part) }
         let (groupCount, histogramSize) = (groups.groupCount, groups.histogramSize)
+        let labelSize = groups.labelSize
         groups.merge(part)
         drop(&part, keeping: groups.groupCount - groupCount)
-        try budget.charge(0, extraSize: groups.histogramSize - histogramSize)
+        try budget.charge(
+            0,
+            extraSize: groups.histogramSize - histogramSize + groups.labelSize - labelSize
+        )
     }
 
     /// Keeps the memory of a part for the next spans.
@@ -75,7 +83,10 @@ final class SpanFold<Fold: GroupFold>: Sendable {
     /// - Parameter count: So many of its groups are now elsewhere.
     func drop(_ part: inout Part, keeping count: Int = 0) {
         let slotCount = (part.groupCount - count) * stepCount
-        budget.release(slotCount, extraSize: slotCount * Fold.slotSize + part.histogramSize)
+        budget.release(
+            slotCount,
+            extraSize: slotCount * Fold.slotSize + part.histogramSize + part.labelSize
+        )
         part.removeAll()
         free.withLock { [part] in $0.append(part) }
     }

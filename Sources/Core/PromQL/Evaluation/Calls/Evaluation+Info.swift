@@ -31,7 +31,9 @@ extension Evaluation {
                 continue
             }
             let joined = byIdentity[element.labels.keeping(identity)] ?? []
-            result += try InfoJoin(request: request, element: element, sources: joined).columns()
+            result += try InfoJoin(request: request, element: element, sources: joined).columns(
+                budget
+            )
         }
         return try merged(result)
     }
@@ -46,7 +48,7 @@ private struct InfoJoin {
     /// The element with the added labels.
     ///
     /// If the info series change, there is one column for each set of labels.
-    func columns() throws(EvaluationError) -> [SeriesColumn] {
+    func columns(_ budget: SampleBudget) throws(EvaluationError) -> [SeriesColumn] {
         guard !sources.isEmpty else { return unmatched.map { [$0] } ?? [] }
         // Info series rarely change, so labels are computed only for the steps at which they do.
         var builders: [Labels: ColumnBuilder] = [:]
@@ -61,7 +63,10 @@ private struct InfoJoin {
                 previous = chosen
             }
             guard let labels else { continue }
-            if builders[labels] == nil { order.append(labels) }
+            if builders[labels] == nil {
+                try budget.charge(0, extraSize: labels.key.count)
+                order.append(labels)
+            }
             builders[labels, default: ColumnBuilder()].append(value, at: step)
         }
         return order.compactMap { labels in

@@ -26,6 +26,7 @@ extension Evaluation {
             many: many,
             one: one,
             groups: groups,
+            memory: control.memory,
             note: { annotation, step, element in remarks.add(annotation, at: step, of: element) },
             isActive: (0..<grid.count).map { step in
                 (manyPresence[step] || matching.fillLeft != nil)

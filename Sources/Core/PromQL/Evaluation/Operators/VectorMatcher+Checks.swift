@@ -66,8 +66,11 @@ extension VectorMatcher {
         guard matchLabels.canCollide else { return }
         for partner in oneIndexes {
             results.removeAll()
-            let numbers = manyIndexes.map { index in
-                results.group(matchLabels.labels(many[index].labels, one[partner].labels).key)
+            let numbers = try manyIndexes.map { index throws(EvaluationError) in
+                try resultMemory.cover(2 * results.keySize)
+                return results.group(
+                    matchLabels.labels(many[index].labels, one[partner].labels).key
+                )
             }
             guard results.count < manyIndexes.count else { continue }
             let members = GroupMembers(numbers, groupCount: results.count)

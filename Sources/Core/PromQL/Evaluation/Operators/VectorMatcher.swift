@@ -24,6 +24,8 @@ struct VectorMatcher {
     ///
     /// The memory is used again for each group.
     var results = GroupIndex()
+    /// Charges for them; each may have long labels of the "one" side.
+    let resultMemory: ReusedMemory
 
     init(
         operation: BinaryOperator,
@@ -33,6 +35,7 @@ struct VectorMatcher {
         many: [SeriesColumn],
         one: [SeriesColumn],
         groups: MatchGroups,
+        memory: MemoryAccount,
         note: @escaping (Annotation, Int, Labels) -> Void,
         isActive: [Bool]
     ) {
@@ -46,6 +49,7 @@ struct VectorMatcher {
         self.note = note
         self.isActive = isActive
         dropsName = returnsBool || !(operation.isComparison || operation.isTrim)
+        resultMemory = ReusedMemory(memory)
         matchLabels = MatchLabels(matching, dropsReserved: dropsName && !delaysNameRemoval)
     }
 

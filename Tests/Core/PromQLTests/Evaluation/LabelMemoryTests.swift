@@ -1,0 +1,56 @@
+import MetricsModel
+import PromQL
+import Synchronization
+import Testing
+
+/// Blocks have a shared value once, so an evaluation makes far more bytes of labels than were fetched.
+@Suite struct LabelMemoryTests {
+    private final class Source: SeriesSource {
+        let count = 1000
+        let madeCount = Atomic(0)
+        private let value = String(repeating: "x", count: 10_000)
+
+        func labels(at index: Int) -> Labels {
+            madeCount.add(1, ordering: .relaxed)
+            return Labels([("__name__", "m"), ("n", "\(index)"), ("v", value)])
+        }
+
+        func withName(at index: Int, _ body: (UnsafeBufferPointer<UInt8>) -> Void) {
+            Array("m".utf8).withUnsafeBufferPointer(body)
+        }
+
+        func hasLabels(in names: LabelNameSet) -> Bool { false }
+
+        func read(_ index: Int, into columns: inout SampleColumns) {
+            columns = SampleColumns()
+            columns.append(timestamp: 0, value: 1, start: 0)
+        }
+    }
+
+    @Test(arguments: [
+        "m", "m[5m]", "sum without (a) (m)", "count by (n, v) (m)", "topk(1, m)", "sort(m)",
+        "m + m",
+        "count_values without (a) (\"x\", m)", "max_over_time(m[5m:1m])",
+    ])
+    func `a query ends before it has made more labels than its limit`(query: String) throws {
+        let plan = try QueryPlan(
+            expression: Parser.parse(query),
+            text: query,
+            parameters: QueryParameters(start: 0, end: 0, step: 0)
+        )
+        let source = Source()
+        let control = EvaluationControl(
+            memory: MemoryAccount(name: "limit", limit: 1_000_000),
+            isCancelled: { false }
+        )
+        let error = #expect(throws: EvaluationError.self) {
+            _ = try Evaluator.evaluate(
+                plan,
+                sources: plan.selectors.map { _ in source },
+                control: control
+            )
+        }
+        guard case .outOfMemory = error else { throw try #require(error) }
+        #expect(source.madeCount.load(ordering: .relaxed) < 150)
+    }
+}
