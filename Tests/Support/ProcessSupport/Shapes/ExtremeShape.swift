@@ -58,7 +58,7 @@ package struct ExtremeShape {
         case .buckets: addHistograms { _ in [(0, size)] }
         case .histogramSeries:
             for number in 0..<size {
-                addHistograms([("n", "\(number)")], count: 2) { _ in [(0, 2000)] }
+                addHistograms([("n", "\(number)")], count: 2) { _ in [(0, 500)] }
             }
         case .escapes:
             for number in 0..<size {

@@ -39,7 +39,10 @@ struct ShapeReader {
         try ask("cardinality/label_names", counted)
         try ask("cardinality/label_values", counted + [("label_names[]", "__name__")])
         try expect(shape.seriesCount, "\"__name__\"", in: ask("cardinality/active_series", counted))
-        let preview = try ask("admin/tsdb/delete_series", selected + [("dry_run", "1")])
+        let preview = try ask(
+            "admin/tsdb/delete_series",
+            range + [("match[]", "m"), ("dry_run", "1")]
+        )
         #expect(
             preview.text.contains(":\(shape.sampleCount),"),
             "\(shape.tenant) \(stage): \(preview.text)"
@@ -80,7 +83,7 @@ struct ShapeReader {
             "--format", "json", "--output", path,
         ])
         try #require(run.status == 0, "\(shape.tenant): \(run.text)")
-        let count = try Data(contentsOf: URL(filePath: path)).split(separator: 10).count
+        let count = Self.count("\n", in: Array(try Data(contentsOf: URL(filePath: path))))
         #expect(count >= shape.seriesCount, "\(shape.tenant): \(run.text)")
     }
 
@@ -141,11 +144,21 @@ struct ShapeReader {
     }
 
     private static func count(_ text: String, in answer: HTTPAnswer) -> Int {
-        let (body, text) = (Data(answer.body), Data(text.utf8))
-        var (count, start) = (0, 0)
-        while let found = body.range(of: text, in: start..<body.count) {
-            (count, start) = (count + 1, found.upperBound)
+        count(text, in: answer.body)
+    }
+
+    /// Searches with the C library, because answers have hundreds of megabytes and tests are not optimized.
+    private static func count(_ text: String, in bytes: [UInt8]) -> Int {
+        let text = Array(text.utf8)
+        return bytes.withUnsafeBytes { bytes in
+            guard var start = bytes.baseAddress, bytes.count >= text.count else { return 0 }
+            let end = start + (bytes.count - text.count + 1)
+            var count = 0
+            while let found = memchr(start, Int32(text[0]), end - start) {
+                if memcmp(found, text, text.count) == 0 { count += 1 }
+                start = UnsafeRawPointer(found) + 1
+            }
+            return count
         }
-        return count
     }
 }
