@@ -89,9 +89,13 @@ struct ShapeReader {
 
     /// Stores a rule that fires for each series.
     func storeRule() throws {
-        let selector = shape.selector
+        var query = "last_over_time(\(shape.selector)[1d])"
+        // Alerts with these labels or values are above the limit on the texts of a group.
+        if [.histogramSeries, .sharedValues].contains(shape.dimension) {
+            query = "count by (n) (\(query))"
+        }
         let group = """
-            {name: g, interval: 2s, rules: [{alert: A, expr: 'last_over_time(\(selector)[1d])',
+            {name: g, interval: 2s, rules: [{alert: A, expr: '\(query)',
               annotations: {text: '{{ $labels.n }} is {{ $value }}'}}]}
             """
         try send(.post("/prometheus/config/v1/rules/n", Array(group.utf8)))
