@@ -2,7 +2,6 @@
 
 import os
 import pathlib
-import shutil
 import time
 import urllib.parse
 
@@ -11,7 +10,7 @@ import mesh
 import pytest
 import traffic
 from playwright.sync_api import sync_playwright
-from servers import Engram, trace_server
+from servers import CHROMIUM, Engram, trace_server
 
 # Pictures of every test, for people who want to look; none by default.
 PICTURES = os.environ.get("PICTURES")
@@ -25,7 +24,7 @@ HURRY = """{
 @pytest.fixture(scope="session")
 def browser():
     with sync_playwright() as playwright:
-        yield playwright.chromium.launch(executable_path=shutil.which("chromium"), args=["--no-sandbox"])
+        yield playwright.chromium.launch(executable_path=CHROMIUM, args=["--no-sandbox"])
 
 
 @pytest.fixture(scope="session")
@@ -75,6 +74,8 @@ def meshes(folder, traces):
 @pytest.fixture
 def open_page(browser, request):
     """Opens pages; at the end nothing may have failed in any of them."""
+    if not browser.is_connected():
+        pytest.exit("Chromium has crashed in the last test, so the remaining tests did not run.", returncode=1)
     contexts, problems = [], []
 
     def open_one(url, parameters=None, width=1100, is_hurried=False, **options):

@@ -5,10 +5,10 @@ In CI (variable CI), a test fails if it is skipped because a program "is not ins
 
 import os
 import pathlib
-import shutil
 import sys
 
 import pytest
+from servers import CHROMIUM
 
 OPTIONS = ["-q", "--tb=short", "--durations=5", "-p", "no:cacheprovider"]
 
@@ -25,7 +25,7 @@ class Skips:
 
 
 skips = Skips()
-if shutil.which("chromium"):
+if CHROMIUM:
     status = pytest.main([*OPTIONS, str(pathlib.Path(__file__).parent), *sys.argv[1:]], plugins=[skips])
 else:
     status = 0

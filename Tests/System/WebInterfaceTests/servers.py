@@ -16,6 +16,8 @@ import urllib.request
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 BUILD = pathlib.Path(os.environ.get("ENGRAM_BIN_DIR", ROOT / ".build/debug"))
+# The full browser lays out a window for each context even without a screen, and has crashed in fontconfig.
+CHROMIUM = shutil.which("chromium-headless-shell") or shutil.which("chromium")
 LISTENING = re.compile(r"listening.*127\.0\.0\.1:(\d+)\D")
 
 

@@ -3,7 +3,7 @@ import TestSupport
 
 /// The installed Chromium, without a window.
 enum Browser {
-    static let path = Command.find("chromium")
+    static let path = Command.find("chromium-headless-shell") ?? Command.find("chromium")
 
     /// The elements of a page after its scripts have run.
     static func elements(of address: String) throws -> String {
