@@ -12,7 +12,7 @@ import Testing
 
         func labels(at index: Int) -> Labels {
             madeCount.add(1, ordering: .relaxed)
-            return Labels([("__name__", "m"), ("n", "\(index)"), ("v", value)])
+            return Labels([("__name__", "m"), ("le", "1"), ("n", "\(index)"), ("v", value)])
         }
 
         func withName(at index: Int, _ body: (UnsafeBufferPointer<UInt8>) -> Void) {
@@ -33,14 +33,28 @@ import Testing
         "count_values without (a) (\"x\", m)", "max_over_time(m[5m:1m])",
     ])
     func `a query ends before it has made more labels than its limit`(query: String) throws {
+        let source = Source()
+        try expectRefusal(of: query, source, limit: 1_000_000)
+        #expect(source.madeCount.load(ordering: .relaxed) < 150)
+    }
+
+    /// All series take 10 MB; the results of these queries are small, or replace their operands.
+    @Test(arguments: [
+        ("m unless m", 25), ("m > m", 25), ("histogram_quantile(0.5, m)", 15),
+        ("count_values by (n, v) (\"x\", m)", 15), ("histogram_quantiles(m, \"q\", 0.5)", 25),
+    ])
+    func `the keys of groups count beside their elements`(query: String, megabytes: Int) throws {
+        try expectRefusal(of: query, Source(), limit: megabytes * 1_000_000)
+    }
+
+    private func expectRefusal(of query: String, _ source: Source, limit: Int) throws {
         let plan = try QueryPlan(
-            expression: Parser.parse(query),
+            expression: Parser.parse(query, features: .all),
             text: query,
             parameters: QueryParameters(start: 0, end: 0, step: 0)
         )
-        let source = Source()
         let control = EvaluationControl(
-            memory: MemoryAccount(name: "limit", limit: 1_000_000),
+            memory: MemoryAccount(name: "limit", limit: limit),
             isCancelled: { false }
         )
         let error = #expect(throws: EvaluationError.self) {
@@ -51,6 +65,5 @@ import Testing
             )
         }
         guard case .outOfMemory = error else { throw try #require(error) }
-        #expect(source.madeCount.load(ordering: .relaxed) < 150)
     }
 }

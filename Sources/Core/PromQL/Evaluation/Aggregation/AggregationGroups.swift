@@ -22,8 +22,7 @@ struct AggregationGroups {
         _ budget: SampleBudget
     ) throws(EvaluationError) {
         var index = GroupIndex()
-        let numbers = try index.groups(of: columns, projection, control)
-        try budget.charge(0, extraSize: 2 * index.keySize)
+        let numbers = try index.groups(of: columns, projection, control, budget)
         let members = GroupMembers(numbers, groupCount: index.count)
         groups = (0..<index.count).map { number in
             let members = members[number]

@@ -44,14 +44,22 @@ struct GroupIndex: Sendable {
     mutating func group(_ key: [UInt8]) -> Int { key.withUnsafeBufferPointer { group($0) } }
 
     /// The group of each element, according to the labels that a projection keeps.
+    ///
+    /// - Parameter budget: Is charged for each new key, and for one copy of it as labels.
     mutating func groups(
         of columns: [SeriesColumn],
         _ projection: LabelProjection,
-        _ control: EvaluationControl
+        _ control: EvaluationControl,
+        _ budget: SampleBudget
     ) throws(EvaluationError) -> [Int] {
-        var key: [UInt8] = []
-        return try control.compactMap(columns) { column in
+        var (key, charged) = ([UInt8](), keySize)
+        return try control.compactMap(columns) { column throws(EvaluationError) in
             projection.project(column.labels, replacing: &key)
+            if keySize + key.count > charged {
+                let more = max(key.count, charged / 8)
+                try budget.charge(0, extraSize: 2 * more)
+                charged += more
+            }
             return group(key)
         }
     }

@@ -42,7 +42,7 @@ extension Evaluation {
         for parameter in call.arguments.dropFirst(2) {
             let quantile = try validQuantiles(parameter, of: call, grid)
             for column in try quantiles(groups, quantile, place, grid) {
-                result += Self.split(column, by: quantile, into: label)
+                result += try split(column, by: quantile, into: label)
             }
         }
         return try droppingName(try merged(result))
@@ -135,8 +135,9 @@ extension Evaluation {
         let bucketLabel = LabelNameSet(["le"])
         var position: [Labels: Int] = [:]
         var groups: [ClassicGroup] = []
-        func group(_ labels: Labels, _ column: SeriesColumn) -> Int {
+        func group(_ labels: Labels, _ column: SeriesColumn) throws(EvaluationError) -> Int {
             if let index = position[labels] { return index }
+            try budget.charge(0, extraSize: labels.key.count)
             position[labels] = groups.count
             groups.append(
                 ClassicGroup(labels: labels, dropsName: column.dropsName, steps: column.steps)
@@ -145,7 +146,7 @@ extension Evaluation {
         }
         for column in try vector(argument, grid) {
             if column.hasHistograms {
-                groups[group(column.labels, column)].add(native: column)
+                groups[try group(column.labels, column)].add(native: column)
                 guard column.values.contains(where: { !$0.isAbsent }) else { continue }
             }
             let text = column.labels.value(of: "le") ?? ""
@@ -160,7 +161,7 @@ extension Evaluation {
                 continue
             }
             let labels = column.labels.dropping(bucketLabel)
-            groups[group(labels, column)].add(column, bound: bound)
+            groups[try group(labels, column)].add(column, bound: bound)
         }
         return groups
     }
@@ -179,11 +180,11 @@ extension Evaluation {
     }
 
     /// Divides a column by the quantile of its steps, and adds the quantile as a label.
-    private static func split(
+    private func split(
         _ column: SeriesColumn,
         by quantile: [Double],
         into label: String
-    ) -> [SeriesColumn] {
+    ) throws(EvaluationError) -> [SeriesColumn] {
         var texts: [UInt64: String] = [:]
         for step in column.steps {
             let value = quantile[step]
@@ -191,9 +192,12 @@ extension Evaluation {
                 texts[value.bitPattern] = FloatText.openMetrics(value)
             }
         }
-        return texts.sorted { $0.key < $1.key }.compactMap { bits, text in
+        return try control.compactMap(texts.sorted { $0.key < $1.key }) {
+            bits,
+            text throws(EvaluationError) in
             var part = column.filtered { quantile[$0].bitPattern == bits }
             part?.labels = column.labels.setting(label, to: text)
+            if let part { try budget.charge(part) }
             return part
         }
     }

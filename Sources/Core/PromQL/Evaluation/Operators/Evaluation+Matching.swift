@@ -16,7 +16,7 @@ extension Evaluation {
         else { return [] }
         let manyPresence = StepPresence(many)
         let onePresence = StepPresence(one)
-        let groups = try MatchGroups(matching, left, right, control)
+        let groups = try MatchGroups(matching, left, right, control, budget)
         var remarks = PairRemarks()
         var matcher = VectorMatcher(
             operation: node.operation,

@@ -8,7 +8,7 @@ extension Evaluation {
         _ left: [SeriesColumn],
         _ right: [SeriesColumn]
     ) throws(EvaluationError) -> [SeriesColumn] {
-        let groups = try MatchGroups(matching, left, right, control).groups
+        let groups = try MatchGroups(matching, left, right, control, budget).groups
         var stop = StopCheck(control)
         var chosen: [SeriesColumn?]
         switch operation {

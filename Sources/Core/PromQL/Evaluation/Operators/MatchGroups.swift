@@ -19,12 +19,13 @@ struct MatchGroups {
         _ matching: VectorMatching,
         _ left: [SeriesColumn],
         _ right: [SeriesColumn],
-        _ control: EvaluationControl
+        _ control: EvaluationControl,
+        _ budget: SampleBudget
     ) throws(EvaluationError) {
         let projection = LabelProjection(matching)
         var index = GroupIndex()
-        let leftGroups = try index.groups(of: left, projection, control)
-        let rightGroups = try index.groups(of: right, projection, control)
+        let leftGroups = try index.groups(of: left, projection, control, budget)
+        let rightGroups = try index.groups(of: right, projection, control, budget)
         self.left = GroupMembers(leftGroups, groupCount: index.count)
         self.right = GroupMembers(rightGroups, groupCount: index.count)
         self.index = index

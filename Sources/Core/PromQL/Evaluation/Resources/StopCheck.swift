@@ -47,14 +47,14 @@ extension EvaluationControl {
     /// If the body returns nil, the element is left out.
     func compactMap<Element, Made>(
         _ elements: [Element],
-        _ make: (Element) -> Made?
+        _ make: (Element) throws(EvaluationError) -> Made?
     ) throws(EvaluationError) -> [Made] {
         var stop = StopCheck(self)
         var made: [Made] = []
         made.reserveCapacity(elements.count)
         for element in elements {
             try stop.count(Self.labelWeight)
-            if let one = make(element) { made.append(one) }
+            if let one = try make(element) { made.append(one) }
         }
         return made
     }
