@@ -65,7 +65,7 @@ public struct QueryingSettings: Sendable {
     package var fewestCounted = 10_000
     /// Samples of this age may be in a bucket, where each read takes tens of milliseconds; nil without a bucket.
     package var bucketAge: Int64?
-    /// Returns a warning if the catalog may lack blocks of that age without knowing it.
+    /// Returns a warning if the catalog may lack blocks or deletions without knowing it.
     package var bucketDoubt: @Sendable () async -> String? = { nil }
 
     /// Milliseconds since the Unix epoch, for rules about the age of samples.

@@ -21,7 +21,7 @@ package struct BucketState: Sendable, Equatable {
     package var unknownCount = 0
     /// Live blocks whose objects had other bytes at their last check, up to a thousand.
     package var damagedBlocks: [BlockRecord] = []
-    /// Whether the newest sweep began in the current term of the database.
+    /// Whether a sweep has begun and finished in the current term of the database.
     package var isSweptInTerm = true
     /// Whether the database owned the bucket then, so that the sweep could remove objects.
     package var isSweptByOwner = true

@@ -4,7 +4,7 @@ internal import Querying
 internal import StorageSchema
 internal import Synchronization
 
-/// Keeps a new or restored database from answering for old days without a warning, until a sweep has compared its
+/// Keeps a new or restored database from answering without a warning, until a sweep has compared its
 /// catalog with the bucket.
 final class FirstSweepWait: Sendable {
     /// What is known in one term of the database.

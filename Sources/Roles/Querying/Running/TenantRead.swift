@@ -106,10 +106,8 @@ final class TenantRead: Sendable {
         // The querier that asks for a part adds the warnings of the whole query.
         guard !ranges.isEmpty, subject.measured != .part else { return [] }
         var lost: [String] = []
-        if let age = gate.settings.bucketAge,
-            ranges.contains(where: { $0.start < gate.settings.now() - age }),
-            let doubt = await gate.settings.bucketDoubt()
-        {
+        // The bucket has the deletions of recent days too.
+        if gate.settings.bucketAge != nil, let doubt = await gate.settings.bucketDoubt() {
             lost.append(doubt)
         }
         lost += await gate.settings.losses?.warnings(for: tenants.tenants, in: ranges) ?? []

@@ -16,10 +16,12 @@ extension SQLObjectCatalog {
                 if: "sweep <> \(found) and sweep_found <> \(found)",
                 connection
             )
+            let term = try store.identity(connection).term
             try connection.execute(
                 """
                 update bucket set sweep = \(sweep), sweep_found = \(found), sweep_began_at = \(.now),
-                    sweep_term = \(try store.identity(connection).term), sweep_by_owner = \(isOwner ? 1 : 0)
+                    sweep_term = case when sweep_term = \(term) then sweep_term else \(Self.begun(in: term)) end,
+                    sweep_by_owner = \(isOwner ? 1 : 0)
                 """
             )
             if isUnknown {
@@ -28,6 +30,9 @@ extension SQLObjectCatalog {
             return isUnknown
         }
     }
+
+    /// What `sweep_term` holds while the first sweep of a term runs.
+    private static func begun(in term: String) -> String { "begun in \(term)" }
 
     func lookUp(_ keys: [String]) async throws -> KnownObjects {
         guard !keys.isEmpty else { return KnownObjects() }
@@ -102,9 +107,11 @@ extension SQLObjectCatalog {
                     select 1 from bucket_objects where bucket_objects.object_key = released_objects.object_key)
                 """
             )
+            let term = try store.identity(connection).term
             try connection.execute(
                 """
                 update bucket set sweep_finished_at = \(.now), missing_count = \(result.missingCount),
+                    sweep_term = case when sweep_term = \(Self.begun(in: term)) then \(term) else sweep_term end,
                     missing_example = \(result.missingExample)
                 """
             )

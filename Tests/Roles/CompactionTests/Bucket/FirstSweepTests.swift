@@ -22,6 +22,9 @@ import Testing
             scene.beginTerm("restarted")
             #expect(try await scene.managed.catalog.state().awaitsFirstSweep)
             _ = try await scene.managed.catalog.beginSweep("next", found: "", isOwner: false)
+            #expect(try await scene.managed.catalog.state().awaitsFirstSweep)
+            try await scene.managed.catalog.finishSweep("next", with: SweepResult())
+            _ = try await scene.managed.catalog.beginSweep("later", found: "", isOwner: false)
             #expect(try await !scene.managed.catalog.state().awaitsFirstSweep)
             let objects = scene.bucket.objects.withLock { $0 }
             try await scene.withSuccessor(backup) { second async throws in

@@ -20,6 +20,7 @@ struct ObjectTables {
     var sweepBeganAt: Int64?
     var sweepFinishedAt: Int64?
     var missingCount = 0
+    var begunTerm = ""
     var sweepTerm = ""
     var isSweptByOwner = true
     var unknownCount = 0

@@ -131,7 +131,7 @@ struct SimulatedObjectCatalog: ObjectCatalog {
             database.objects.sweep = sweep
             database.objects.sweepFound = found
             database.objects.sweepBeganAt = database.now
-            (database.objects.sweepTerm, database.objects.isSweptByOwner) = (database.term, isOwner)
+            (database.objects.begunTerm, database.objects.isSweptByOwner) = (database.term, isOwner)
             for key in database.objects.released.keys where isUnknown {
                 database.objects.released[key]?.time = database.now
             }
@@ -196,6 +196,7 @@ struct SimulatedObjectCatalog: ObjectCatalog {
         try await client.perform { database in
             try database.requireNewest(sweep)
             database.objects.seen = database.objects.seen.filter { $0.value == sweep }
+            database.objects.sweepTerm = database.objects.begunTerm
             database.objects.sweepFinishedAt = database.now
             database.objects.missingCount = result.missingCount
             database.note(result.unknown)

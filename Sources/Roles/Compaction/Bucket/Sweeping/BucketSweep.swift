@@ -205,12 +205,6 @@ package struct BucketSweep: Sendable {
 extension BucketState {
     /// Whether the database may be new, copied or of an earlier time, and has not been compared with the bucket since.
     ///
-    /// A recent base backup looks like a restart or a failover. These await only the beginning of a sweep, because that
-    /// of a large bucket is long.
-    package var awaitsFirstSweep: Bool {
-        guard let finished = sweepFinishedAge, isSweptInTerm else { return true }
-        if finished <= sweepBeganAge ?? .max { return false }
-        guard let own = Ownership(ownership).own else { return false }
-        return own.database.origin != database.origin || now - own.time > own.silence
-    }
+    /// A recent base backup looks like a restart or a failover, so these await a sweep too.
+    package var awaitsFirstSweep: Bool { sweepFinishedAge == nil || !isSweptInTerm }
 }
