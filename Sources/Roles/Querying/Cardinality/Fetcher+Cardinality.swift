@@ -59,7 +59,7 @@ extension Fetcher {
                 if all.insert(labels).inserted { try memory.charge(labels.sizeInList) }
             }
         }
-        return Set(try await undeleted([all.sorted()], request, rules).joined())
+        return Set(try await undeleted(all.sorted(), request, rules))
     }
 }
 

@@ -8,42 +8,84 @@ internal import PromQL
 /// A deletion ends at the time of its request, and most label queries reach beyond that. So the ranges alone do not
 /// decide: the series has to be looked for in the times that the deletions leave.
 extension Fetcher {
-    /// Most time ranges that ingesters are asked about; series that need further ones are returned unchecked.
-    private static let maximumCheckedRanges = 16
-
-    /// - Parameter found: What each ingester has answered; call this before the blocks are read.
-    /// - Returns: Sorted lists.
-    func undeleted(
-        _ found: [[Labels]],
+    /// The series of ingesters that are not hidden, sorted; with a limit, at least so many of the first ones.
+    func visibleRecentSeries(
         _ request: SelectRequest,
         _ rules: DeletionRules
-    ) async throws -> [[Labels]] {
-        let all = SortedUnion.labels(found)
-        var kept: Set<Labels> = []
+    ) async throws -> Asked<[Labels]> {
+        guard rules.concern(.memory) else { return try await recentSeries(request) }
+        return try await firstRecentSeries(request) { found, part, isAll in
+            let visible = try await undeleted(found, part, rules)
+            return isAll || visible.count >= request.limit ?? 0 ? visible : nil
+        }
+    }
+
+    /// Those of the series of ingesters that have samples which are not hidden; call it before the blocks are read.
+    ///
+    /// - Parameter all: The sorted answer to the request.
+    func undeleted(
+        _ all: [Labels],
+        _ request: SelectRequest,
+        _ rules: DeletionRules
+    ) async throws -> [Labels] {
+        let memory = lists.part()
+        defer { extendLifetime(memory) }
         var doubtful: [TimeRange: [Labels]] = [:]
         for labels in all {
             try Task.checkCancellation()
-            for range in rules.visibleRanges(of: labels, in: .memory, within: request.range) {
-                doubtful[range, default: []].append(labels)
-            }
+            let ranges = rules.visibleRanges(of: labels, in: .memory, within: request.range)
+            if ranges.count > 1 { try memory.charge(16 * ranges.count) }
+            for range in ranges { doubtful[range, default: []].append(labels) }
         }
-        kept.formUnion(doubtful.removeValue(forKey: request.range) ?? [])
+        var kept = Set(doubtful.removeValue(forKey: request.range) ?? [])
+        // Most series are found in the newest range, and need no further request.
         let newestFirst = doubtful.sorted {
             ($0.key.end, $0.key.start) > ($1.key.end, $1.key.start)
         }
-        for (range, series) in newestFirst.prefix(Self.maximumCheckedRanges) {
-            let part = SelectRequest(
-                tenant: request.tenant,
-                matchers: request.matchers,
-                range: range
-            )
-            let answers = try await askIngesters(of: request.tenant, within: range) {
-                try await $0.series(part)
+        for (range, series) in newestFirst {
+            try Task.checkCancellation()
+            let open = series.filter { !kept.contains($0) }
+            guard let last = open.last else { continue }
+            var (part, fetcher) = (request, self)
+            part.range = range
+            part.matchers += try Self.commonMatchers(of: open)
+            fetcher.lists = memory.part()
+            let found = try await fetcher.firstRecentSeries(part) { found, _, isAll in
+                guard isAll || found.last.map({ $0 >= last }) == true else { return nil }
+                return open.filter(Set(found).contains)
             }
-            kept.formUnion(Set(answers.joined()).intersection(series))
+            kept.formUnion(found.answer)
         }
-        kept.formUnion(newestFirst.dropFirst(Self.maximumCheckedRanges).flatMap(\.value))
-        return [all.filter(kept.contains)]
+        return all.filter(kept.contains)
+    }
+
+    /// Asks the ingesters for ever more of their first series.
+    ///
+    /// - Parameter choose: Returns nil if it needs more, which it may not if it has got all.
+    private func firstRecentSeries(
+        _ request: SelectRequest,
+        choose: (_ found: [Labels], SelectRequest, _ isAll: Bool) async throws -> [Labels]?
+    ) async throws -> Asked<[Labels]> {
+        var part = request
+        while true {
+            let (asked, limit) = (try await recentSeries(part), part.limit ?? .max)
+            // Beyond the limit, the union lacks series of some ingesters.
+            let found = Array(asked.answer.prefix(limit))
+            if let chosen = try await choose(found, part, found.count < limit) {
+                return asked.map { _ in chosen }
+            }
+            lists.release(asked.answer.reduce(0) { $0 + $1.sizeInList })
+            part.limit = 4 * found.count
+        }
+    }
+
+    /// Matchers for a few labels that all of some series have, so that a check costs little more than they do.
+    private static func commonMatchers(of series: [Labels]) throws -> [LabelMatcher] {
+        try series[0].pairs.prefix(32)
+            .map { try LabelMatcher(name: $0.name, operation: .equal, value: $0.value) }
+            .filter { matcher in
+                series.allSatisfy { $0.withValue(of: matcher.name) { matcher.matches($0) } }
+            }
     }
 }
 

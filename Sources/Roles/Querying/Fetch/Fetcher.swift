@@ -142,15 +142,11 @@ struct Fetcher: Sendable {
 
     private func foundSeries(_ request: SelectRequest) async throws -> [Labels] {
         let known = try await deletions(request)
-        let rules = try pendingRules(request, known)
-        // The first series of an ingester may be hidden ones.
-        let asked = try await recentSeries(rules.concern(.memory) ? request.unlimited : request)
-        var recent = [asked.answer]
-        if rules.concern(.memory) { recent = try await undeleted(recent, request.unlimited, rules) }
+        let asked = try await visibleRecentSeries(request, pendingRules(request, known))
         let stored = try await blocks(after: asked).series(request, memory: lists) {
             try await self.rules(request, known, $0)
         }
-        return SortedUnion.labels(recent + [stored])
+        return SortedUnion.labels([asked.answer, stored])
     }
 
     /// The deletions that may affect the request, by number.
@@ -215,55 +211,6 @@ struct Fetcher: Sendable {
     private static func rules(_ deletions: [SeriesDeletion]) throws -> DeletionRules {
         guard !deletions.isEmpty else { return .none }
         return try DeletionRules(deletions) { try Parser.parseSelector($0).matchers }
-    }
-
-    /// Label names of the matching series, sorted.
-    func labelNames(_ request: SelectRequest) async throws -> [String] {
-        try await orFromMemory(request) { try await $0.foundLabelNames(request) }
-    }
-
-    private func foundLabelNames(_ request: SelectRequest) async throws -> [String] {
-        if try await deletions(request).contains(where: { $0.phase != .done }) {
-            // Names that only deleted series have are left out.
-            return try await foundSeries(request.unlimited).flatMap { $0.pairs.map(\.name) }
-                .distinctByBytes()
-        }
-        if let cutoffs = cutoffs(request) {
-            return try await labels(nil, request.unlimited, cutoffs)
-        }
-        let recent = try await recentLabels(nil, request)
-        let stored = try await blocks(after: recent).labelNames(request, memory: lists)
-        return SortedUnion.strings([recent.answer] + stored)
-    }
-
-    /// Values of one label of the matching series, sorted.
-    func labelValues(_ name: String, _ request: SelectRequest) async throws -> [String] {
-        try await orFromMemory(request) { try await $0.foundLabelValues(name, request) }
-    }
-
-    private func foundLabelValues(
-        _ name: String,
-        _ request: SelectRequest
-    ) async throws -> [String] {
-        if try await deletions(request).contains(where: { $0.phase != .done }) {
-            return try await foundSeries(request.unlimited).compactMap { $0.value(of: name) }
-                .distinctByBytes()
-        }
-        if let cutoffs = cutoffs(request) {
-            return try await labels(name, request.unlimited, cutoffs)
-        }
-        let recent = try await recentLabels(name, request)
-        let stored = try await blocks(after: recent).labelValues(name, request, memory: lists)
-        return SortedUnion.strings([recent.answer] + stored)
-    }
-}
-
-extension SelectRequest {
-    /// The request for all entries of its list.
-    fileprivate var unlimited: SelectRequest {
-        var request = self
-        request.limit = nil
-        return request
     }
 }
 

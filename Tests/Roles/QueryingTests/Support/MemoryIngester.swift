@@ -53,7 +53,7 @@ struct MemoryIngester: IngesterClient {
     }
 
     func series(_ request: SelectRequest) async throws -> [Labels] {
-        try await found(request).map(\.labels)
+        Array(try await found(request).map(\.labels).sorted().prefix(request.limit ?? .max))
     }
 
     func labelNames(_ request: SelectRequest) async throws -> [String] {

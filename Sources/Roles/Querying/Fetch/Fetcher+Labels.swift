@@ -1,0 +1,198 @@
+internal import BlockFormat
+internal import ClusterInterface
+internal import MetricsModel
+internal import PromQL
+
+/// Lists label names and values, without those that only deleted or expired series have.
+extension Fetcher {
+    /// Label names of the matching series, sorted.
+    func labelNames(_ request: SelectRequest) async throws -> [String] {
+        try await orFromMemory(request) { try await $0.labels(nil, request) }
+    }
+
+    /// Values of one label of the matching series, sorted.
+    func labelValues(_ name: String, _ request: SelectRequest) async throws -> [String] {
+        try await orFromMemory(request) { try await $0.labels(name, request) }
+    }
+
+    /// - Parameter name: nil for the names of all labels.
+    private func labels(_ name: String?, _ request: SelectRequest) async throws -> [String] {
+        let known = try await deletions(request)
+        guard !known.isEmpty || cutoffs(request) != nil else {
+            let recent = try await recentLabels(name, request)
+            let stored = try await labels(name, request, in: blocks(after: recent))
+            return SortedUnion.strings([recent.answer] + stored)
+        }
+        let recent = try await visibleRecentLabels(name, request, known)
+        let stored = try await QueryError.translating {
+            try await storedLabels(name, request, known)
+        }
+        return SortedUnion.strings(recent + stored)
+    }
+
+    private func labels(
+        _ name: String?,
+        _ request: SelectRequest,
+        in reader: BlockReader
+    ) async throws -> [[String]] {
+        guard let name else { return try await reader.labelNames(request, memory: lists) }
+        return try await reader.labelValues(name, request, memory: lists)
+    }
+
+    /// The answers of ingesters, for each time between two cutoffs.
+    private func visibleRecentLabels(
+        _ name: String?,
+        _ request: SelectRequest,
+        _ known: [SeriesDeletion]
+    ) async throws -> [[String]] {
+        let (deleted, cutoffs) = (try pendingRules(request, known).hiding(nil), cutoffs(request))
+        var found: [[String]] = []
+        for span in cutoffs?.spans(of: request.range) ?? [request.range] {
+            var (part, fetcher) = (request, self)
+            part.range = span
+            let expired = cutoffs?.expired(at: span.start)
+            guard deleted.concern(.memory) || expired?.isEmpty == false else {
+                found.append(try await recentLabels(name, part).answer)
+                continue
+            }
+            // Only whole label sets tell what is hidden, and the last of them may have the first value.
+            (part.limit, fetcher.lists) = (nil, lists.part())
+            var texts = LabelTexts(of: name, limit: request.limit, in: lists)
+            for labels in try await fetcher.visibleRecentSeries(part, deleted).answer
+            where expired?.contains(labels) != true {
+                try texts.add(labels)
+            }
+            found.append(texts.sorted)
+        }
+        return found
+    }
+
+    /// The answers of blocks; only those with hidden series cost more than usual, and most of them only once.
+    private func storedLabels(
+        _ name: String?,
+        _ request: SelectRequest,
+        _ known: [SeriesDeletion]
+    ) async throws -> [[String]] {
+        var found: [[String]] = []
+        var whole: [BlockRecord] = []
+        /// Blocks with a cutoff inside, and their answers if all series that have it there count.
+        var cut: [(block: LocatedBlock, atMost: [String])] = []
+        let located = try await blocks.locate(request)
+        let rules = try await rules(request, known, located.map(\.record))
+        func visibleTexts(of block: LocatedBlock) async throws -> [String] {
+            let range = block.record.range.intersection(request.range)
+            return try await texts(name, request, of: block) {
+                try await blocks.undeleted($0, of: block, in: range, rules, lists)
+            }.sorted
+        }
+        let cutoffs = cutoffs(request)
+        let doubtful = try await mayHaveExpiredSeries(located.map(\.record), request)
+        for block in located {
+            let range = block.record.range.intersection(request.range)
+            if rules.hiding(nil).concern(.block(seen: block.record.deletionsSeen)) {
+                found.append(try await visibleTexts(of: block))
+                continue
+            }
+            guard let cutoffs, doubtful.contains(block.record.id),
+                case let touched = cutoffs.expired(at: range.start),
+                !touched.labelPages(in: block.directory, matching: request.matchers).isEmpty
+            else {
+                whole.append(block.record)
+                continue
+            }
+            found.append(try await labels(name, request, of: block, without: touched))
+            let gone = cutoffs.expired(before: range.end)
+            guard gone.digest != touched.digest else { continue }
+            let atMost = try await labels(name, request, of: block, without: gone)
+            cut.append((block, atMost))
+        }
+        found += try await labels(name, request, in: blocks.only(whole))
+        // Timestamps are read only if they can change the answer; its cutoff moves, so it is not cached.
+        for (block, atMost) in cut {
+            let known = SortedUnion.strings(found)
+            guard SortedUnion.strings([known, atMost]).count > known.count else { continue }
+            found.append(try await visibleTexts(of: block))
+        }
+        return found
+    }
+
+    private func labels(
+        _ name: String?,
+        _ request: SelectRequest,
+        of block: LocatedBlock,
+        without expired: ExpiredSeries
+    ) async throws -> [String] {
+        let key = LabelAnswerCache.Question(
+            name.map { .labelValues($0) } ?? .labelNames,
+            request,
+            of: block.record.id,
+            expired: expired.digest
+        )
+        if let known = blocks.answers[key] { return known }
+        var builder = BlockSeriesLabels()
+        let texts = try await texts(name, request, of: block) { series in
+            try series.filter {
+                try Task.checkCancellation()
+                return !expired.contains(builder.labels(of: $0))
+            }
+        }
+        let answer = texts.sorted
+        if !texts.isCutOff { blocks.answers.insert(answer, for: key) }
+        return answer
+    }
+
+    /// - Parameter keep: Chooses among some of the matching series.
+    private func texts(
+        _ name: String?,
+        _ request: SelectRequest,
+        of block: LocatedBlock,
+        keep: ([BlockSeries]) async throws -> [BlockSeries]
+    ) async throws -> LabelTexts {
+        var texts = LabelTexts(of: name, limit: request.limit, in: lists)
+        var builder = BlockSeriesLabels()
+        // Metrics without the label need not be read.
+        let labelled = try name.map { try LabelMatcher(name: $0, operation: .notEqual, value: "") }
+        let matchers = request.matchers + [labelled].compactMap(\.self)
+        try await blocks.forEachSeries(of: block, matching: matchers, memory: lists) { series in
+            for one in try await keep(series) { try texts.add(builder.labels(of: one)) }
+        }
+        return texts
+    }
+}
+
+/// Collects the values of a label, or the names of all.
+private struct LabelTexts {
+    private let name: String?
+    private let memory: MemoryAccount
+    private var texts: Set<ByteString> = []
+    private let limit: Int
+    /// Whether texts beyond the limit were dropped.
+    private(set) var isCutOff = false
+
+    init(of name: String?, limit: Int?, in memory: MemoryAccount) {
+        self.limit = limit ?? .max
+        self.name = name
+        self.memory = memory
+    }
+
+    mutating func add(_ labels: Labels) throws {
+        guard let name else {
+            for pair in labels.pairs { try add(text: pair.name) }
+            return
+        }
+        if let value = labels.value(of: name) { try add(text: value) }
+    }
+
+    private mutating func add(text: String) throws {
+        if texts.insert(ByteString(text)).inserted { try memory.charge(text.utf8.count + 64) }
+        // A short answer stays whole, so that it can be cached.
+        guard texts.count / 2 > max(limit, 256) else { return }
+        for dropped in texts.sorted().dropFirst(limit) {
+            texts.remove(dropped)
+            memory.release(dropped.string.utf8.count + 64)
+        }
+        isCutOff = true
+    }
+
+    var sorted: [String] { texts.sorted().map(\.string) }
+}

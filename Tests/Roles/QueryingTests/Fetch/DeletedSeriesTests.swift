@@ -1,0 +1,100 @@
+import ClusterInterface
+import MetricsModel
+import PromQL
+import TestSupport
+import Testing
+
+@testable import Querying
+
+/// Lists under deletions, compared with the samples that are left.
+@Suite struct DeletedSeriesTests {
+    private let tenant = TenantID.anonymous
+
+    @Test(arguments: 1...12 as ClosedRange<UInt64>, [SeriesDeletion.Phase.ordered, .done])
+    func `a list has the series with other than deleted samples`(
+        seed: UInt64,
+        phase: SeriesDeletion.Phase
+    ) async throws {
+        var random = SeededGenerator(seed: seed)
+        var (places, deletions) = (
+            [[MemoryIngester.Series]](repeating: [], count: 3), [SeriesDeletion]()
+        )
+        var left: [Labels] = []
+        for pod in 100..<180 {
+            let times = [
+                Int64.random(in: 100..<300, using: &random), .random(in: 300..<500, using: &random),
+            ]
+            let range = TimeRange(
+                start: .random(in: 0..<200, using: &random),
+                end: .random(in: 400..<600, using: &random)
+            )
+            let one = series(pod, times)
+            // A processed deletion concerns only the block of an ingester that was away.
+            places[phase == .done ? 2 : .random(in: 0...2, using: &random)].append(one)
+            deletions.append(deletion(pod, range, phase))
+            if !times.allSatisfy(range.contains) { left.append(one.labels) }
+        }
+        let fetcher = try fetcher(places, deletions)
+        for limit in [1, 2, 7, 1000, nil] {
+            let (request, count) = (request(limit), limit ?? .max)
+            #expect(try await fetcher.series(request).prefix(count) == left.prefix(count))
+            #expect(
+                try await fetcher.labelValues("pod", request).prefix(count)
+                    == left.compactMap { $0.value(of: "pod") }.prefix(count)
+            )
+        }
+    }
+
+    @Test func `a short list needs little memory while a deletion is pending`() async throws {
+        let many = (1000..<9000).map { series($0, [5]) }
+        let deletions = [deletion(1000, TimeRange(start: 0, end: 10), .ordered)]
+        var recent = try fetcher([many, [], [many[1]]], deletions)
+        recent.lists = MemoryAccount(name: "limit", limit: 100_000)
+        #expect(try await recent.series(request(2)).prefix(2) == [many[1].labels, many[2].labels])
+        let stored = try fetcher([[], [], many], deletions)
+        #expect(try await stored.labelValues("pod", request(2)).prefix(2) == ["1001", "1002"])
+        #expect(stored.lists.current < 100_000)
+    }
+
+    private func request(_ limit: Int?) -> SelectRequest {
+        var request = SelectRequest(tenant: tenant, matchers: [], range: .all)
+        request.limit = limit
+        return request
+    }
+
+    private func series(_ pod: Int, _ times: [Int64]) -> MemoryIngester.Series {
+        .init(labels: ["__name__": "m", "pod": "\(pod)"], samples: times.map { ($0, 1) })
+    }
+
+    private func deletion(
+        _ pod: Int,
+        _ range: TimeRange,
+        _ phase: SeriesDeletion.Phase
+    ) -> SeriesDeletion {
+        SeriesDeletion(
+            tenant: tenant,
+            number: Int64(pod),
+            selectors: ["m{pod='\(pod)'}"],
+            range: range,
+            phase: phase
+        )
+    }
+
+    /// - Parameter places: The series of two ingesters and of a block.
+    private func fetcher(
+        _ places: [[MemoryIngester.Series]],
+        _ deletions: [SeriesDeletion]
+    ) throws -> Fetcher {
+        let store = MemoryStore()
+        try store.add(tenant, number: 1, deletionsSeen: 0, places[2])
+        let ingesters = (0...1).map {
+            MemoryIngester(name: "\($0)", data: [tenant: places[$0]], calls: CallList())
+        }
+        return Fetcher(
+            directory: FixedDirectory(ingesters: ingesters),
+            blocks: BlockReader(store: store, cacheSize: 1 << 20, workers: SerialWorkers()),
+            deletions: MemoryDeletions(deletions),
+            clock: ManualClock()
+        )
+    }
+}
