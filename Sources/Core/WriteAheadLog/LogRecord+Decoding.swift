@@ -30,6 +30,10 @@ extension LogRecord {
             self = .exemplars(tenant: tenant, try scanner.exemplars())
         case .metadata:
             self = .metadata(tenant: tenant, try scanner.metadata())
+        case .withdrawal:
+            var samples = LoggedSamples(tenant: tenant)
+            samples.withdrawn = try scanner.withdrawn()
+            self = .samples(samples)
         case .removal:
             var samples = LoggedSamples(tenant: tenant)
             samples.removal = try scanner.removal()

@@ -26,7 +26,7 @@ public enum LogRecord: Sendable, Equatable {
         switch self {
         case .samples(let samples):
             1 + samples.references.count + 16 * samples.others.count + samples.keys.count / 20
-                + (samples.removal?.count ?? 0)
+                + (samples.removal?.count ?? 0) + (samples.withdrawn?.samples.count ?? 0)
         case .cutBegun, .cutFinished: 1
         case .exemplars(_, let exemplars): 1 + 16 * exemplars.count
         case .metadata(_, let entries): 1 + 16 * entries.count
@@ -76,6 +76,8 @@ public struct LoggedSamples: Sendable, Equatable {
     ///
     /// It is not a case of ``LogRecord``, because a new case would break the switches of the library's users.
     package var removal: LoggedRemoval?
+    /// Samples that were taken back; such a record has nothing else.
+    package var withdrawn: WithdrawnSamples?
 
     public init(
         tenant: TenantID,
@@ -102,6 +104,7 @@ public struct LoggedSamples: Sendable, Equatable {
             && left.values.count == right.values.count
             && zip(left.values, right.values).allSatisfy { $0.bitPattern == $1.bitPattern }
             && left.others == right.others && left.removal == right.removal
+            && left.withdrawn == right.withdrawn
     }
 }
 

@@ -52,7 +52,7 @@ extension LogRecordEncoder {
 }
 
 extension [UInt8] {
-    fileprivate mutating func append(_ fingerprint: Fingerprint) {
+    mutating func append(_ fingerprint: Fingerprint) {
         appendFixed(fingerprint.high)
         appendFixed(fingerprint.low)
     }
@@ -73,7 +73,7 @@ extension RecordScanner {
         return removal
     }
 
-    private mutating func fingerprint() throws(LogRecordError) -> Fingerprint {
+    mutating func fingerprint() throws(LogRecordError) -> Fingerprint {
         Fingerprint(high: try fixed64(), low: try fixed64())
     }
 }

@@ -17,12 +17,14 @@ enum RecordLayout {
         case exemplars = 5
         case metadata = 6
         case removal = 7
+        case withdrawal = 8
 
         /// The version of new records.
         var version: UInt8 {
             switch self {
             case .samples, .mixedSamples: samplesVersion
-            case .cutBegun, .cutFinished, .exemplars, .metadata, .removal: RecordLayout.version
+            case .cutBegun, .cutFinished, .exemplars, .metadata, .removal, .withdrawal:
+                RecordLayout.version
             }
         }
     }

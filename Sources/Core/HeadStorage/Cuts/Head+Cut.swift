@@ -105,7 +105,7 @@ extension Head {
     }
 
     /// Closes all samples of a series before a time.
-    private mutating func closeSamples(of number: UInt32, before end: Int64) {
+    mutating func closeSamples(of number: UInt32, before end: Int64) {
         let record = records[number]
         if record.pointee.sampleCount > 0, record.pointee.firstTimestamp < end {
             if record.pointee.newest < end {
@@ -215,7 +215,7 @@ extension EncodedChunk {
 
 extension SampleColumns {
     /// The samples as one chunk; they are of one kind and came from one chunk.
-    fileprivate var wholeChunk: EncodedChunk {
+    var wholeChunk: EncodedChunk {
         guard histograms.isEmpty else {
             return EncodedChunk(
                 timestamps: histograms.timestamps.span,

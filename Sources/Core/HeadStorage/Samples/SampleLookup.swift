@@ -60,6 +60,12 @@ struct SampleLookup {
         entryCount += 1
     }
 
+    /// Forgets the samples of a window, because some of them were removed.
+    mutating func forget(_ key: Key) {
+        entryCount -= tables.removeValue(forKey: key)?.values.count ?? 0
+        chunk = nil
+    }
+
     /// Makes a table complete up to a later timestamp.
     ///
     /// - Parameter chunks: Have all samples of the window that the table lacks.

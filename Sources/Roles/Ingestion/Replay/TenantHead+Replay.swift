@@ -71,6 +71,7 @@ extension TenantHead.State {
 
     fileprivate mutating func replay(_ samples: LoggedSamples, at position: LogPosition) {
         if let removal = samples.removal { return replay(removal) }
+        if let withdrawn = samples.withdrawn { return replay(withdrawn, at: position) }
         let segment = position.segment
         define(samples, segment: segment)
         recent.noteNewest(samples.timestamps.max() ?? .min)
@@ -101,6 +102,13 @@ extension TenantHead.State {
             recent.noteNewest(sample.timestamp)
             head.replay(sample, to: series, segment: segment)
         }
+    }
+
+    private mutating func replay(_ withdrawn: WithdrawnSamples, at position: LogPosition) {
+        guard let series = head.reference(of: withdrawn.series),
+            !restored.series(including: position).contains(series.number)
+        else { return }
+        head.withdraw(withdrawn)
     }
 
     /// Finds or creates the series that a record defines.

@@ -1,0 +1,79 @@
+internal import ChunkCoding
+package import MetricsModel
+
+/// Takes back samples that were appended.
+extension Head {
+    /// Removes the samples of a series that have these timestamps and values.
+    ///
+    /// - Returns: The timestamps of the removed samples; those of a cut cannot change any more, and stay.
+    @discardableResult
+    package mutating func withdraw(_ withdrawn: WithdrawnSamples) -> Set<Int64> {
+        guard let number = find(withdrawn.series) else { return [] }
+        if unvisited != nil { visitBeforeChange(number) }
+        if records[number].pointee.sampleCount > 0 { closeOpenChunk(number) }
+        closeSamples(of: number, before: .max)
+        var removed: Set<Int64> = []
+        for (start, chunk) in uncutChunks(of: number, around: withdrawn.samples) {
+            var samples = SampleColumns()
+            OwnChunks.decode(chunk, into: &samples)
+            let times = samples.timestamps(sharedWith: withdrawn.samples)
+            guard !times.isEmpty else { continue }
+            samples.removeAll(where: times.contains)
+            let record = records[number]
+            chunks.remove(from: &record.pointee.chunks) { $0.cut == 0 && $0.minTime == start }
+            if !samples.isEmpty { add(samples.wholeChunk, to: number) }
+            lookup.forget(lookupKey(number, start))
+            removed.formUnion(times)
+        }
+        counts.samples -= removed.count
+        if removed.contains(records[number].pointee.newest) { findNewest(of: number) }
+        return removed
+    }
+
+    /// The closed chunks that may have some samples and belong to no cut, each with its first timestamp.
+    private func uncutChunks(
+        of number: UInt32,
+        around samples: SampleColumns
+    ) -> [(Int64, EncodedChunk)] {
+        let times = (samples.timestamps + samples.histograms.timestamps).sorted()
+        var (found, next) = ([(Int64, EncodedChunk)](), newestChunk(of: number))
+        while let (one, header) = next {
+            let index = times.position(of: header.minTime)
+            if header.cut == 0, index < times.count, times[index] <= header.maxTime {
+                found.append((header.minTime, chunks.encoded(one)))
+            }
+            next = chunk(header.older)
+        }
+        return found
+    }
+
+    /// Makes the last sample of the closed chunks the newest one of the series.
+    private mutating func findNewest(of number: UInt32) {
+        var (last, next) = (newestChunk(of: number), newestChunk(of: number))
+        while let (_, header) = next {
+            if header.maxTime > last?.header.maxTime ?? .min { last = next }
+            next = chunk(header.older)
+        }
+        var samples = SampleColumns()
+        if let last { OwnChunks.decode(chunks.encoded(last.chunk), into: &samples) }
+        let record = records[number]
+        record.pointee.newest = last?.header.maxTime ?? .min
+        record.pointee.newestBits = samples.values.last?.bitPattern ?? 0
+        if let histogram = samples.histograms.values.last {
+            noteNewest(histogram, of: number)
+        } else if record.pointee.flags.contains(.others) {
+            noteNewestIsFloat(number)
+        }
+    }
+}
+
+extension SampleColumns {
+    /// The timestamps at which these sorted samples have the same value as others.
+    fileprivate func timestamps(sharedWith others: SampleColumns) -> Set<Int64> {
+        let floats = zip(others.timestamps, others.values)
+            .filter { value(at: $0)?.isFloat($1) == true }
+        let histograms = zip(others.histograms.timestamps, others.histograms.values)
+            .filter { value(at: $0)?.isHistogram($1) == true }
+        return Set(floats.map(\.0) + histograms.map(\.0))
+    }
+}
