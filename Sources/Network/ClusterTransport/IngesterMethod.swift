@@ -65,6 +65,8 @@ enum IngesterMethod: String, CaseIterable {
 
     /// Marks a stream of writes that come from no client.
     static let ownWritesHeader = "engram-own-writes"
+    /// Says on both ends of a push stream that they know withdrawals and repeated rows.
+    static let withdrawalsHeader = "engram-withdrawals"
 
     /// The headers of a read.
     ///

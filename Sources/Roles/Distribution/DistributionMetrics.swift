@@ -27,6 +27,7 @@ public final class DistributionMetrics: Sendable {
     private let requestDuration: Timer
     private let replicaWritesStored: Counter
     private let replicaWritesFailed: [ReplicaFailure: Counter]
+    private let unconfirmedWithdrawals: Counter
     private let resentSeries: Counter
     private let inFlightBytes: Gauge
     private let inFlightRequests: Gauge
@@ -77,6 +78,12 @@ public final class DistributionMetrics: Sendable {
         requestDuration = Timer(
             label: "engram_distributor_request_duration_seconds",
             help: "Duration of write requests, accepted and refused ones.",
+            factory: factory
+        )
+        unconfirmedWithdrawals = Counter(
+            label: "engram_distributor_unconfirmed_withdrawals_total",
+            help:
+                "Requests with a refused second value for a timestamp that an ingester may have kept.",
             factory: factory
         )
         resentSeries = Counter(
@@ -152,6 +159,8 @@ public final class DistributionMetrics: Sendable {
     func countRequest(lasting duration: Duration) {
         requestDuration.recordNanoseconds(Int64(duration / .nanoseconds(1)))
     }
+
+    func countUnconfirmedWithdrawal() { unconfirmedWithdrawals.increment() }
 
     func count(resentSeries count: Int) { resentSeries.increment(by: count) }
 

@@ -26,6 +26,17 @@ public struct PushOutcome: Sendable, Equatable {
     /// Whether the request comes from an HA replica that is not elected, so that nothing of it had to be stored.
     public internal(set) var isDeduplicated = false
 
+    /// Whether a replica may have kept a sample that was refused, in the place of the acknowledged value.
+    package private(set) var mayKeepRefusedValue = false
+
+    mutating func noteUnconfirmedWithdrawal() {
+        mayKeepRefusedValue = true
+        message = message.map {
+            ShortText.prefix(of: $0, bytes: 900)
+                + "; an ingester has not confirmed the refusal, and may keep a refused value"
+        }
+    }
+
     /// Exemplars that were not stored.
     public var exemplarsDiscarded: Int { exemplarsRefused.values.reduce(0, +) }
 

@@ -30,7 +30,7 @@ public final class Ingester: IngesterClient {
     /// The number of the ingester's start as a change; see ``SampleChange/number``.
     let firstChange: UInt64
     /// The number of the latest change of any tenant.
-    private let latestChange: Atomic<UInt64>
+    let latestChange: Atomic<UInt64>
     private let storedBefore: Mutex<StoredPast>
     let deletionSource = Mutex<DeletionSource?>(nil)
     /// When flushing for lack of memory is tried again.
@@ -120,13 +120,14 @@ public final class Ingester: IngesterClient {
     public func write(_ batch: WriteBatch) async throws -> WriteAnswer {
         let life = life
         guard life.takesWrites else { throw IngesterError.notAcceptingWrites(state: life.name) }
+        guard batch.isConsistent else {
+            throw IngesterError.invalidRequest("the columns of the batch do not match")
+        }
+        if batch.isWithdrawal { return try await withdraw(batch) }
         let limits = limits.limits(for: batch.tenant)
         try checkMemory(forWriteOf: batch.tenant, weight: limits.tenantWeight)
         guard log.hasRoom else {
             throw IngesterError.storageFailed("the disk of the log does not keep up")
-        }
-        guard batch.isConsistent else {
-            throw IngesterError.invalidRequest("the columns of the batch do not match")
         }
         guard batch.rowCount > 0 || !batch.metadata.isEmpty else { return WriteAnswer() }
         let append = try await traced("append to head") { span in
@@ -165,6 +166,7 @@ public final class Ingester: IngesterClient {
             await Task.yield()
             tenant = try await replayer.gate.heads(heads).head(of: batch.tenant)
         }
+        if first.isAside { append.answer.repeatedRows = Array(0..<UInt32(batch.rowCount)) }
         return append
     }
 

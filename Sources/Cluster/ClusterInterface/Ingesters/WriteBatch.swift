@@ -31,6 +31,8 @@ public struct WriteBatch: Sendable, Equatable {
     public var metadata: [MetricMetadata] = []
     /// False for samples that Engram has made itself, such as results of rules.
     public var isFromClient = true
+    /// Whether the samples are to be taken back; the answer refuses a sample of each row in which some may stay.
+    package var isWithdrawal = false
 
     public init(tenant: TenantID) { self.tenant = tenant }
 
@@ -110,6 +112,8 @@ public struct WriteAnswer: Sendable, Equatable {
     public var unknownRows: [UInt32]
     /// Samples, exemplars and metadata that were refused; a retry cannot succeed.
     public var refusals: [Refusal]
+    /// Rows of which the ingester may have had a sample before, so that it may have been acknowledged.
+    package var repeatedRows: [UInt32] = []
 
     public init(unknownRows: [UInt32] = [], refusals: [Refusal] = []) {
         self.unknownRows = unknownRows

@@ -32,8 +32,8 @@ struct PushMessage: WireMessage {
         hasSampleEnds | hasKeys | hasStarts | hasHistograms | hasHistogramStarts | hasExemplars
         | hasMetadata
 
-    /// Sequence, flags, width of timestamps, size of the tenant's name, a 0, counts of rows and samples, size of keys,
-    /// base.
+    /// Sequence, flags, width of timestamps, size of the tenant's name, purpose, counts of rows and samples, size of
+    /// keys, base.
     private static let fixedSize = 8 + 4 + 12 + 8
 
     init(sequence: UInt64, batch: WriteBatch) {
@@ -69,7 +69,7 @@ struct PushMessage: WireMessage {
         writer.integer(flags)
         writer.integer(layout.width)
         writer.integer(UInt8(batch.tenant.name.utf8.count))
-        writer.integer(UInt8(0))
+        writer.integer(UInt8(batch.isWithdrawal ? 1 : 0))
         writer.integer(UInt32(batch.rowCount))
         writer.integer(UInt32(batch.timestamps.count))
         writer.integer(UInt32(batch.keys.count))
@@ -102,13 +102,14 @@ struct PushMessage: WireMessage {
         }
         let width = try reader.integer(UInt8.self)
         let tenantSize = try reader.integer(UInt8.self)
-        let reserved = try reader.integer(UInt8.self)
-        guard reserved == 0 else { throw .invalidField("reserved", found: UInt64(reserved)) }
+        let purpose = try reader.integer(UInt8.self)
+        guard purpose <= 1 else { throw .invalidField("purpose", found: UInt64(purpose)) }
         let rowCount = Int(try reader.integer(UInt32.self))
         let sampleCount = Int(try reader.integer(UInt32.self))
         let keySize = Int(try reader.integer(UInt32.self))
         let base = try reader.integer(Int64.self)
         var batch = WriteBatch(tenant: try reader.tenant(size: Int(tenantSize)))
+        batch.isWithdrawal = purpose == 1
         batch.fingerprints = try reader.fingerprints(rowCount)
         batch.sampleEnds = try Self.sampleEnds(
             from: &reader,

@@ -13,11 +13,14 @@ enum PushReply: WireMessage, Equatable {
     static let kind: UInt8 = 2
 
     private static let refusalSize = 9
+    /// The status, the sequence and the two counts of an answer.
+    private static let fixedSize = 1 + 8 + 8
 
     var bodySize: Int {
         switch self {
         case .answer(_, let answer):
-            1 + 8 + 8 + answer.unknownRows.count * 4 + answer.refusals.count * Self.refusalSize
+            Self.fixedSize + answer.unknownRows.count * 4 + answer.refusals.count * Self.refusalSize
+                + (answer.repeatedRows.isEmpty ? 0 : 4 + answer.repeatedRows.count * 4)
         case .failure(_, let failure): 1 + 8 + failure.bodySize
         case .goodbye: 1
         }
@@ -26,7 +29,7 @@ enum PushReply: WireMessage, Equatable {
     func write(into writer: inout WireWriter) {
         switch self {
         case .answer(let sequence, let answer):
-            writer.integer(UInt8(0))
+            writer.integer(UInt8(answer.repeatedRows.isEmpty ? 0 : 3))
             writer.integer(sequence)
             writer.integer(UInt32(answer.unknownRows.count))
             writer.integer(UInt32(answer.refusals.count))
@@ -36,6 +39,9 @@ enum PushReply: WireMessage, Equatable {
                 writer.integer(refusal.sample)
                 writer.integer(refusal.reason.code)
             }
+            guard !answer.repeatedRows.isEmpty else { return }
+            writer.integer(UInt32(answer.repeatedRows.count))
+            writer.column(answer.repeatedRows)
         case .failure(let sequence, let failure):
             writer.integer(UInt8(1))
             writer.integer(sequence)
@@ -47,14 +53,20 @@ enum PushReply: WireMessage, Equatable {
     init(from reader: inout WireReader) throws(WireError) {
         let status = try reader.integer(UInt8.self)
         switch status {
-        case 0:
+        case 0, 3:
             let sequence = try reader.integer(UInt64.self)
-            self = .answer(sequence: sequence, try Self.answer(from: &reader))
+            var answer = try Self.answer(from: &reader)
+            if status == 3 {
+                let count = Int(try reader.integer(UInt32.self))
+                guard count > 0 else { throw .invalidField("repeatedRows", found: 0) }
+                answer.repeatedRows = try reader.column(count)
+            }
+            self = .answer(sequence: sequence, answer)
         case 1:
             let sequence = try reader.integer(UInt64.self)
             self = .failure(sequence: sequence, try RemoteFailure(from: &reader))
         case 2: self = .goodbye
-        case 3... where reader.isNewer:
+        case 4... where reader.isNewer:
             // All replies except the goodbye name a batch. The batch has to be sent again, because this reply is not
             // known.
             let sequence = try reader.integer(UInt64.self)

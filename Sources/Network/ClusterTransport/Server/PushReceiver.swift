@@ -9,6 +9,8 @@ struct PushReceiver: Sendable {
     let isFromClients: Bool
     /// Whether the client was told that it may send ``TraceMessage``.
     let takesTraces: Bool
+    /// Whether the client can read replies with repeated rows.
+    let namesRepeatedRows: Bool
     /// Where the batches of a tenant are stored.
     let executors: @Sendable (TenantID) -> (any TaskExecutor)?
     /// Maximum number of batches of this stream that are processed at the same time; no more are read meanwhile.
@@ -73,7 +75,8 @@ struct PushReceiver: Sendable {
                 of: batch.tenant.name,
                 headers: trace
             )
-            let answer = try await traced(span) { _ in try await ingester.write(batch) }
+            var answer = try await traced(span) { _ in try await ingester.write(batch) }
+            if !namesRepeatedRows { answer.repeatedRows = [] }
             return .answer(sequence: message.sequence, answer)
         } catch {
             return .failure(sequence: message.sequence, RemoteFailure(error))

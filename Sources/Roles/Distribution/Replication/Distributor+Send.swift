@@ -83,7 +83,13 @@ extension Distributor {
         let (outcome, cause) = progress.result
         switch outcome {
         case .acknowledged(let refused):
-            return makeOutcome(of: write, refused: refused)
+            var outcome = makeOutcome(of: write, refused: refused)
+            if plan.targets.count > 1, refused.contains(where: Withdrawal.concerns),
+                await !withdraw(refused, of: write, plan, progress.replies, from: destinations)
+            {
+                outcome.noteUnconfirmedWithdrawal()
+            }
+            return outcome
         case .failed where progress.isTooLarge:
             throw .tooLarge("one series has too many samples for a message to an ingester")
         case .failed(let accepted, let required):
@@ -108,6 +114,7 @@ extension Distributor {
             let client = destinations.clients[target.member]
             let answer = try await client.write(target.batch)
             var refused = try plan.refusals(in: answer, to: target, of: write)
+            var repeated = answer.repeatedRows.map { target.requestRow(Int($0)) }
             var introduced = target.rowsWithKey.map {
                 write.fingerprints[target.requestRow(Int($0))]
             }
@@ -117,6 +124,7 @@ extension Distributor {
                 let second = try await client.write(resent.batch)
                 guard second.unknownRows.isEmpty else { throw AnswerError.stillUnknown }
                 refused += try plan.refusals(in: second, to: resent, of: write)
+                repeated += second.repeatedRows.map { resent.requestRow(Int($0)) }
                 introduced += resent.batch.fingerprints
             }
             if !introduced.isEmpty {
@@ -128,12 +136,14 @@ extension Distributor {
                 )
             }
             metrics.countStoredReplica()
-            progress.record(.stored(refused: refused), from: index)
+            progress.record(.stored(refused: refused, repeatedRows: repeated), from: index)
         } catch {
             metrics.count(ReplicaFailure(error))
             if (error as? any ReplicaError)?.isTooLarge == true { progress.isTooLarge = true }
             let instance = destinations.ring.members[target.member].instance
-            progress.record(.failed, from: index, cause: "\(instance): \(error)")
+            let reply: Withdrawal.Reply =
+                ReplicaFailure(error) == .notAccepting ? .turnedAway : .unknown
+            progress.record(reply, from: index, cause: "\(instance): \(error)")
         }
     }
 
@@ -246,6 +256,7 @@ extension WritePlan {
         of write: PreparedWrite
     ) throws(AnswerError) -> [QuorumWrite.RefusedSample] {
         guard answer.unknownRows.allSatisfy({ Int($0) < target.batch.rowCount }),
+            answer.repeatedRows.allSatisfy({ Int($0) < target.batch.rowCount }),
             // Each row at most once: otherwise the second batch could be larger than the first.
             answer.unknownRows.count <= target.batch.rowCount
         else { throw .outOfRange }
@@ -374,7 +385,7 @@ extension PreparedWrite {
     }
 
     /// The row whose samples include this one.
-    fileprivate func row(ofSample sample: Int) -> Int {
+    func row(ofSample sample: Int) -> Int {
         let (kind, sample) = place(ofSample: sample)
         let ends =
             switch kind {

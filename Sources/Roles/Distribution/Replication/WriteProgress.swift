@@ -6,6 +6,7 @@ final class WriteProgress: Sendable {
         var quorum: QuorumWrite
         /// Targets that have not answered yet.
         var outstanding: Int
+        var replies: [Withdrawal.Reply]
         /// Whether the request was answered before all replicas had.
         var isInBackground = false
         /// Whether the outcome is certain and the request may be answered.
@@ -20,13 +21,21 @@ final class WriteProgress: Sendable {
     private let background: BackgroundWrites
 
     init(quorum: QuorumWrite, targetCount: Int, background: BackgroundWrites) {
-        state = Mutex(State(quorum: quorum, outstanding: targetCount))
+        state = Mutex(
+            State(
+                quorum: quorum,
+                outstanding: targetCount,
+                replies: Array(repeating: .unknown, count: targetCount)
+            )
+        )
         self.background = background
     }
 
     var result: (outcome: QuorumWrite.Outcome, cause: String) {
         state.withLock { ($0.quorum.outcome, $0.cause) }
     }
+
+    var replies: [Withdrawal.Reply] { state.withLock { $0.replies } }
 
     /// Whether a batch was too large to be sent.
     var isTooLarge: Bool {
@@ -35,9 +44,12 @@ final class WriteProgress: Sendable {
     }
 
     /// - Parameter cause: Why the target failed.
-    func record(_ answer: QuorumWrite.Answer, from target: Int, cause: String = "") {
+    func record(_ reply: Withdrawal.Reply, from target: Int, cause: String = "") {
+        let answer: QuorumWrite.Answer =
+            if case .stored(let refused, _) = reply { .stored(refused: refused) } else { .failed }
         let (waiter, endsBackground) = state.withLock { state in
             state.quorum.record(answer, from: target)
+            state.replies[target] = reply
             if state.cause.isEmpty { state.cause = cause }
             state.outstanding -= 1
             let endsBackground = state.isInBackground
@@ -64,6 +76,12 @@ final class WriteProgress: Sendable {
     private func release(_ state: inout State) {
         guard !state.isReleased, state.quorum.outcome != .waiting else { return }
         if state.outstanding > 0 {
+            // The remaining replicas may store what the others have refused.
+            if case .acknowledged(let refused) = state.quorum.outcome,
+                refused.contains(where: Withdrawal.concerns)
+            {
+                return
+            }
             guard background.begin(state.outstanding) else { return }
             state.isInBackground = true
         }

@@ -208,6 +208,7 @@ struct BatchAppend {
             stored.add(sample, of: series)
         case .duplicate:
             duplicates += 1
+            if answer.repeatedRows.last != UInt32(row) { answer.repeatedRows.append(UInt32(row)) }
         case .refused(let refusal):
             refuse(row: row, sample: sample, RefusalReason(refusal))
         }

@@ -1,0 +1,69 @@
+internal import ClusterInterface
+internal import HeadStorage
+internal import MetricsModel
+internal import Synchronization
+internal import WriteAheadLog
+
+/// Takes back samples that the other replicas have refused; see `docs/decisions/merging.md`.
+extension Ingester {
+    /// The most floats, and the most histograms, that are withdrawn while the head is locked.
+    private static let withdrawnPerSlice = 256
+
+    func withdraw(_ batch: WriteBatch) async throws -> WriteAnswer {
+        var (answer, ticket) = (WriteAnswer(), LogTicket?.none)
+        for row in 0..<batch.rowCount {
+            var (floats, histograms) = (
+                batch.sampleRange(ofRow: row), batch.histogramRange(ofRow: row)
+            )
+            let first = floats.first ?? batch.timestamps.count + histograms.lowerBound
+            var left = Set(batch.timestamps[floats] + batch.histograms.timestamps[histograms])
+            while !floats.isEmpty || !histograms.isEmpty {
+                let slice = batch.withdrawn(
+                    ofRow: row,
+                    floats: floats.prefix(Self.withdrawnPerSlice),
+                    histograms: histograms.prefix(Self.withdrawnPerSlice)
+                )
+                floats = floats.dropFirst(Self.withdrawnPerSlice)
+                histograms = histograms.dropFirst(Self.withdrawnPerSlice)
+                left.subtract(try await withdraw(slice, of: batch.tenant, &ticket))
+                await Task.yield()
+            }
+            guard !left.isEmpty else { continue }
+            answer.refusals.append(.init(row: UInt32(row), sample: UInt32(first), reason: .tooOld))
+        }
+        if let ticket { try await journal.wait(for: ticket) }
+        return answer
+    }
+
+    /// - Returns: The timestamps of the removed samples.
+    private func withdraw(
+        _ withdrawn: WithdrawnSamples,
+        of tenant: TenantID,
+        _ ticket: inout LogTicket?
+    ) async throws -> Set<Int64> {
+        let head = try await replayer.gate.heads(heads).head(of: tenant)
+        return head.state.withLock { state in
+            guard !state.isForgotten, life.takesWrites, log.failureReason == nil else { return [] }
+            let removed = state.head.withdraw(withdrawn)
+            let change = latestChange.add(1, ordering: .relaxed).newValue
+            for time in removed.sorted() { _ = state.changes.note(time, number: change) }
+            ticket = journal.append(LogRecordEncoder.withdrawal(withdrawn, tenant: tenant))
+            return removed
+        }
+    }
+}
+
+extension WriteBatch {
+    fileprivate func withdrawn(
+        ofRow row: Int,
+        floats: Range<Int>,
+        histograms range: Range<Int>
+    ) -> WithdrawnSamples {
+        var withdrawn = WithdrawnSamples(series: fingerprints[row])
+        withdrawn.samples.timestamps = Array(timestamps[floats])
+        withdrawn.samples.values = Array(values[floats])
+        withdrawn.samples.histograms.timestamps = Array(histograms.timestamps[range])
+        withdrawn.samples.histograms.values = Array(histograms.values[range])
+        return withdrawn
+    }
+}
