@@ -35,13 +35,14 @@ struct IngesterService: CallService {
         if method == .write {
             let takesTraces = TraceSpan.isEnabled
             if takesTraces { start.add(name: TraceMessage.header, value: "1") }
-            start.add(name: IngesterMethod.withdrawalsHeader, value: "1")
+            let withdraws = headers.contains(name: IngesterMethod.withdrawalsHeader)
+            if withdraws { start.add(name: IngesterMethod.withdrawalsHeader, value: "1") }
             call.begin(start, isUrgent: true)
             let receiver = PushReceiver(
                 ingester: ingester,
                 isFromClients: !headers.contains(name: IngesterMethod.ownWritesHeader),
                 takesTraces: takesTraces,
-                namesRepeatedRows: headers.contains(name: IngesterMethod.withdrawalsHeader),
+                namesRepeatedRows: withdraws,
                 executors: executors,
                 maximumConcurrentWrites: settings.maximumConcurrentWrites,
                 maximumSize: settings.maximumPendingBytes,
