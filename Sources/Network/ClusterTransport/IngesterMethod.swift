@@ -32,6 +32,10 @@ enum IngesterMethod: String, CaseIterable {
     case newestSent = "NewestSent"
     /// Takes a ``ReplicaReadMessage`` and returns ``ReplicaAnswerMessage``s.
     case read = "Read"
+    /// Takes a ``SelectMessage`` whose label is a heartbeat; returns a list of texts.
+    case ruleHeartbeats = "RuleHeartbeats"
+    /// Takes a ``SelectMessage`` whose label is a number; returns a list with one number.
+    case logStamp = "LogStamp"
 
     private static let service = "/engram.Ingester/"
 
@@ -52,7 +56,9 @@ enum IngesterMethod: String, CaseIterable {
         case .select, .streamSeries, .series, .labelNames, .labelValues, .exemplars, .countedSeries,
             .changes, .read:
             true
-        case .write, .metadata, .storeSamples, .statistics, .wholeSince, .newestSent: false
+        case .write, .metadata, .storeSamples, .statistics, .wholeSince, .newestSent,
+            .ruleHeartbeats, .logStamp:
+            false
         }
     }
 
@@ -141,6 +147,11 @@ extension IngesterService {
         case .newestSent:
             let time = try await ingester.newestSent(by: request.tenant)
             try await send(time.map { [String($0)] } ?? [], call)
+        case .ruleHeartbeats:
+            try await send(try await ingester.ruleHeartbeats(adding: message.label), call)
+        case .logStamp:
+            let stamp = try await ingester.logStamp(lastSeen: Int64(message.label) ?? 0)
+            try await send([String(stamp)], call)
         case .changes:
             try await send(try await ingester.changes(of: request.tenant, in: request.range), call)
         case .statistics:

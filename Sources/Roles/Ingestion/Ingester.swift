@@ -32,6 +32,8 @@ public final class Ingester: IngesterClient {
     /// The number of the latest change of any tenant.
     let latestChange: Atomic<UInt64>
     private let storedBefore: Mutex<StoredPast>
+    let heartbeats = Mutex(RuleHeartbeats())
+    private let compareStamp = Mutex<@Sendable (Int64) -> Int64>({ _ in 0 })
     let deletionSource = Mutex<DeletionSource?>(nil)
     /// When flushing for lack of memory is tried again.
     let relief = Mutex(FlushBackoff())
@@ -116,6 +118,13 @@ public final class Ingester: IngesterClient {
     package func setSeenRing(instances: [String], departure: Int64) {
         seenRing.withLock { $0 = (Set(instances.map { ByteString($0) }), departure) }
     }
+
+    /// Sets who answers ``logStamp(lastSeen:)``; only the owner of the disk knows the stamp.
+    package func compareStamps(with compare: @escaping @Sendable (Int64) -> Int64) {
+        compareStamp.withLock { $0 = compare }
+    }
+
+    public func logStamp(lastSeen: Int64) -> Int64 { compareStamp.withLock { $0 }(lastSeen) }
 
     public func write(_ batch: WriteBatch) async throws -> WriteAnswer {
         let life = life

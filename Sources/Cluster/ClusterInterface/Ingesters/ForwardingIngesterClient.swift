@@ -98,6 +98,14 @@ extension ForwardingIngesterClient {
         }
     }
 
+    public func logStamp(lastSeen: Int64) async throws -> Int64 {
+        try await forward(.other) { try await $0.logStamp(lastSeen: lastSeen) }
+    }
+
+    public func ruleHeartbeats(adding own: String) async throws -> [String] {
+        try await forward(.other) { try await $0.ruleHeartbeats(adding: own) }
+    }
+
     public func newestSent(by tenant: TenantID) async throws -> Int64? {
         try await forward(.other) { try await $0.newestSent(by: tenant) }
     }

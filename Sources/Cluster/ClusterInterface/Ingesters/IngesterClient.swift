@@ -98,6 +98,14 @@ public protocol IngesterClient: Sendable {
     /// - Returns: Milliseconds since the Unix epoch; nil if none has come since the ingester started.
     func newestSent(by tenant: TenantID) async throws -> Int64?
 
+    /// Returns the stamp of the log; an ingester whose log has never had the stamp that the caller saw is on an old copy.
+    func logStamp(lastSeen: Int64) async throws -> Int64
+
+    /// Takes the heartbeat of a process that evaluates rules, and returns the recent heartbeats of all of them.
+    ///
+    /// Each is a text that begins with the name of its process and a space.
+    func ruleHeartbeats(adding own: String) async throws -> [String]
+
     /// The changes of a tenant's samples in memory, the latest last.
     ///
     /// Begins with the start of the ingester, which counts as a change of all times. Contains the latest change, whatever
@@ -173,6 +181,14 @@ extension IngesterClient {
     /// By default the call is refused: nil would say that the tenant sends nothing.
     public func newestSent(by tenant: TenantID) async throws -> Int64? {
         throw IngesterError.invalidRequest("it does not know the newest sample of a tenant")
+    }
+
+    public func logStamp(lastSeen: Int64) async throws -> Int64 {
+        throw IngesterError.invalidRequest("it knows no stamp of its log")
+    }
+
+    public func ruleHeartbeats(adding own: String) async throws -> [String] {
+        throw IngesterError.invalidRequest("it keeps no heartbeats")
     }
 
     /// By default the call is refused: a deletion would miss the samples that are in memory.

@@ -100,6 +100,24 @@ extension RemoteIngesterClient {
         }
     }
 
+    public func ruleHeartbeats(adding own: String) async throws -> [String] {
+        let request = SelectRequest(tenant: .anonymous, matchers: [], range: .all)
+        return try await read(.ruleHeartbeats, SelectMessage(request, label: own))
+    }
+
+    public func logStamp(lastSeen: Int64) async throws -> Int64 {
+        let request = SelectRequest(tenant: .anonymous, matchers: [], range: .all)
+        do {
+            let answer: [String] = try await read(
+                .logStamp,
+                SelectMessage(request, label: String(lastSeen))
+            )
+            return answer.first.flatMap { Int64($0) } ?? 0
+        } catch TransportError.notSupported {
+            return 0
+        }
+    }
+
     public func changes(of tenant: TenantID, in range: TimeRange) async throws -> [SampleChange] {
         let request = SelectRequest(tenant: tenant, matchers: [], range: range)
         do {
