@@ -22,6 +22,8 @@ public final class LogGapWatch: CallAdmission {
         var repair: GapRepair
         var identity: IngesterIdentity
         var claim: NameClaim
+        /// The row of the ingester in the last known ring.
+        var row: RingMember?
     }
 
     private let state: Mutex<State>
@@ -102,11 +104,27 @@ public final class LogGapWatch: CallAdmission {
         )
     }
 
-    /// Call it if the replay has skipped parts of the log, before the ingester answers reads.
+    /// Call it if the replay has skipped parts of the log, or if the log turns out to be an older copy.
     public func noteDamage() { change { $0.noteDamage() } }
 
     /// Takes a new reading of the ring, and returns at once.
-    public func take(_ ring: ObservedRing) { feed.yield((ring.members, ring.countsByZone)) }
+    public func take(_ ring: ObservedRing) {
+        state.withLock { state in
+            state.row = ring.members.first { $0.instance == state.identity.instance }
+        }
+        feed.yield((ring.members, ring.countsByZone))
+    }
+
+    /// Admits writes before the registration if the last known ring sends them to this log at this address.
+    func resume(at address: String) -> Bool {
+        state.withLock { state in
+            guard let row = state.row, row.state.takesWrites, row.address == address,
+                row.logID == state.identity.logID, !state.repair.namesOtherLog(row)
+            else { return false }
+            state.identity.cluster = row.cluster
+            return true
+        }
+    }
 
     /// The member with the state of its log, for its row.
     ///

@@ -29,6 +29,8 @@ public final class MemberLifecycle: Sendable {
         var needsStore = true
         /// When all processes know that it has started; nil before it is on the ring, `Int64.max` once that is told.
         var knownAt: Int64?
+        /// Since when all calls to the store have failed; nil if the last one has not.
+        var failingSince: Int64?
 
         /// Whether a request to stop has to pass the gate first.
         var hasToWait: Bool { passage != .through && membership.phase == .serving }
@@ -40,6 +42,7 @@ public final class MemberLifecycle: Sendable {
     private let gaps: LogGapWatch
     private let gate: LeaveGate?
     private let propagationDelay: Duration
+    private let storeTimeout: Duration?
     private let beforeRegistering: @Sendable () async throws -> Void
     private let store: any RingStore
     private let clock: any ProcessClock
@@ -55,6 +58,7 @@ public final class MemberLifecycle: Sendable {
     /// - Parameters:
     ///   - gate: nil if the ingester leaves at once.
     ///   - propagationDelay: See ``MembershipSettings/propagationDelay``.
+    ///   - storeTimeout: Once the store has been away for so long, a stop without a gate no longer waits for the flush.
     ///   - beforeRegistering: If it throws, the registration is tried again later.
     ///   - tick: How often to check for requests of an operator and for a full disk.
     package init(
@@ -64,6 +68,7 @@ public final class MemberLifecycle: Sendable {
         gaps: LogGapWatch,
         gate: LeaveGate? = nil,
         propagationDelay: Duration = .zero,
+        storeTimeout: Duration? = nil,
         beforeRegistering: @escaping @Sendable () async throws -> Void = {},
         store: any RingStore,
         clock: any ProcessClock,
@@ -75,6 +80,7 @@ public final class MemberLifecycle: Sendable {
         self.gaps = gaps
         self.gate = gate
         self.propagationDelay = propagationDelay
+        self.storeTimeout = storeTimeout
         self.beforeRegistering = beforeRegistering
         self.store = store
         self.clock = clock
@@ -93,7 +99,7 @@ public final class MemberLifecycle: Sendable {
     ///
     /// Call it only once.
     ///
-    /// - Throws: `CancellationError` if the task is cancelled or the process is over.
+    /// - Throws: `CancellationError` if the task is cancelled or the process is over; an error if it stops without a flush.
     public func run() async throws -> RingMembership.StopReason {
         defer { control.noteEnd(hasLeft: false) }
         let (storeCalls, storeFeed) = AsyncStream.makeStream(of: RingMembership.Effect.self)
@@ -115,6 +121,7 @@ public final class MemberLifecycle: Sendable {
             var life = Life(membership: membership)
             for await signal in signals {
                 for event in events(signal, &life) {
+                    try followStore(event, &life)
                     if event == .stopRequested, let gate, life.hasToWait {
                         guard life.passage == .before else { continue }
                         life.passage = .waiting
@@ -146,6 +153,26 @@ public final class MemberLifecycle: Sendable {
                 }
             }
             throw CancellationError()
+        }
+    }
+
+    /// Notes whether the store answers, and ends a stop that would wait for it in vain.
+    private func followStore(
+        _ event: RingMembership.Event,
+        _ life: inout Life
+    ) throws(StoppedWithoutFlush) {
+        switch event {
+        case .registered, .heartbeatStored: life.failingSince = nil
+        case .storeFailed:
+            let since = life.failingSince ?? clock.uptime
+            life.failingSince = since
+            // A pod would return with another address, which nobody learns without the store.
+            guard let storeTimeout, gate == nil, life.membership.phase == .flushing,
+                !control.wantsStop,
+                !gaps.waitsForName, clock.uptime - since >= storeTimeout.milliseconds
+            else { return }
+            throw StoppedWithoutFlush()
+        default: break
         }
     }
 
@@ -181,6 +208,13 @@ public final class MemberLifecycle: Sendable {
                     participant.cannotWrite || control.wantsReadOnly
                 )
             ]
+            if life.membership.phase == .starting, life.takesReads, life.failingSince != nil,
+                life.knownAt == nil,
+                gaps.resume(at: life.membership.member.address)
+            {
+                life.knownAt = clock.uptime
+                events.append(.resumed)
+            }
             // Only after the replay: samples in the log must be stored before the ingester leaves.
             if control.wantsStop, life.takesReads { events.append(.stopRequested) }
             return events + [.ticked]
@@ -258,5 +292,11 @@ public final class MemberLifecycle: Sendable {
             participant.noteFailure(error, meaning: event)
             return event
         }
+    }
+}
+
+private struct StoppedWithoutFlush: Error, CustomStringConvertible {
+    var description: String {
+        "the store is away, so samples stay in the log; keep data.directory, and start this ingester again"
     }
 }

@@ -65,6 +65,11 @@ public struct ObservedRing: Sendable {
         )
     }
 
+    /// Takes the time of the last departure that an earlier run has seen.
+    mutating func take(lastDeparture: Int64, wallClock: Int64) {
+        departures.add([], others: lastDeparture, at: wallClock)
+    }
+
     /// Takes the members that were read from the store.
     ///
     /// - Parameters:

@@ -41,6 +41,9 @@ public final class RingWatch: IngesterDirectory {
         /// Whether the intervals have yet to be compared with those of an ingester.
         var checksTiming = false
         var conflict: SharedSettings.Conflict?
+        var copies: (any StoreCopies)?
+        /// What the copies have; nil before the first read.
+        var saved: RingCopy?
     }
 
     private let store: any RingStore
@@ -113,6 +116,9 @@ public final class RingWatch: IngesterDirectory {
     /// Later ones are not compared, so that a rollout with other intervals does not end the processes that still serve.
     package func checkTiming() { work.withLock { $0.checksTiming = true } }
 
+    /// Saves each change of the ring, and begins with the saved ring if the store is away.
+    package func keep(in copies: (any StoreCopies)?) { work.withLock { $0.copies = copies } }
+
     /// Reads the ring until the task is cancelled, or until there is a ``conflict``.
     public func run() async {
         // Without the limits, series would go to ingesters outside of their tenant's shard.
@@ -148,6 +154,7 @@ public final class RingWatch: IngesterDirectory {
         do {
             for member in try await read() { await forget(member) }
         } catch {
+            if case StoreError.unavailable = error { restore() }
             note(.readingFailed(error, isKnown: known.withLock { $0.readAt != nil }))
         }
     }
@@ -181,7 +188,27 @@ public final class RingWatch: IngesterDirectory {
                 }
                 work.observed.take(departed: departed, wallClock: clock.wallClock)
             }
-            return take(members, by: &work.observed)
+            let forgettable = take(members, by: &work.observed)
+            let copy = RingCopy(work.observed, settings: settings.shared)
+            if exchange(&work.saved, with: copy) != copy { work.copies?.save(copy, as: .ring) }
+            return forgettable
+        }
+    }
+
+    private func restore() {
+        work.withLock { work in
+            guard work.saved == nil, let copy = work.copies?.load(RingCopy.self, from: .ring) else {
+                return
+            }
+            work.saved = copy
+            guard copy.settings == settings.shared else { return }
+            work.observed.take(lastDeparture: copy.lastDeparture, wallClock: clock.wallClock)
+            // Each query tries to replace a ring of this age.
+            _ = take(
+                copy.members(heartbeatTimeout: settings.heartbeatTimeout.milliseconds),
+                by: &work.observed,
+                age: settings.propagationDelay
+            )
         }
     }
 
@@ -222,7 +249,11 @@ public final class RingWatch: IngesterDirectory {
     /// The members that have left and are not back; nil if they are not known.
     private func departedMembers() async -> [RingMember]? { try? await departed?() }
 
-    private func take(_ members: [RingMember], by observed: inout ObservedRing) -> [RingMember] {
+    private func take(
+        _ members: [RingMember],
+        by observed: inout ObservedRing,
+        age: Duration = .zero
+    ) -> [RingMember] {
         let uptime = clock.uptime
         let changes = observed.take(
             members,
@@ -234,7 +265,7 @@ public final class RingWatch: IngesterDirectory {
             ring: observed.ring,
             members: observed.shownMembers,
             readers: observed.readers,
-            readAt: uptime
+            readAt: uptime - age.milliseconds
         )
         // The old ring is freed after the lock is released.
         _ = known.withLock { known in

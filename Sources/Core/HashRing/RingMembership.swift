@@ -1,7 +1,8 @@
 /// The life of one ingester on the ring: it registers, replays its log, serves, flushes and leaves.
 ///
 /// The caller feeds it events and carries out its effects. Replay and registration run side by side. So an ingester
-/// answers reads after its replay even while the store is unavailable, and takes writes once it is registered.
+/// answers reads after its replay even while the store is unavailable, and takes writes once it is registered or has
+/// resumed the row of its last run.
 /// Invariant: there are no effects after ``Phase/stopped``.
 public struct RingMembership: Sendable {
     /// When the ingester calls the store.
@@ -45,6 +46,8 @@ public struct RingMembership: Sendable {
         case heartbeatStored
         /// The last registration, heartbeat or removal failed; a later one may succeed.
         case storeFailed
+        /// The store is away, and the last known ring has the row of this ingester.
+        case resumed
         /// Another process has registered under this name.
         case fenced
         /// The row is gone: another process took this ingester for dead.
@@ -96,6 +99,7 @@ public struct RingMembership: Sendable {
     private var isRegistered = false
     private var isReplayed = false
     private var wantsReadOnly = false
+    private var isResumed = false
     private var wantsStop = false
     /// When the store is called next; nil while a call is pending.
     private var nextCall: Int64?
@@ -143,6 +147,10 @@ public struct RingMembership: Sendable {
             return ready.isEmpty ? [.serve(reads: true, writes: false)] : ready
         case (_, .logReplayed):
             preconditionFailure("log replayed while \(phase)")
+        case (_, .resumed):
+            guard phase == .starting, isReplayed, !isResumed else { return [] }
+            isResumed = true
+            return [.serve(reads: true, writes: !wantsReadOnly)]
         case (_, .heartbeatStored):
             if isNewcomer, joinEnd == nil { joinEnd = now + timing.joinMilliseconds }
             nextCall = now + timing.heartbeatMilliseconds
@@ -261,6 +269,7 @@ public struct RingMembership: Sendable {
     private mutating func readOnlyRequested(_ wanted: Bool) -> [Effect] {
         guard wanted != wantsReadOnly else { return [] }
         wantsReadOnly = wanted
+        if phase == .starting, isResumed { return [.serve(reads: true, writes: !wanted)] }
         if phase == .restoring {
             return [.serve(reads: true, writes: member.state.takesWrites && !wanted && !wantsStop)]
         }

@@ -2,7 +2,7 @@
 ///
 /// A row lasts as long as its ingester may have samples that are in no block, and so does the factor with which these were
 /// written. An empty ring therefore allows any settings.
-package struct SharedSettings: Sendable, Equatable {
+package struct SharedSettings: Sendable, Equatable, Codable {
     /// A setting of this process does not fit those of the ring.
     package struct Conflict: Error, Equatable, CustomStringConvertible {
         fileprivate let cause: String

@@ -65,3 +65,9 @@ public enum TenantError: Error, Equatable, CustomStringConvertible {
         }
     }
 }
+
+extension TenantID: Codable {
+    public init(from decoder: any Decoder) throws { try self.init(String(from: decoder)) }
+
+    public func encode(to encoder: any Encoder) throws { try name.encode(to: encoder) }
+}

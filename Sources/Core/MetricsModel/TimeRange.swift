@@ -1,5 +1,5 @@
 /// A half-open range of time in milliseconds since the Unix epoch: it includes `start` but not `end`.
-public struct TimeRange: Sendable, Hashable {
+public struct TimeRange: Sendable, Hashable, Codable {
     public var start: Int64
     public var end: Int64
 

@@ -4,9 +4,9 @@ public import MetricsModel
 ///
 /// It concerns samples that exist when it is made. Samples that are acknowledged after ``Phase/stored`` is reached stay, even
 /// if they are in the range.
-public struct SeriesDeletion: Sendable, Equatable {
+public struct SeriesDeletion: Sendable, Equatable, Codable {
     /// The progress of a deletion.
-    public enum Phase: String, Sendable, CaseIterable {
+    public enum Phase: String, Sendable, CaseIterable, Codable {
         /// Pending: ingesters may have samples that it concerns. They are hidden in memory and in blocks.
         case ordered
         /// Flushed: all samples that it concerns are in blocks that have not seen it.

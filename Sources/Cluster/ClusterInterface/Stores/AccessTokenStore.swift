@@ -38,7 +38,7 @@ public struct AccessTokenList: Sendable, Equatable {
 }
 
 /// What an access token allows, and how to recognise it.
-public struct AccessTokenDefinition: Sendable, Equatable {
+public struct AccessTokenDefinition: Sendable, Equatable, Codable {
     /// The part of the token that is not secret; not empty.
     public var id: String
     /// SHA-256 of the token, in hexadecimal digits.
@@ -72,7 +72,7 @@ public struct AccessTokenDefinition: Sendable, Equatable {
 /// An access token, as stored.
 ///
 /// Times are by the store's clock, in milliseconds since the Unix epoch.
-public struct AccessTokenRow: Sendable, Equatable {
+public struct AccessTokenRow: Sendable, Equatable, Codable {
     public var definition: AccessTokenDefinition
     public var createdAt: Int64
     /// nil if it does not expire.

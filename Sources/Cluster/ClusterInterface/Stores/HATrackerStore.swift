@@ -22,7 +22,7 @@ public protocol HATrackerStore: Sendable {
 }
 
 /// The elected replica of one cluster, as stored.
-public struct HAElectionRow: Sendable, Equatable {
+public struct HAElectionRow: Sendable, Equatable, Codable {
     public var tenant: TenantID
     /// Value of the tenant's cluster label.
     public var cluster: String

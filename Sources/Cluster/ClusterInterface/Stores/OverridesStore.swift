@@ -37,7 +37,7 @@ public protocol OverridesStore: Sendable {
 }
 
 /// One change of a tenant's limits, as stored.
-public struct TenantOverridesRow: Sendable, Equatable {
+public struct TenantOverridesRow: Sendable, Equatable, Codable {
     public var tenant: TenantID
     /// Above 0, and greater than the version of every row written before for any tenant.
     public var version: Int64

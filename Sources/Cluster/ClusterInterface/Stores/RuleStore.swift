@@ -41,6 +41,9 @@ public protocol RuleStore: LeaseStore {
     /// - Parameter tenant: nil for the groups of all tenants.
     func ruleStates(of tenant: TenantID?) async throws -> [RuleStateRow]
 
+    /// The smallest states of all tenants, as far as their documents fit into so many bytes.
+    func ruleStates(totalSize: Int) async throws -> [RuleStateRow]
+
     /// Replaces what the evaluation of a group remembers.
     ///
     /// - Parameter lease: The right to evaluate the group; nil if there is only one process.
@@ -68,7 +71,7 @@ public enum RuleLeases {
 }
 
 /// Identifies a rule group.
-public struct RuleGroupKey: Sendable, Hashable {
+public struct RuleGroupKey: Sendable, Hashable, Codable {
     public var tenant: TenantID
     /// The name of its file, or the namespace in the API.
     public var namespace: String
@@ -94,7 +97,7 @@ public struct RuleGroupKey: Sendable, Hashable {
 }
 
 /// One version of a rule group.
-public struct RuleGroupRow: Sendable, Equatable {
+public struct RuleGroupRow: Sendable, Equatable, Codable {
     public var key: RuleGroupKey
     /// Above 0, and greater than the version of every row written before for any tenant.
     public var version: Int64
@@ -121,7 +124,7 @@ public struct RuleGroupRow: Sendable, Equatable {
 }
 
 /// What the evaluation of a group remembers.
-public struct RuleStateRow: Sendable, Equatable {
+public struct RuleStateRow: Sendable, Equatable, Codable {
     public var key: RuleGroupKey
     /// The time of the last evaluation, in milliseconds since the Unix epoch.
     public var evaluatedAt: Int64
@@ -144,5 +147,17 @@ public struct RuleGroupLimitReached: Error, Equatable {
     public init(limit: Int, count: Int) {
         self.limit = limit
         self.count = count
+    }
+}
+
+extension RuleStore {
+    public func ruleStates(totalSize: Int) async throws -> [RuleStateRow] {
+        var room = totalSize
+        return try await ruleStates(of: nil).sorted {
+            $0.document.utf8.count < $1.document.utf8.count
+        }.prefix {
+            room -= $0.document.utf8.count
+            return room >= 0
+        }
     }
 }

@@ -1,0 +1,15 @@
+/// What a process has last read from the store, for a next run that starts while the store is away.
+package protocol StoreCopies: Sendable {
+    /// Replaces a copy; nil removes it.
+    func save(_ value: (some Encodable)?, as name: StoreCopyName)
+
+    /// Returns nil if there is no copy that this run may use.
+    func load<Value: Decodable>(_ type: Value.Type, from name: StoreCopyName) -> Value?
+}
+
+/// The parts of the store of which a process keeps copies.
+package enum StoreCopyName: String, CaseIterable, Sendable {
+    case ring, limits, tokens, elections, deletions, rules
+    /// What the ring would have of the logs if the store were there.
+    case stamps
+}

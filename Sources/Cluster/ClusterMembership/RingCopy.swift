@@ -1,0 +1,62 @@
+internal import ClusterInterface
+internal import HashRing
+
+/// The ring as the next run of a process finds it; it has no ages, so it changes rarely.
+struct RingCopy: Codable, Equatable {
+    private struct Member: Codable, Equatable {
+        let instance: String
+        let address: String
+        let httpAddress: String
+        let zone: String
+        let state: MemberState
+        let tokens: [UInt32]
+        let epoch: Int64
+        let cluster: String
+        let logID: String
+        let isSilent: Bool
+    }
+
+    private let all: [Member]
+    /// A process with other settings cannot compare them with the ring, so it does not use the copy.
+    let settings: SharedSettings
+    /// See `ReadSet.knownSince`.
+    let lastDeparture: Int64
+
+    init(_ ring: ObservedRing, settings: SharedSettings) {
+        all = ring.shownMembers.map { shown in
+            let row = shown.member
+            return Member(
+                instance: row.instance,
+                address: row.address,
+                httpAddress: row.httpAddress,
+                zone: row.zone,
+                state: row.state,
+                tokens: row.tokens,
+                epoch: row.epoch,
+                cluster: row.cluster,
+                logID: row.logID,
+                isSilent: shown.isSilent
+            )
+        }
+        self.settings = settings
+        lastDeparture = ring.allReaders.knownSince
+    }
+
+    /// - Parameter heartbeatTimeout: Milliseconds; the heartbeats of silent members are older.
+    func members(heartbeatTimeout: Int64) -> [RingMember] {
+        all.map { saved in
+            var member = RingMember(
+                instance: saved.instance,
+                address: saved.address,
+                httpAddress: saved.httpAddress,
+                zone: saved.zone,
+                state: saved.state,
+                tokens: saved.tokens,
+                epoch: saved.epoch,
+                heartbeatAge: saved.isSilent ? heartbeatTimeout + 1 : 0
+            )
+            (member.cluster, member.logID) = (saved.cluster, saved.logID)
+            return member
+        }
+    }
+}
