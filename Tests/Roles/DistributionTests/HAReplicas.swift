@@ -94,7 +94,7 @@ final class HAReplicas: Sendable {
         store.set(now: now)
         for distributor in distributors {
             if polling {
-                try? await distributor.readElections(changedWithin: nil, at: now)
+                _ = try? await distributor.readElections(changedWithin: nil, at: now)
             }
             try? await distributor.writeElections(at: now)
             await distributor.replayElected()

@@ -64,8 +64,11 @@ package final class AccessTokenRegister: AccessTokenDirectory {
     }
 
     /// Reads the tokens of a store regularly.
-    package func watch(_ store: any AccessTokenStore) -> AccessTokenWatch {
-        AccessTokenWatch(store: store, register: self, logger: logger)
+    package func watch(
+        _ store: any AccessTokenStore,
+        copies: (any StoreCopies)? = nil
+    ) -> AccessTokenWatch {
+        AccessTokenWatch(store: store, copies: copies, register: self, logger: logger)
     }
 
     /// Puts the tokens of the store in force; tokens that are not among them are refused from now on.

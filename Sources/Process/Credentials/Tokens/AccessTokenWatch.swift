@@ -17,6 +17,8 @@ package final class AccessTokenWatch: Service {
         /// What was read last; nil before the first read.
         var list: AccessTokenList?
         var polls = 0
+        /// Whether the register has tokens, from the store or from their copy.
+        var hasTokens = false
         var isAway = false
         /// The store's term in which the list was read; nil if that is not certain.
         var term: String?
@@ -29,6 +31,7 @@ package final class AccessTokenWatch: Service {
     }
 
     private let store: any AccessTokenStore
+    private let copies: (any StoreCopies)?
     private let term: StoreTerm
     private let register: AccessTokenRegister
     private let logger: Logger
@@ -48,9 +51,15 @@ package final class AccessTokenWatch: Service {
     /// Most revoked tokens that are remembered.
     private static let maximumRevoked = 10_000
 
-    init(store: any AccessTokenStore, register: AccessTokenRegister, logger: Logger) {
+    init(
+        store: any AccessTokenStore,
+        copies: (any StoreCopies)?,
+        register: AccessTokenRegister,
+        logger: Logger
+    ) {
         self.store = store
         term = StoreTerm(of: store)
+        self.copies = copies
         self.register = register
         self.logger = logger
         failures.increment(by: 0)
@@ -79,6 +88,7 @@ package final class AccessTokenWatch: Service {
         } catch is CancellationError {
             return
         } catch {
+            if case StoreError.unavailable = error { restore() }
             failures.increment()
             guard !setAway(true) else { return }
             logger.warning(
@@ -101,6 +111,8 @@ package final class AccessTokenWatch: Service {
         let revoked = Set(before.revoked)
         let returned = list.tokens.map(\.definition).filter { revoked.contains($0.id) }
         list.tokens.removeAll { revoked.contains($0.definition.id) }
+        state.withLock { $0.hasTokens = true }
+        copies?.save(list.tokens, as: .tokens)
         register.replace(list.tokens)
         let isOnward = before.term == ended && list.version > before.list?.version ?? .max
         let gone = logChanges(from: before.list, to: list, isOnward: isOnward)
@@ -113,6 +125,16 @@ package final class AccessTokenWatch: Service {
         if isOnward, !gone.isEmpty { saveRevoked() }
         for token in returned where try await store.revokeAccessToken(token.id) {
             log(.warning, "access token revoked again, the store had lost its revocation", [token])
+        }
+    }
+
+    /// Puts the tokens of the last run in force, if this run has read none.
+    private func restore() {
+        state.withLock { state in
+            guard !state.hasTokens, let tokens = copies?.load([AccessTokenRow].self, from: .tokens)
+            else { return }
+            state.hasTokens = true
+            register.replace(tokens)
         }
     }
 

@@ -1,4 +1,4 @@
-internal import ClusterInterface
+public import ClusterInterface
 internal import MetricsModel
 internal import RemoteWrite
 
@@ -43,11 +43,23 @@ extension Distributor {
     ///
     /// - Parameter span: How far back to look; nil for all. Must be longer than the time since the last call that
     ///   succeeded.
-    public func readElections(changedWithin span: Duration?, at now: Int64) async throws {
-        guard let tracker else { return }
+    ///
+    /// - Returns: The rows that were read.
+    @discardableResult
+    public func readElections(
+        changedWithin span: Duration?,
+        at now: Int64
+    ) async throws -> [HAElectionRow] {
+        guard let tracker else { return [] }
         let rows = try await tracker.store.haElections(changedWithin: span)
         tracker.adopt(rows, areAll: span == nil, at: now)
         metrics.record(haClusters: tracker.clusterCount)
+        return rows
+    }
+
+    /// Takes the elections that an earlier run has read.
+    package func restoreElections(_ rows: [HAElectionRow], at now: Int64) {
+        tracker?.adopt(rows, areAll: false, at: now)
     }
 
     /// Writes when elected replicas were last received from, if the store's record is too old; stops at the first

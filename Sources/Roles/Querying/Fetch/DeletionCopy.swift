@@ -14,6 +14,13 @@ public final class DeletionCopy: Sendable {
         var readAt: Int64
     }
 
+    /// The copy as the next run of the process finds it.
+    package struct Saved: Codable {
+        fileprivate let deletions: [SeriesDeletion]
+        /// Milliseconds since the Unix epoch.
+        fileprivate let readAt: Int64
+    }
+
     /// The selectors take more memory than the copy may use.
     public struct TooLarge: Error, CustomStringConvertible {
         public let limit: Int
@@ -57,6 +64,25 @@ public final class DeletionCopy: Sendable {
             deletions[tenant] = found
         }
         state.withLock { $0 = State(deletions: deletions, readAt: readAt) }
+    }
+
+    /// nil if there is no copy, or if it is too large to be written often.
+    package var saved: Saved? {
+        guard let state = state.withLock({ $0 }) else { return nil }
+        let all = state.deletions.values.flatMap(\.self)
+        let size = all.reduce(0) { $0 + $1.selectors.reduce(256) { $0 + $1.utf8.count } }
+        guard size <= Self.maximumSize / 16 else { return nil }
+        return Saved(deletions: all, readAt: clock.wallClock - (clock.uptime - state.readAt))
+    }
+
+    package func restore(_ saved: Saved) {
+        let readAt = clock.uptime - max(0, clock.wallClock - max(0, saved.readAt))
+        state.withLock {
+            $0 = State(
+                deletions: Dictionary(grouping: saved.deletions, by: \.tenant),
+                readAt: readAt
+            )
+        }
     }
 
     /// A tenant's deletions that overlap a range, and the age of the copy; nil if there is no copy.

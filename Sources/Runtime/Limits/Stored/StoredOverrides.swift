@@ -3,6 +3,7 @@ package import ClusterInterface
 internal import CoreMetrics
 package import Logging
 internal import Machine
+internal import MetricsModel
 internal import ServiceLifecycle
 internal import Synchronization
 internal import Telemetry
@@ -19,11 +20,14 @@ package final class StoredOverrides: Service {
         var isAway = false
         /// The store's term before the last successful poll.
         var term: String?
+        /// What the copy has; nil before the first read.
+        var rows: [TenantID: TenantOverridesRow]?
     }
 
     private let store: any OverridesStore
     private let term: StoreTerm
     private let limits: LimitsInForce
+    private let copies: (any StoreCopies)?
     private let interval: Duration
     private let clock: any ProcessClock
     private let logger: Logger
@@ -44,6 +48,7 @@ package final class StoredOverrides: Service {
     package init(
         store: any OverridesStore,
         limits: LimitsInForce,
+        copies: (any StoreCopies)? = nil,
         interval: Duration,
         clock: any ProcessClock = SystemClock(),
         logger: Logger
@@ -51,6 +56,7 @@ package final class StoredOverrides: Service {
         self.store = store
         term = StoreTerm(of: store)
         self.limits = limits
+        self.copies = copies
         self.interval = interval
         self.clock = clock
         self.logger = logger
@@ -89,6 +95,7 @@ package final class StoredOverrides: Service {
         } catch is CancellationError {
             return
         } catch {
+            if case StoreError.unavailable = error { restore() }
             metrics.failures.increment()
             let wasAway = state.withLock { state in
                 defer { state.isAway = true }
@@ -119,8 +126,30 @@ package final class StoredOverrides: Service {
             state.polls += 1
             state.term = term
         }
+        save(rows, areAll: isWhole)
         metrics.noteRead(of: newest, refusedTenants: limits.refusedTenants, at: clock.wallClock)
         note(refused)
+    }
+
+    private func save(_ rows: [TenantOverridesRow], areAll: Bool) {
+        guard let copies, areAll || !rows.isEmpty else { return }
+        state.withLock { state in
+            var all = areAll ? [:] : state.rows ?? [:]
+            for row in rows { all[row.tenant] = row }
+            state.rows = all
+            copies.save(all.values.sorted { $0.version < $1.version }, as: .limits)
+        }
+    }
+
+    /// Puts the limits of the last run in force, if this run has read none.
+    private func restore() {
+        state.withLock { state in
+            guard !limits.isStoreRead,
+                let rows = copies?.load([TenantOverridesRow].self, from: .limits)
+            else { return }
+            state.version = rows.last?.version ?? 0
+            note(limits.apply(stored: rows, replacingThrough: 0))
+        }
     }
 
     /// Puts a row that this process has written in force at once.
