@@ -54,11 +54,19 @@ package struct RingIngester: Sendable {
             throw error
         }
         let gaps = Self.gapWatch(of: node, builder)
+        node.ingester.compareStamps {
+            [skipped = node.skippedStamps, identity = node.identity, weak gaps] in
+            if skipped.revealsCopy($0) { gaps?.noteDamage() }
+            return identity.state.stamp
+        }
         let marker = ReadOnlyMarker(disk: builder.environment.disk)
         control = MemberControl(isReadOnly: marker.isSet) { try marker.set($0) }
         let (memory, recovery) = (
             builder.ringMemory, IngesterRingRecovery(builder, control: control)
         )
+        // An ingester that has left the ring needs the store to join it again.
+        if !name.isWritten { builder.copies?.save(String?.none, as: .ring) }
+        watch.keep(in: builder.copies)
         let report = RingReport(readiness: nil, logger: logger)
         watch.observe { event in
             report.note(event)
@@ -87,6 +95,7 @@ package struct RingIngester: Sendable {
             gaps: gaps,
             gate: Self.gate(of: member, builder),
             propagationDelay: settings.membership.propagationDelay,
+            storeTimeout: settings.membership.heartbeatTimeout,
             beforeRegistering: { try await memory?.compare() },
             store: builder.store,
             clock: builder.clock

@@ -30,6 +30,8 @@ package struct RoleBuilder: Sendable {
     package var appliesRetention: @Sendable () -> Bool = { true }
     /// Whether the limits in the store have been read; the sizes of shards are unknown before.
     package var areLimitsRead: @Sendable () -> Bool = { true }
+    /// nil for a store that cannot be away.
+    package var copies: StoreCopyFiles?
     /// nil for a store that cannot go back while the process runs.
     let follower: StoreFollower?
     /// nil for such a store, too.

@@ -35,6 +35,7 @@ package struct RingDistributor: Sendable {
         services =
             [
                 builder.presence(of: process), RingWatchService(watch: watch), counting,
+                LogStampWitness(of: watch, over: transport, builder),
                 builder.drain(of: distributor),
             ] + distributing
     }

@@ -27,6 +27,7 @@ package struct ServerBuilder: Sendable {
         store: any RoleStore,
         bucket: (any ObjectStore)?,
         moving: MovingSettings,
+        copies: StoreCopyFiles?,
         environment: ProcessEnvironment,
         logger: Logger
     ) {
@@ -54,11 +55,13 @@ package struct ServerBuilder: Sendable {
             retention: { limits.retention(of: $0) },
             logger: logger
         )
+        roles.copies = copies
         roles.appliesRetention = { limits.isFileValid }
         roles.areLimitsRead = { limits.isStoreRead }
         storedOverrides = StoredOverrides(
             store: store,
             limits: limits,
+            copies: copies,
             interval: settings.membership.limitsInterval,
             clock: environment.clock,
             logger: logger
@@ -72,7 +75,8 @@ package struct ServerBuilder: Sendable {
     package func storeServices(
         hasChecked: @escaping @Sendable (_ term: String) -> Bool = { _ in true }
     ) -> [any Service] {
-        [storedOverrides] + roles.storeWatches(hasChecked: hasChecked)
+        let copies: [any Service] = roles.copies.map { [$0] } ?? []
+        return copies + [storedOverrides] + roles.storeWatches(hasChecked: hasChecked)
     }
 
     /// Watches the catalog and the bucket; a process that compacts also moves blocks and sweeps.

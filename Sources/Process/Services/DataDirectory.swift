@@ -1,6 +1,8 @@
 internal import Assembly
 package import ConfigurationText
 internal import LocalFiles
+internal import Logging
+internal import Machine
 package import Settings
 
 /// The directory of a process for its own files, `data.directory`.
@@ -12,10 +14,25 @@ package enum DataDirectory {
         var description: String { "data.directory: \(cause)" }
     }
 
-    /// Whether a process keeps files at all.
+    /// Whether a process cannot work without it.
     static func isUsed(_ settings: ServiceSettings, by executable: Executable) -> Bool {
         executable == .engram || executable == .ingester
             || executable == .querier && settings.roles.querier.diskCacheSize > 0
+    }
+
+    /// The copies with which a process starts while PostgreSQL is away; several roles may share a directory.
+    static func storeCopies(
+        _ settings: ServiceSettings,
+        of executable: Executable,
+        logger: Logger
+    ) -> StoreCopyFiles? {
+        guard case .postgres = settings.store.url else { return nil }
+        return StoreCopyFiles(
+            in: "\(settings.roles.directory)/last-known/\(executable.rawValue)",
+            of: settings.store.url.description,
+            clock: SystemClock(),
+            logger: logger
+        )
     }
 
     /// Creates the directory and its parents, if the process keeps files.

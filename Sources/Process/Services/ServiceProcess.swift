@@ -77,6 +77,11 @@ struct ServiceProcess {
             store: store.kind,
             bucket: readsBlocks ? try settings.objects.client(logger: logger) : nil,
             moving: settings.objects.moving,
+            copies: DataDirectory.storeCopies(
+                settings,
+                of: configuration.executable,
+                logger: logger
+            ),
             environment: .machine(directory: settings.roles.directory),
             logger: logger
         )
@@ -140,7 +145,9 @@ struct ServiceProcess {
         if let httpIdentity {
             services.append(IdentityWatch(identity: httpIdentity, logger: logger))
         }
-        let tokens = settings.auth.mode == .token ? accessTokens.watch(store.kind) : nil
+        let tokens =
+            settings.auth.mode == .token
+            ? accessTokens.watch(store.kind, copies: builder.copies) : nil
         if DataDirectory.isUsed(settings, by: configuration.executable) {
             tokens?.remember(in: settings.roles.directory)
         }
@@ -159,14 +166,14 @@ struct ServiceProcess {
 
     /// Prepares the schema now, or returns the service that does.
     ///
-    /// - Parameter onPrepared: Called when the schema is ready, before the process is.
+    /// - Parameter readState: Reads limits and tokens; it is called before the process is ready.
     private func prepareStore(
-        onPrepared: @escaping @Sendable () async -> Void
+        readState: @escaping @Sendable () async -> Void
     ) async throws -> [any Service] {
         let migrating = settings.store.migrateAtStart
         if case .sqlite = settings.store.url {
             try await store.prepare(migrating: migrating, logger: logger)
-            await onPrepared()
+            await readState()
             return []
         }
         // A database may be unavailable for a long time. Meanwhile the process answers probes and signals.
@@ -176,8 +183,9 @@ struct ServiceProcess {
             StoreService(
                 store: store,
                 migrating: migrating,
-                isSingle: configuration.executable == .engram,
-                onPrepared: onPrepared,
+                singleName: configuration.executable == .engram ? settings.roles.instanceID : nil,
+                readState: readState,
+                hasState: { [limits] in limits.isStoreRead },
                 readiness: readiness,
                 logger: logger
             )

@@ -69,7 +69,13 @@ package struct Store: Sendable {
     /// Brings the schema up to date, or checks that it is.
     ///
     /// Waits for a database that does not answer: in a cluster, all processes start at the same time.
-    package func prepare(migrating: Bool, logger: Logger) async throws {
+    ///
+    /// - Parameter whileAway: Called after each attempt that the database has not answered.
+    package func prepare(
+        migrating: Bool,
+        logger: Logger,
+        whileAway: () async -> Void = {}
+    ) async throws {
         let backoff = Backoff(first: .milliseconds(200), longest: .seconds(5))
         for attempt in 1... {
             do {
@@ -79,6 +85,7 @@ package struct Store: Sendable {
                 return
             } catch StoreError.unavailable(let cause) {
                 logger.warning("waiting for the store", metadata: ["error": "\(cause)"])
+                await whileAway()
                 try await Task.sleep(for: backoff.wait(afterFailures: attempt))
             }
         }

@@ -10,45 +10,39 @@ internal import Telemetry
 struct StoreService: Service {
     let store: Store
     let migrating: Bool
-    /// Whether the process has all roles, and so would not see the samples of a cluster, nor a cluster its own.
-    let isSingle: Bool
-    /// Called once the schema is ready, and before the process is.
-    let onPrepared: @Sendable () async -> Void
+    /// The name of a process that has all roles; nil in a cluster.
+    let singleName: String?
+    /// Reads limits and tokens from the store, or from their copies while it is away.
+    let readState: @Sendable () async -> Void
+    /// Whether that has succeeded.
+    let hasState: @Sendable () -> Bool
     let readiness: Readiness
     let logger: Logger
 
     static let condition = "store"
 
     func run() async throws {
+        let use = SingleUse(store: store.kind)
         try await cancelWhenGracefulShutdown {
             do {
-                try await store.prepare(migrating: migrating, logger: logger)
-                if isSingle { try await requireNoCluster() }
-                await onPrepared()
+                try await store.prepare(migrating: migrating, logger: logger) {
+                    if !hasState() { await readState() }
+                    if hasState() { readiness.set(Self.condition, .ready) }
+                }
+                if singleName != nil { try await use.requireNoCluster() }
+                await readState()
                 readiness.set(Self.condition, .ready)
                 if (try? await store.kind.server())?.bypassesRowSecurity == true { warnOfRole() }
+                // A restart after a crash does not wait for this.
+                try await use.requireNoSingle()
             } catch is CancellationError {
                 return
             }
         }
+        if let singleName, !Task.isShuttingDownGracefully {
+            try await use.hold(as: singleName, logger: logger)
+        }
         try await gracefulShutdown()
-    }
-
-    private struct UsedByCluster: Error, CustomStringConvertible {
-        let instance: String
-
-        var description: String {
-            "a cluster uses this database, and the ingester \(instance) is on its ring; "
-                + "stop the ingesters with SIGTERM first, or give engram another store.url"
-        }
-    }
-
-    private func requireNoCluster() async throws(UsedByCluster) {
-        let members = (try? await store.kind.members()) ?? []
-        let timeout = MembershipSettings().heartbeatTimeout.milliseconds
-        if let live = members.first(where: { $0.heartbeatAge <= timeout }) {
-            throw UsedByCluster(instance: live.instance)
-        }
     }
 
     private func warnOfRole() {

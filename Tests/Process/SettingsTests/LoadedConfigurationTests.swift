@@ -98,7 +98,7 @@ import Testing
         let sections = yaml.split(separator: "\n").filter { !$0.hasPrefix(" ") }
         #expect(
             sections == [
-                "http:", "rpc:", "process:", "store:", "auth:", "ring:", "distributor:",
+                "http:", "rpc:", "process:", "data:", "store:", "auth:", "ring:", "distributor:",
                 "haTracker:",
                 "limits:", "telemetry:", "tracing:",
             ]

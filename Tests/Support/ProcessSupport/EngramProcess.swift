@@ -21,6 +21,8 @@ package final class EngramProcess {
     private let environment: [String: String]
     /// Words before the command.
     private let prefix: [String]
+    /// The folder with the executables of a release that the next launch uses; nil for those under test.
+    package var releasedFolder: String?
     private var program: RunningProgram?
 
     /// Prepares the process without starting it.
@@ -94,11 +96,16 @@ package final class EngramProcess {
         if !keepsPort { port = 0 }
         earlierLogSize = wholeLog.utf8.count
         var arguments = arguments
-        if executable == .engram || executable == .ingester {
+        // Distributors of the last release keep no files.
+        if !arguments.contains("--data-directory"),
+            executable != .distributor || releasedFolder == nil
+        {
             arguments += ["--data-directory", dataDirectory]
         }
         program = try RunningProgram(
-            command: prefix + [try executable.path] + arguments,
+            command: prefix + [
+                try releasedFolder.map { "\($0)/\(executable.rawValue)" } ?? executable.path
+            ] + arguments,
             environment: environment,
             log: folder.file("log")
         )

@@ -48,7 +48,8 @@ package final class LocalCluster {
         heartbeatTimeout: String = "30s",
         pollInterval: String = "300ms",
         frontCount: Int = 2,
-        ownsPostgres: Bool = false
+        ownsPostgres: Bool = false,
+        releasedFolder: String? = nil
     ) throws {
         let postgres =
             try ownsPostgres
@@ -81,6 +82,7 @@ package final class LocalCluster {
         queriers = try (0..<frontCount).map { _ in
             try EngramProcess(.querier, common + Self.serving + querierExtra)
         }
+        for process in all { process.releasedFolder = releasedFolder }
         try start()
     }
 

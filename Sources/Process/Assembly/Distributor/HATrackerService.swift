@@ -10,6 +10,7 @@ internal import ServiceLifecycle
 struct HATrackerService: Service {
     let distributor: Distributor
     let settings: HATrackerSettings
+    let copies: (any StoreCopies)?
     let clock: any ProcessClock
     let logger: Logger
 
@@ -25,6 +26,7 @@ struct HATrackerService: Service {
         var nextForget = uptime + jittered(Self.forgetInterval)
         var lastRead: Duration?
         var polls = 0
+        var copy = ElectionCopy(in: copies)
         var isAway = false
         await PeriodicJob(every: tick, startsAtOnce: true, on: clock).run {
             do {
@@ -35,10 +37,11 @@ struct HATrackerService: Service {
                     nextPoll = begin + jittered(pollInterval)
                     // A transaction can commit rows that are older than the last poll.
                     let span = polls % Self.pollsForAll == 0 ? nil : lastRead.map { begin - $0 }
-                    try await distributor.readElections(
+                    let rows = try await distributor.readElections(
                         changedWithin: span.map { $0 + .seconds(30) },
                         at: clock.wallClock
                     )
+                    copy.take(rows, areAll: span == nil)
                     lastRead = begin
                     polls += 1
                 }
@@ -54,6 +57,7 @@ struct HATrackerService: Service {
             } catch is CancellationError {
                 return
             } catch {
+                distributor.restoreElections(copy.restore(), at: clock.wallClock)
                 if !isAway {
                     logger.warning(
                         "cannot read or write elected HA replicas",

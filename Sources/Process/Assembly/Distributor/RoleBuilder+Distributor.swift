@@ -13,6 +13,7 @@ extension RoleBuilder {
             HATrackerService(
                 distributor: distributor,
                 settings: tracking,
+                copies: copies,
                 clock: clock,
                 logger: logger
             ),

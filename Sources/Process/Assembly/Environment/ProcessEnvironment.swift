@@ -12,7 +12,7 @@ package struct ProcessEnvironment: Sendable {
     package private(set) var seconds: @Sendable () -> Double
     /// Runs the tasks that belong to no service and no request; nil for the global executor.
     let executor: (any TaskExecutor)?
-    let disk: any ProcessDisk
+    package let disk: any ProcessDisk
     package let threads: any ProcessThreads
 
     package init(

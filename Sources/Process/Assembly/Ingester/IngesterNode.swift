@@ -10,6 +10,7 @@ internal import Telemetry
 struct IngesterNode: Sendable {
     let ingester: Ingester
     let identity: any LogIdentity
+    let skippedStamps: SkippedStamps
     /// Keeps flushed blocks for a failover; nil if the store cannot go back while the ingester runs.
     let keeper: FlushKeeper?
     private let log: any ReplayableLog
@@ -67,6 +68,7 @@ struct IngesterNode: Sendable {
         self.logger = logger
         let hasSegments = try !log.segments(in: 0..<firstSegment).numbers.isEmpty
         identity = try disk.openLogIdentity(hasSegments: hasSegments)
+        skippedStamps = SkippedStamps(after: identity.initial.stamp)
         if hasSegments { ingester.beginReplay() }
     }
 

@@ -29,11 +29,12 @@ package struct InstanceFile: Sendable {
         throw OtherName(stored: stored.instance, wanted: instance)
     }
 
+    private var text: String { "\(instance)\n\(logID)\n" }
+
+    var isWritten: Bool { disk.text(of: Self.name) == text }
+
     /// Call it before the ingester takes writes.
-    func write() throws {
-        let text = "\(instance)\n\(logID)\n"
-        if disk.text(of: Self.name) != text { try disk.setText(text, of: Self.name) }
-    }
+    func write() throws { if !isWritten { try disk.setText(text, of: Self.name) } }
 
     /// Call it when the ingester has left the ring.
     func remove() throws { try disk.setText(nil, of: Self.name) }

@@ -25,7 +25,10 @@ struct LogStampService: Service {
             do {
                 // A time, so that a restored copy also gets beyond all other copies.
                 let now = clock.wallClock
-                try await node.saveIdentity { $0.stamp = max($0.stamp + 1, now) }
+                try await node.saveIdentity { state in
+                    state.stamp = max(state.stamp + 1, now)
+                    node.skippedStamps.end(at: state.stamp)
+                }
                 stamped = end
             } catch {
                 guard !Task.isCancelled, reminder.isDue(while: true) else { return }

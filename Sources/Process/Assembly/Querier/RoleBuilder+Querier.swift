@@ -63,7 +63,7 @@ extension RoleBuilder {
 
     /// Keeps a copy of the deletion requests up to date.
     package func refreshing(_ copy: DeletionCopy) -> some Service {
-        DeletionCopyService(copy: copy, store: store, clock: clock, logger: logger)
+        DeletionCopyService(copy: copy, store: store, copies: copies, clock: clock, logger: logger)
     }
 
     /// The cache of blocks on the local disk; nil if it is off.

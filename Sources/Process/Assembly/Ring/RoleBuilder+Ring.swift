@@ -30,6 +30,7 @@ extension RoleBuilder {
             client: client
         )
         watch.checkTiming()
+        watch.keep(in: copies)
         watch.observe { [ringMemory] event in
             report.note(event)
             guard case .read(let observed, let movesSeries) = event else { return }

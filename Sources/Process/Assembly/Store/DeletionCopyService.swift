@@ -8,6 +8,7 @@ internal import ServiceLifecycle
 struct DeletionCopyService: Service {
     let copy: DeletionCopy
     let store: any DeletionStore
+    let copies: (any StoreCopies)?
     let clock: any ProcessClock
     let logger: Logger
 
@@ -19,7 +20,15 @@ struct DeletionCopyService: Service {
         await job.run {
             do {
                 try await copy.refresh(from: store)
+                copies?.save(copy.saved, as: .deletions)
             } catch {
+                if error is DeletionCopy.TooLarge {
+                    copies?.save(copy.saved, as: .deletions)
+                } else if copy.age == nil,
+                    let saved = copies?.load(DeletionCopy.Saved.self, from: .deletions)
+                {
+                    copy.restore(saved)
+                }
                 logger.debug("cannot read deletion requests", metadata: ["error": "\(error)"])
             }
         }

@@ -44,6 +44,18 @@ public enum PlantedBug: String, Sendable, CaseIterable {
     case failoverBufferLost
     /// A shorter retention removes samples at once, so that it cannot be taken back.
     case retentionDelayIgnored
+    /// Ingesters confirm the withdrawal of a refused value, and keep it.
+    case refusedValueKept
+    /// Processes keep no copies of the store for their next run.
+    case storeCopiesNotKept
+    /// The ring does not have the settings of its members.
+    case settingsNotShared
+    /// The stamp of a log never moves, so that an old copy of a disk looks complete.
+    case snapshotVouches
+    /// A disk does not remember the name of its ingester.
+    case nameNotOnDisk
+    /// A newcomer does not see that its name is in use.
+    case nameTakenAtOnce
     /// Movers do not read an object back before its bytes leave the database.
     case uploadNotVerified
     /// Sweeps delete an object as soon as the catalog does not name it.

@@ -14,6 +14,8 @@ internal import Telemetry
 final class SimulatedServer: @unchecked Sendable {
     let process: SimulatedProcess
     let assembly: ServerBuilder
+    /// The next process with this name gets it too.
+    let disk: SimulatedDisk
     private let cluster: SimulatedCluster
     private var group: ServiceGroup?
     /// The error with which the services have ended by themselves.
@@ -22,12 +24,15 @@ final class SimulatedServer: @unchecked Sendable {
     init(
         _ process: SimulatedProcess,
         _ settings: RoleSettings,
-        disk: SimulatedDisk = SimulatedDisk(),
+        disk: SimulatedDisk? = nil,
         bucket: BucketClient? = nil,
         in cluster: SimulatedCluster
     ) {
         self.process = process
         self.cluster = cluster
+        let disk = disk ?? cluster.servers[process.name]?.disk ?? SimulatedDisk()
+        self.disk = disk
+        let logger = Logger(label: "") { _ in TraceLog(process: process, cluster: cluster) }
         let environment = ProcessEnvironment(
             clock: process,
             timer: VirtualClock(simulator: cluster.simulator),
@@ -45,8 +50,16 @@ final class SimulatedServer: @unchecked Sendable {
             store: DatabaseClient(process: process, cluster: cluster),
             bucket: bucket,
             moving: SimulatedBucket.settings,
+            copies: cluster.settings.plantedBug == .storeCopiesNotKept
+                ? nil
+                : StoreCopyFiles(
+                    on: environment.disk,
+                    of: "database",
+                    clock: process,
+                    logger: logger
+                ),
             environment: environment,
-            logger: Logger(label: "") { _ in TraceLog(process: process, cluster: cluster) }
+            logger: logger
         )
         // The checks of alerts rely on the timing of rulers.
         let evaluates =

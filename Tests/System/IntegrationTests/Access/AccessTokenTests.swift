@@ -121,6 +121,34 @@ extension IntegrationTests.AccessTokenTests {
         #expect(try statuses(kept) == [200])
         #expect(try others[0].send(push(kept).tenant("a")).status == 204)
     }
+
+    @Test func `tokens and limits stay in force after a restart without the database`() throws {
+        let postgres = try ThrowawayPostgres.start()
+        let store = ["--store-url", try postgres.freshDatabase()]
+        let engram = try EngramProcess.single(store + ["--auth-mode", "token"])
+        let (kept, revoked) = (
+            try create(["--tenant", "a", "--scope", "write"], store: store),
+            try create(["--tenant", "a", "--scope", "write"], store: store)
+        )
+        #expect(
+            try CommandRun(
+                ["tenants", "overrides", "set", "a", #"{"max_label_value_length":3}"#] + store
+            ).status == 0
+        )
+        try eventually(within: 60, "token and limit") {
+            try engram.send(push(revoked)).status == 400
+        }
+        _ = try tokens(["revoke", id(revoked)], store: store)
+        try eventually(within: 60, "the revocation") {
+            try engram.send(push(revoked)).status == 401
+        }
+
+        postgres.stopImmediately()
+        engram.killNow()
+        try engram.start()
+        #expect(try engram.send(push(kept)).text.contains("refused 1 of 2"))
+        #expect(try engram.send(push(revoked)).status == 401)
+    }
 }
 
 extension HTTPRequest {

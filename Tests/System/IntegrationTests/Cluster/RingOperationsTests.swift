@@ -140,4 +140,58 @@ extension IntegrationTests.RingOperationsTests {
     ) throws -> CommandRun {
         try CommandRun(["ring"] + arguments + ["--store-url", cluster.storeURL])
     }
+
+    @Test func `a value that is refused after a restart does not replace the acknowledged one`()
+        throws
+    {
+        let (cluster, time) = (try LocalCluster(frontCount: 1), Moment.now)
+        func write(_ value: Double, as tenant: String) throws -> HTTPAnswer {
+            var body = WriteRequestEncoder()
+            body.add(["__name__": "m"], timestamp: time, value: value)
+            return try cluster.send(HTTPRequest.push(body).tenant(tenant))
+        }
+        let tenants = (0..<10).map { "t\($0)" }
+        try cluster.awaitConnections(tenant: "probe")
+        for tenant in tenants + tenants { #expect(try write(50, as: tenant).status == 204) }
+        #expect(try cluster.ingesters[0].stop() == 0)
+        try cluster.start()
+        try cluster.awaitConnections(tenant: "probe")
+        for tenant in tenants {
+            let answer = try write(99, as: tenant)
+            #expect(
+                answer.status == 400 && !answer.text.contains("not confirmed"),
+                "\(answer.text)"
+            )
+        }
+        try cluster.flush()
+        for tenant in tenants {
+            #expect(
+                try cluster.queriers[0].queries(tenant: tenant).instant("m == 50", at: time).count
+                    == 1
+            )
+        }
+    }
+
+    @Test func `no other server stays on the database of a single engram`() throws {
+        let store = ["--store-url", try ThrowawayPostgres.shared.get().freshDatabase()]
+        let first = try EngramProcess.single(store)
+        try eventually(within: 60, "the lease") {
+            try ThrowawayPostgres.shared.get().query(
+                "set engram.all_tenants = 'on'; select count(*) from leases where name like 'single/%'",
+                url: store[1]
+            ).hasSuffix("1")
+        }
+        let others = [
+            try EngramProcess(.engram, store),
+            try EngramProcess(.querier, store + ["--auth-mode", "header"]),
+        ]
+        for other in others { try other.launch() }
+        for other in others {
+            #expect(
+                try other.exitStatus() == 1 && other.log.contains("the single engram"),
+                "\(other.log)"
+            )
+        }
+        #expect(try first.stop() == 0)
+    }
 }

@@ -1,0 +1,80 @@
+internal import BackgroundWork
+internal import ClusterInterface
+package import ClusterMembership
+internal import HashRing
+internal import ServiceLifecycle
+internal import Synchronization
+
+/// Remembers the stamps of the ingesters' logs while the ring cannot, and tells each ingester the last one.
+///
+/// So an ingester notices that it has started on a snapshot from an outage of the store.
+package final class LogStampWitness: Service {
+    private struct State {
+        /// By the name of the log; a stamp is dropped when its ingester has confirmed it after the outage.
+        var stamps: [String: Int64]
+        /// The logs whose ingesters have not answered the last call yet.
+        var asked: Set<String> = []
+        /// The uptime until which all ingesters are asked.
+        var watchesUntil = Int64.min
+    }
+
+    private let watch: RingWatch
+    private let transport: any IngesterTransport
+    private let copies: (any StoreCopies)?
+    private let clock: any ProcessClock
+    private let state: Mutex<State>
+
+    package init(of watch: RingWatch, over transport: any IngesterTransport, _ builder: RoleBuilder)
+    {
+        (self.watch, self.transport, copies, clock) = (
+            watch, transport, builder.copies, builder.clock
+        )
+        state = Mutex(
+            State(stamps: builder.copies?.load([String: Int64].self, from: .stamps) ?? [:])
+        )
+        // By then, the next read has failed too, or heartbeats have stored the stamps.
+        let time = builder.settings.membership.heartbeatTimeout.milliseconds
+        watch.observe { [weak self] event in
+            guard let self, case .readingFailed = event else { return }
+            state.withLock { $0.watchesUntil = clock.uptime + time }
+        }
+    }
+
+    package func run() async throws {
+        await GracefulStop.cancelling { [self] in
+            await withDiscardingTaskGroup { calls in
+                var saved = state.withLock { $0.stamps }
+                while (try? await clock.sleep(.seconds(1))) != nil {
+                    for member in takeDueMembers() { calls.addTask { await self.ask(member) } }
+                    let stamps = state.withLock { $0.stamps }
+                    guard exchange(&saved, with: stamps) != stamps else { continue }
+                    copies?.save(stamps.isEmpty ? nil : stamps, as: .stamps)
+                }
+            }
+        }
+    }
+
+    private func takeDueMembers() -> [RingMember] {
+        let members = watch.ring.members
+        return state.withLock { state in
+            let asksAll = clock.uptime < state.watchesUntil
+            guard !members.isEmpty, asksAll || !state.stamps.isEmpty else { return [] }
+            let logs = Set(members.map(\.logID))
+            state.stamps = state.stamps.filter { logs.contains($0.key) }
+            return members.filter {
+                (asksAll || state.stamps[$0.logID] != nil) && state.asked.insert($0.logID).inserted
+            }
+        }
+    }
+
+    private func ask(_ member: RingMember) async {
+        let seen = state.withLock { $0.stamps[member.logID] } ?? 0
+        let stamp = try? await transport.client(of: member).logStamp(lastSeen: seen)
+        state.withLock { state in
+            state.asked.remove(member.logID)
+            if let stamp {
+                state.stamps[member.logID] = clock.uptime < state.watchesUntil ? stamp : nil
+            }
+        }
+    }
+}
