@@ -61,7 +61,8 @@ package struct RingQuerier: Sendable {
                 worker: builder.uniqueName(at: process.address),
                 holder: process.address,
                 store: builder.store,
-                clock: { builder.clock.uptime }
+                clock: { builder.clock.uptime },
+                heartbeats: { await ring.watch.ruleHeartbeats(adding: $0, clock: builder.clock) }
             )
             let own = rules.ruler(in: server, querier: querier, writer: writer, leases: leases) {
                 try await builder.store

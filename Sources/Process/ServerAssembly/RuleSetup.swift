@@ -61,6 +61,7 @@ package struct RuleSetup: Sendable {
         let service = RulerService(
             ruler: ruler,
             sources: sources,
+            copies: builder.copies,
             readiness: server.readiness,
             clock: clock,
             logger: builder.logger

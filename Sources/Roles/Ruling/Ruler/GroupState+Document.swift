@@ -40,8 +40,17 @@ extension RuleStore {
         logger: Logger,
         where isWanted: (RuleGroupKey) -> Bool
     ) async throws -> [RuleGroupKey: GroupState] {
+        try await ruleStates(of: tenant).groupStates(logger: logger, where: isWanted)
+    }
+}
+
+extension [RuleStateRow] {
+    func groupStates(
+        logger: Logger,
+        where isWanted: (RuleGroupKey) -> Bool
+    ) -> [RuleGroupKey: GroupState] {
         var states: [RuleGroupKey: GroupState] = [:]
-        for row in try await ruleStates(of: tenant) where isWanted(row.key) {
+        for row in self where isWanted(row.key) {
             do {
                 states[row.key] = try GroupState(document: row.document)
             } catch {

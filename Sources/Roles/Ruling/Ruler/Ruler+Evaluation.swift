@@ -128,7 +128,8 @@ extension Ruler {
         }
         options.isMadeUp = slot != due.times.last
         // Without the store, another process may evaluate the group too.
-        options.mayBeRepeated = slot <= due.interruptedAt || conditions.isStoreAway
+        options.mayBeRepeated =
+            slot <= due.interruptedAt || conditions.isStoreAway || isBorrowed(due.partition)
         options.skipsUnavailable = due.skipsUnavailable
         options.newestSent = state.arrival?.newest
         options.hasSeveralTenants = conditions.hasSeveralTenants

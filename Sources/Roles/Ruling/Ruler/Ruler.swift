@@ -105,8 +105,32 @@ package final class Ruler: Sendable {
         } else {
             try await leases?.renew { partition in queue.withLock { $0.isIdle(partition) } }
         }
+        let new = newPartitions()
+        if !new.isEmpty { await begin(new, with: try await store.ruleStates(of: nil), at: now) }
+        for tenant in queue.withLock({ $0.tenantsWithNewAlerts }) {
+            let states = try await store.groupStates(of: tenant, logger: logger) { _ in true }
+            queue.withLock { $0.takeOverAlerts(of: tenant, from: states) }
+        }
+    }
+
+    /// Tells the other processes through the ingesters that this one is at work.
+    func beat() async {
+        if !queue.withLock({ $0.isEmpty }) { await leases?.beat(isStoreAway: isStoreAway) }
+    }
+
+    /// Begins the groups of processes that have died while the store is away, from states that were read before.
+    func share(from states: () -> [RuleStateRow], at now: Int64) async {
+        // In any other partition, an old state would replace a newer one in the store.
+        let new = newPartitions().filter(isBorrowed)
+        if !new.isEmpty { await begin(new, with: states(), at: now) }
+    }
+
+    func isBorrowed(_ partition: HeldPartition) -> Bool { leases != nil && partition.lease == nil }
+
+    /// Gives up the partitions that this process no longer has, and returns those that it has not begun.
+    private func newPartitions() -> Set<HeldPartition> {
         let current = leases?.partitions ?? HeldPartition.all
-        let new = queue.withLock { queue in
+        return queue.withLock { queue in
             let before = Set(queue.entries.keys)
             let new = queue.keep(current)
             if queue.entries.count < before.count {
@@ -114,18 +138,15 @@ package final class Ruler: Sendable {
             }
             return new
         }
-        if !new.isEmpty { try await begin(new, at: now) }
-        for tenant in queue.withLock({ $0.tenantsWithNewAlerts }) {
-            let states = try await store.groupStates(of: tenant, logger: logger) { _ in true }
-            queue.withLock { $0.takeOverAlerts(of: tenant, from: states) }
-        }
     }
 
-    private func begin(_ partitions: Set<HeldPartition>, at now: Int64) async throws {
+    private func begin(
+        _ partitions: Set<HeldPartition>,
+        with rows: [RuleStateRow],
+        at now: Int64
+    ) async {
         let numbers = Set(partitions.map(\.number))
-        var states = try await store.groupStates(of: nil, logger: logger) {
-            numbers.contains($0.partition)
-        }
+        var states = rows.groupStates(logger: logger) { numbers.contains($0.partition) }
         for key in states.keys { states[key]?.resume(in: process) }
         for group in queue.withLock({ $0.begin(partitions, with: states, at: now) }) {
             logger.error(
@@ -214,6 +235,8 @@ package final class Ruler: Sendable {
         _ partition: HeldPartition
     ) async -> SaveOutcome {
         guard !isStoreAway else { return .failed }
+        // Whoever gets the lease goes on from the stored state.
+        guard !isBorrowed(partition) else { return .saved }
         do {
             let row = RuleStateRow(
                 key: key,
@@ -244,7 +267,8 @@ package final class Ruler: Sendable {
 
     /// Ends the series and alerts of groups that have been gone for two intervals, unless another group has continued them.
     func endRemovedGroups(at now: Int64) async {
-        for group in queue.withLock({ $0.takeRemoved(at: now, if: mayBegin) }) {
+        for group in queue.withLock({ $0.takeRemoved(at: now) { mayBegin($0) && !isBorrowed($0) } })
+        {
             do {
                 try await end(group)
             } catch {

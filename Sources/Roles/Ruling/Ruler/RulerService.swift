@@ -1,3 +1,4 @@
+internal import BackgroundWork
 package import ClusterInterface
 package import Logging
 internal import ServiceLifecycle
@@ -7,6 +8,7 @@ package import Telemetry
 package struct RulerService: Service {
     private let ruler: Ruler
     private let sources: RuleSources
+    private let copies: (any StoreCopies)?
     private let readiness: Readiness
     private let clock: any ProcessClock
     private let logger: Logger
@@ -19,16 +21,20 @@ package struct RulerService: Service {
     private static let longestPause: Int64 = 5000
     /// The most states that are stored between two looks at the leases.
     private static let maximumSaves = 100
+    /// How often groups and states are copied for an outage, in milliseconds.
+    private static let copyInterval: Int64 = 30_000
 
     package init(
         ruler: Ruler,
         sources: RuleSources,
+        copies: (any StoreCopies)?,
         readiness: Readiness,
         clock: any ProcessClock,
         logger: Logger
     ) {
         self.ruler = ruler
         self.sources = sources
+        self.copies = copies
         self.readiness = readiness
         self.clock = clock
         self.logger = logger
@@ -40,6 +46,17 @@ package struct RulerService: Service {
         await withDiscardingTaskGroup { tasks in
             // Evaluations do not wait for the store.
             tasks.addTask { await followStore() }
+            tasks.addTask {
+                await PeriodicJob(every: .milliseconds(WorkerShare.renewalInterval), on: clock).run
+                { await ruler.beat() }
+            }
+            tasks.addTask {
+                await PeriodicJob(
+                    every: .milliseconds(Self.copyInterval),
+                    startsAtOnce: true,
+                    on: clock
+                ).run { await saveCopy() }
+            }
             var nextLook = clock.uptime
             var last = clock.wallClock
             while await pause() {
@@ -77,6 +94,7 @@ package struct RulerService: Service {
             if isTime {
                 next = clock.uptime + WorkerShare.renewalInterval
                 await sources.poll()
+                if !sources.stored.isRead { restoreGroups() }
             }
             guard sources.stored.isRead else { continue }
             if sources.takeChange() {
@@ -94,6 +112,23 @@ package struct RulerService: Service {
         } while await pause()
     }
 
+    private func saveCopy() async {
+        guard let copies, !ruler.isStoreAway, let copy = try? await RuleCopy(of: ruler.store) else {
+            return
+        }
+        copies.save(copy, as: .rules)
+    }
+
+    private func restoreGroups() {
+        guard let copy = copies?.load(RuleCopy.self, from: .rules) else { return }
+        sources.stored.restore(copy.groups)
+        guard copy.omittedCount > 0 else { return }
+        logger.error(
+            "the largest rule groups have no copy, and wait for the store",
+            metadata: ["groups": "\(copy.omittedCount)"]
+        )
+    }
+
     /// - Returns: Whether the store answers.
     private func share() async -> Bool {
         var isAway = sources.stored.isAway
@@ -106,7 +141,14 @@ package struct RulerService: Service {
             isAway = true
         }
         ruler.note(isStoreAway: isAway, at: clock.wallClock)
-        if !isAway { await ruler.endRemovedGroups(at: clock.wallClock) }
+        if isAway {
+            await ruler.share(
+                from: { copies?.load(RuleCopy.self, from: .rules)?.states ?? [] },
+                at: clock.wallClock
+            )
+        } else {
+            await ruler.endRemovedGroups(at: clock.wallClock)
+        }
         return !isAway
     }
 }

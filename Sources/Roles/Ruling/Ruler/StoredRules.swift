@@ -20,6 +20,8 @@ final class StoredRules: Sendable {
         var isAway = false
         /// The store's term before all rows were last read.
         var term: String?
+        /// Whether the groups are those of an earlier run.
+        var isRestored = false
     }
 
     /// Largest number of rows of one statement.
@@ -84,10 +86,16 @@ final class StoredRules: Sendable {
         }
     }
 
+    /// Takes the groups that an earlier run has read.
+    func restore(_ rows: [RuleGroupRow]) {
+        take(rows, replacingAll: true)
+        state.withLock { ($0.isRead, $0.isRestored) = (true, true) }
+    }
+
     /// Replaces all groups if the store may have gone back, and lost some of them.
     private func readAllInNewTerm() async throws {
         let term = StoreTerm(of: store).current
-        guard state.withLock({ $0.term != term }) else { return }
+        guard state.withLock({ $0.term != term || $0.isRestored }) else { return }
         var rows: [RuleGroupRow] = []
         while true {
             let version = rows.last?.version ?? 0
@@ -96,7 +104,7 @@ final class StoredRules: Sendable {
             if page.count < Self.pageSize { break }
         }
         take(rows, replacingAll: true)
-        state.withLock { $0.term = term }
+        state.withLock { ($0.term, $0.isRestored) = (term, false) }
     }
 
     private func take(_ rows: [RuleGroupRow], replacingAll: Bool = false) {

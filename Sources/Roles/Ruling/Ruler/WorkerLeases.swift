@@ -4,6 +4,10 @@ internal import Synchronization
 /// The leases of this process for partitions of the rule groups.
 package final class WorkerLeases: Sendable {
     private let share: Mutex<WorkerShare>
+    private let borrowed = Mutex(BorrowedPartitions())
+    private let worker: String
+    /// Sends a heartbeat to some ingesters, and returns what they have.
+    private let heartbeats: @Sendable (String) async -> [String]
     private let store: any RuleStore
     /// For operators who look at the leases.
     private let holder: String
@@ -15,26 +19,49 @@ package final class WorkerLeases: Sendable {
         worker: String,
         holder: String,
         store: any RuleStore,
-        clock: @escaping @Sendable () -> Int64
+        clock: @escaping @Sendable () -> Int64,
+        heartbeats: @escaping @Sendable (String) async -> [String] = { _ in [] }
     ) {
         var share = WorkerShare(worker: worker)
         share.rest(at: clock())
         self.share = Mutex(share)
+        self.worker = worker
+        self.heartbeats = heartbeats
         self.holder = holder
         self.store = store
         self.clock = clock
     }
 
-    var partitions: Set<HeldPartition> { share.withLock { $0.partitions } }
+    var partitions: Set<HeldPartition> {
+        share.withLock { $0.partitions }.union(HeldPartition.all.filter(isBorrowed))
+    }
+
+    private func isBorrowed(_ partition: HeldPartition) -> Bool {
+        borrowed.withLock { $0.contains(partition) }
+    }
+
+    /// Tells the other workers which partitions this one has, and borrows those of dead ones while the store is away.
+    func beat(isStoreAway: Bool) async {
+        var own: BorrowedPartitions.Heartbeat {
+            .init(
+                worker: worker,
+                isStoreAway: isStoreAway,
+                leased: BorrowedPartitions.mask(of: share.withLock { $0.partitions }.map(\.number)),
+                borrowed: borrowed.withLock { $0.mask }
+            )
+        }
+        let all = await heartbeats(own.text).compactMap(BorrowedPartitions.Heartbeat.init(text:))
+        if !all.isEmpty { borrowed.withLock { [own] in $0.update(own: own, among: all) } }
+    }
 
     /// Whether an evaluation of a group in the partition may begin.
     func mayBegin(_ partition: HeldPartition) -> Bool {
-        share.withLock { $0.mayBegin(partition, at: clock()) }
+        isBorrowed(partition) || share.withLock { $0.mayBegin(partition, at: clock()) }
     }
 
     /// Whether an evaluation that has begun may write.
     func mayWrite(_ partition: HeldPartition) -> Bool {
-        share.withLock { $0.mayWrite(partition, at: clock()) }
+        isBorrowed(partition) || share.withLock { $0.mayWrite(partition, at: clock()) }
     }
 
     /// The store says that another process has the partition.
@@ -55,6 +82,12 @@ package final class WorkerLeases: Sendable {
         } catch {
             share.withLock { $0.failed(at: clock()) }
             throw error
+        }
+        defer {
+            let leases = all + share.withLock { $0.leases }
+            borrowed.withLock {
+                $0.remove(leases.compactMap { WorkerShare.partition(of: $0)?.number })
+            }
         }
         for effect in share.withLock({ $0.renewed(all, asked: asked) }) {
             switch effect {

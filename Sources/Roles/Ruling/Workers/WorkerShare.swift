@@ -138,7 +138,7 @@ public struct WorkerShare: Sendable {
 
     private static func name(_ partition: Int) -> String { "\(partitions)\(partition)" }
 
-    private static func partition(of lease: Lease) -> HeldPartition? {
+    static func partition(of lease: Lease) -> HeldPartition? {
         guard lease.name.hasPrefix(partitions) else { return nil }
         return Int(lease.name.dropFirst(partitions.count)).map {
             HeldPartition(number: $0, lease: lease)

@@ -91,7 +91,26 @@ extension SQLStore {
 
     public func ruleStates(of tenant: TenantID?) async throws -> [RuleStateRow] {
         let condition: SQLStatement = tenant.map { "where tenant_id = \($0)" } ?? ""
-        return try await read(tenant.map(RowScope.tenant) ?? .allTenants) { connection in
+        return try await ruleStates(in: tenant.map(RowScope.tenant) ?? .allTenants, condition)
+    }
+
+    public func ruleStates(totalSize: Int) async throws -> [RuleStateRow] {
+        try await ruleStates(
+            in: .allTenants,
+            """
+            where (tenant_id, namespace, name) in (select tenant_id, namespace, name from (
+                select tenant_id, namespace, name,
+                    sum(length(document)) over (order by length(document) rows unbounded preceding) as total
+                from rule_states) sized where total <= \(totalSize))
+            """
+        )
+    }
+
+    private func ruleStates(
+        in scope: RowScope,
+        _ condition: SQLStatement
+    ) async throws -> [RuleStateRow] {
+        try await read(scope) { connection in
             try connection.query(
                 """
                 select tenant_id, namespace, name, evaluated_at, document from rule_states

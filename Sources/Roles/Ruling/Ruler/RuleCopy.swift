@@ -1,0 +1,39 @@
+internal import ClusterInterface
+internal import MetricsModel
+
+/// The stored rule groups and the states of all groups, for a process that has to begin groups without the store.
+struct RuleCopy: Codable {
+    /// By version.
+    private(set) var groups: [RuleGroupRow] = []
+    let states: [RuleStateRow]
+    /// The number of stored groups for which there was no room.
+    private(set) var omittedCount = 0
+
+    /// The most bytes of groups, and of states; the largest ones are left out.
+    private static let maximumSize = 4 << 20
+    private static let pageSize = 100
+
+    init(of store: any RuleStore) async throws {
+        states = try await store.ruleStates(totalSize: Self.maximumSize)
+        var (version, size) = (Int64(0), 0)
+        while true {
+            let page = try await store.ruleGroups(changedAfter: version, limit: Self.pageSize)
+            groups += page
+            size = page.reduce(size) { $0 + $1.size }
+            if size > Self.maximumSize { groups.sort { $0.size < $1.size } }
+            while size > Self.maximumSize {
+                size -= groups.removeLast().size
+                omittedCount += 1
+            }
+            guard page.count == Self.pageSize, let last = page.last else { break }
+            version = last.version
+        }
+        groups.sort { $0.version < $1.version }
+    }
+}
+
+extension RuleGroupRow {
+    fileprivate var size: Int {
+        document.utf8.count + key.namespace.utf8.count + key.name.utf8.count + 100
+    }
+}

@@ -1,0 +1,61 @@
+/// Decides which partitions a worker evaluates without a lease, because their workers have died while the store is away.
+///
+/// Workers learn of each other through heartbeats that ingesters pass on. Each set of partitions is a mask of 64 bits.
+struct BorrowedPartitions: Sendable {
+    /// What a worker tells the others.
+    struct Heartbeat: Sendable {
+        let worker: String
+        let isStoreAway: Bool
+        let leased: UInt64
+        let borrowed: UInt64
+
+        var text: String { "\(worker) \(isStoreAway) \(leased) \(borrowed)" }
+    }
+
+    private(set) var mask: UInt64 = 0
+    /// The partitions that nobody had in each of the last rounds; an ingester that has just started knows no workers.
+    private var orphans: [UInt64] = []
+
+    private static let roundsBeforeBorrowing = 3
+
+    /// Takes the heartbeats of one round, of which there may be several for one worker.
+    mutating func update(own: Heartbeat, among all: [Heartbeat]) {
+        let others = all.filter { $0.worker != own.worker }
+        // Of two workers that have borrowed a partition, the first by name keeps it.
+        mask &= ~others.reduce(own.leased) {
+            $0 | $1.leased | ($1.worker < own.worker ? $1.borrowed : 0)
+        }
+        let held = (others + [own]).reduce(0) { $0 | $1.leased | $1.borrowed }
+        orphans = (orphans + [~held]).suffix(Self.roundsBeforeBorrowing)
+        // A worker that reaches the store acquires the leases.
+        guard orphans.count == Self.roundsBeforeBorrowing, own.isStoreAway,
+            others.allSatisfy(\.isStoreAway)
+        else { return }
+        let names = Set(others.map(\.worker))
+        let first = names.count { $0 < own.worker }
+        let share = stride(from: first, to: HeldPartition.count, by: names.count + 1)
+        mask |= orphans.reduce(Self.mask(of: share), &)
+    }
+
+    /// Gives up partitions that have a lease.
+    mutating func remove(_ numbers: some Sequence<Int>) { mask &= ~Self.mask(of: numbers) }
+
+    func contains(_ partition: HeldPartition) -> Bool {
+        partition.lease == nil && mask >> partition.number & 1 == 1
+    }
+
+    static func mask(of numbers: some Sequence<Int>) -> UInt64 {
+        numbers.reduce(0) { $0 | 1 << $1 }
+    }
+}
+
+extension BorrowedPartitions.Heartbeat {
+    /// Later versions may add fields.
+    init?(text: String) {
+        let fields = text.split(separator: " ").map(String.init)
+        guard fields.count >= 4, let isAway = Bool(fields[1]), let leased = UInt64(fields[2]),
+            let borrowed = UInt64(fields[3])
+        else { return nil }
+        self.init(worker: fields[0], isStoreAway: isAway, leased: leased, borrowed: borrowed)
+    }
+}
