@@ -160,6 +160,33 @@ import Testing
             }
         }
     }
+
+    @Test(arguments: [1, 2])
+    func `groups and their alerts go on if queriers die without the database`(deaths: Int) throws {
+        try Scenario.play(webhook: webhook) { scenario in
+            let end = scenario.cluster.simulator.wallClock / 1000 + 200
+            for number in 0..<8 {
+                scenario.setGroup(
+                    "g\(number)",
+                    every: 5,
+                    "{alert: A\(number), for: 10s, expr: vector(time()) < \(end)}"
+                )
+            }
+            scenario.wait(100)
+            #expect(scenario.areGroupsShared(8, by: 2) && webhook.messages.count == 8)
+            scenario.database.stopServer()
+            scenario.wait(45)
+            #expect(scenario.areGroupsShared(8, by: 2))
+            for querier in scenario.cluster.queriers.prefix(deaths) { querier.process?.kill() }
+            scenario.cluster.start("querier-2")
+            try scenario.wait(atMost: 40) { scenario.areGroupsShared(8, by: 1) }
+            scenario.wait(60)
+            #expect(webhook.messages.dropFirst(8).sorted() == (0..<8).map { "A\($0) is resolved" })
+            scenario.cluster.start("querier-1")
+            scenario.endOutage()
+            try scenario.wait { scenario.areGroupsShared(8, by: 2) }
+        }
+    }
 }
 
 extension Scenario {

@@ -113,7 +113,7 @@ struct Scenario {
         return newcomers
     }
 
-    private func succeeds(_ action: @escaping @Sendable () async -> Bool) -> Bool {
+    func succeeds(_ action: @escaping @Sendable () async -> Bool) -> Bool {
         cluster.perform(withinSeconds: 90, action) == true
     }
 

@@ -40,6 +40,10 @@ public struct FaultKinds: OptionSet, Sendable, CustomStringConvertible {
     public static let lostDisks = FaultKinds(rawValue: 1 << 14)
     /// The database goes back in time: a standby that is behind is promoted, or a backup is restored.
     public static let goingBack = FaultKinds(rawValue: 1 << 15)
+    /// Operators use differing settings, equal or changed names and old snapshots, and restart during an outage.
+    public static let mistakes = FaultKinds(rawValue: 1 << 16)
+    /// Senders write a second value for a timestamp.
+    public static let secondValues = FaultKinds(rawValue: 1 << 17)
 
     public static let all = FaultKinds(rawValue: 1 << names.count - 1)
 
@@ -57,7 +61,7 @@ public struct FaultKinds: OptionSet, Sendable, CustomStringConvertible {
     public static let names = [
         "loss", "delay", "repetition", "partitions", "crashes", "clock-skew", "outages",
         "slowness", "scaling", "zone-loss", "full-disks", "damage", "shards", "addresses",
-        "lost-disks", "going-back",
+        "lost-disks", "going-back", "mistakes", "second-values",
     ]
 
     public var description: String {

@@ -9,6 +9,8 @@ package enum Check: String, Sendable, CaseIterable {
     case storedCopies = "copies that ingesters stored"
     case storedOnce = "ingesters stored one copy without faults"
     case mergedDay = "merged day has each sample once"
+    case mistake = "mistake of an operator"
+    case refusedValue = "refused second value is gone"
     case rollout = "step of a rollout fails no request"
     case haSamples = "samples of an HA pair"
     case haFailover = "HA failover without gap or overlap"

@@ -117,7 +117,9 @@ final class Dashboard: @unchecked Sendable {
     private func openSteps(of series: Int, since start: Int64) -> [Int64] {
         client.model.series[series].compactMap { timestamp, sample in
             let settledAt = sample.deletionAskedAt == nil ? sample.acknowledgedAt : sample.deletedAt
-            guard settledAt ?? .max > start else { return nil }
+            guard max(settledAt ?? .max, sample.secondValueUntil ?? .min) > start else {
+                return nil
+            }
             return (timestamp + Self.offset + Self.step - 1) / Self.step * Self.step
         }
     }

@@ -13,6 +13,8 @@ struct SampleModel {
         var deletionAskedAt: Int64?
         /// When the client learned that such a deletion was committed.
         var deletedAt: Int64?
+        /// Until when a query may begin that finds the negated value, which was sent too; nil if it was not.
+        var secondValueUntil: Int64?
     }
 
     /// One dictionary for each series, by timestamp.
@@ -34,6 +36,10 @@ struct SampleModel {
     mutating func noteAcknowledged(_ number: Int, _ timestamp: Int64, at time: Int64) {
         guard series[number][timestamp]?.acknowledgedAt == nil else { return }
         series[number][timestamp]?.acknowledgedAt = time
+    }
+
+    mutating func noteSecondValue(_ number: Int, _ timestamp: Int64, until time: Int64) {
+        series[number][timestamp]?.secondValueUntil = time
     }
 
     mutating func noteDeletion(_ number: Int, _ range: Range<Int64>, askedAt time: Int64) {
@@ -121,8 +127,12 @@ struct SampleModel {
             if index > 0, answer[index - 1].timestamp >= sample.timestamp {
                 return fault("comes twice or out of order")
             }
-            guard let expected = sent[sample.timestamp], expected.value == sample.value else {
+            guard let expected = sent[sample.timestamp], abs(expected.value) == abs(sample.value)
+            else {
                 return fault("was never sent")
+            }
+            if expected.value != sample.value, expected.secondValueUntil ?? .min < question.start {
+                return fault("was refused")
             }
             if let deletedAt = expected.deletedAt, deletedAt <= question.deletionsKnownAt {
                 return fault("is found after it was deleted")

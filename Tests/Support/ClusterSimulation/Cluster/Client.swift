@@ -54,6 +54,9 @@ final class Client: @unchecked Sendable {
                     await delete()
                 } else {
                     _ = await write(tries: 4)
+                    if cluster.faults.contains(.secondValues), simulator.chance.happens(300) {
+                        _ = await writeSecondValue()
+                    }
                 }
             }
         }
@@ -119,6 +122,37 @@ final class Client: @unchecked Sendable {
             }
         }
         return false
+    }
+
+    /// Sends another value for one of the last acknowledged samples, and returns whether it was refused for good.
+    func writeSecondValue() async -> Bool {
+        let series = simulator.chance.index(below: Self.lateSeries)
+        let candidates = model.series[series].filter {
+            $1.acknowledgedAt != nil && $1.deletionAskedAt == nil && $1.secondValueUntil == nil
+        }
+        guard
+            let (time, first) = simulator.chance.pick(
+                Array(candidates.sorted { $0.key < $1.key }.suffix(8))
+            )
+        else { return false }
+        model.noteSecondValue(series, time, until: .max)
+        let body = Self.body([Sample(series: series, timestamp: time, value: -first.value)])
+        let outcome = try? await cluster.push(
+            body,
+            of: tenant,
+            from: process,
+            to: cluster.anyDistributor()
+        )
+        process.note(
+            "second value for \(time) of series \(series): \(outcome?.message ?? "not refused")"
+        )
+        // A copy of the request that the network has made is a write whose answer nobody sees.
+        guard let outcome, !outcome.isComplete, !outcome.mayKeepRefusedValue,
+            !cluster.faults.contains(.repetition)
+        else { return false }
+        model.noteSecondValue(series, time, until: simulator.now)
+        cluster.figures[.refusedValue] += 1
+        return true
     }
 
     private func newSamples() -> [Sample] {

@@ -39,7 +39,7 @@ extension FaultDirector {
     }
 
     /// Nil unless all ingesters serve, so that the cluster is not always down.
-    private func threeOfDifferentZones() -> (IngesterMachine, IngesterMachine, IngesterMachine)? {
+    func threeOfDifferentZones() -> (IngesterMachine, IngesterMachine, IngesterMachine)? {
         guard cluster.machines.allSatisfy({ $0.isServing || $0.hasLeft }) else { return nil }
         var picked: [IngesterMachine] = []
         for _ in 0..<3 {

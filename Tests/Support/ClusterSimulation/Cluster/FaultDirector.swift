@@ -9,6 +9,8 @@ final class FaultDirector: @unchecked Sendable {
     private var hasDamaged = false
     /// Whether a copy of the database waits to take its place.
     var isDatabaseBehind = false
+    /// No other fault begins meanwhile.
+    var isMistakeUnderWay = false
     /// Repairs that are still to be made.
     private var repairs: [Int: () -> Void] = [:]
     private var nextRepair = 0
@@ -40,7 +42,7 @@ final class FaultDirector: @unchecked Sendable {
     private func next() {
         simulator.after(simulator.chance.seconds(5...30)) { [self] in
             guard isActive, cluster.failures.isEmpty else { return }
-            act()
+            if !isMistakeUnderWay { act() }
             next()
         }
     }
@@ -51,6 +53,7 @@ final class FaultDirector: @unchecked Sendable {
             (.outages, outage), (.slowness, slowDown), (.scaling, scale), (.zoneLoss, loseZone),
             (.fullDisks, fillDisk), (.damage, damage), (.shards, resizeShard),
             (.addresses, reuseAddress), (.lostDisks, loseDisk), (.goingBack, goBack),
+            (.mistakes, makeMistake),
         ]
         let possible = kinds.filter { cluster.faults.contains($0.0) }
         guard let (_, action) = simulator.chance.pick(possible) else { return }
@@ -65,6 +68,8 @@ final class FaultDirector: @unchecked Sendable {
         repairs[number] = repair
         simulator.after(pause) { [self] in repairs.removeValue(forKey: number)?() }
     }
+
+    var isAllRepaired: Bool { repairs.isEmpty }
 
     var running: [IngesterMachine] { cluster.machines.filter { $0.isRunning && !$0.hasLeft } }
 

@@ -47,6 +47,11 @@ struct RemoteIngester: ForwardingIngesterClient {
         }
     }
 
+    func write(_ batch: WriteBatch) async throws -> WriteAnswer {
+        if batch.isWithdrawal, plantedBug == .refusedValueKept { return WriteAnswer() }
+        return try await forward(.write) { try await $0.write(batch) }
+    }
+
     /// Only an ingester in the same process answers this.
     func pages(_ request: SelectRequest) async throws -> SeriesPages? { nil }
 

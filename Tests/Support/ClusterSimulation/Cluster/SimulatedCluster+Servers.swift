@@ -41,7 +41,9 @@ extension SimulatedCluster {
 
     private func startDistributor(_ process: SimulatedProcess, at endpoint: Endpoint<Distributor>) {
         var roles = settings.roles(of: process.name)
-        if settings.plantedBug == .quorumOfOne { roles.membership.replicationFactor = 1 }
+        if settings.plantedBug == .quorumOfOne || misconfigured == process.name {
+            roles.membership.replicationFactor = 1
+        }
         if settings.plantedBug == .failoverBufferLost { roles.haTracker.maximumKeptBytes = 0 }
         let server = SimulatedServer(process, roles, in: self)
         let node = RingDistributor(

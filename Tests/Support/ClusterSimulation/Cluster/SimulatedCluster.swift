@@ -37,6 +37,9 @@ public final class SimulatedCluster: @unchecked Sendable {
     /// Whether the database has gone further back than ingesters keep their blocks.
     var mayRecordLoss = false
 
+    /// The distributor that starts with replication factor 1.
+    var misconfigured: String?
+
     /// Called for each querier that starts; nil in runs without rules.
     var ruleSetup: ((SimulatedServer) -> RuleSetup)?
 
@@ -86,7 +89,7 @@ public final class SimulatedCluster: @unchecked Sendable {
         if drawn.contains(.damage) {
             drawn.subtract([
                 .partitions, .crashes, .zoneLoss, .fullDisks, .scaling, .addresses, .lostDisks,
-                .goingBack,
+                .goingBack, .mistakes, .secondValues,
             ])
         }
         return drawn

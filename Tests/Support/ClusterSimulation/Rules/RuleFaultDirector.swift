@@ -120,7 +120,7 @@ final class RuleFaultDirector: CustomStringConvertible, @unchecked Sendable {
     }
 
     private func stopDatabase() {
-        // Ingesters that start need the database.
+        // The checks do not know which rules can read after a restart of ingesters.
         guard cluster.database.endpoint.process != nil, !hasBacklog else { return }
         note("database is away")
         cluster.database.stopServer()

@@ -255,7 +255,7 @@ struct DatabaseClient: BlockMaintenance, LeaseStore, DeletionStore, RingStore, D
     func register(_ member: RingMember) async throws -> RingMember {
         var member = member
         // These bugs are processes with another replication factor that nobody refuses.
-        if plantedBug == .quorumOfOne || plantedBug == .tooManyMissingTolerated {
+        if [.quorumOfOne, .tooManyMissingTolerated, .settingsNotShared].contains(plantedBug) {
             member.settings = nil
         }
         return try await perform { [member] in $0.register(member) }
@@ -270,7 +270,8 @@ struct DatabaseClient: BlockMaintenance, LeaseStore, DeletionStore, RingStore, D
     }
 
     func members() async throws -> [RingMember] {
-        try await perform { $0.allMembers() }
+        let isBlind = plantedBug == .nameTakenAtOnce && process.name == FaultDirector.newcomer
+        return try await perform { isBlind ? [] : $0.allMembers() }
     }
 
     func changes(_ request: RingChanges.Request) async throws -> RingChanges {

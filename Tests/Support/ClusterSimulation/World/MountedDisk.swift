@@ -23,7 +23,9 @@ struct MountedDisk: ProcessDisk {
 
     func openBlockCache(size: Int) -> (any BlockBytesCache)? { nil }
 
-    func text(of name: String) -> String? { disk.texts[name] }
+    func text(of name: String) -> String? {
+        plantedBug == .nameNotOnDisk && name == "instance" ? nil : disk.texts[name]
+    }
 
     func setText(_ text: String?, of name: String) throws {
         try requireWritable(needsRoom: text?.isEmpty == false)
@@ -47,6 +49,7 @@ struct MountedDisk: ProcessDisk {
             try mount.requireWritable(needsRoom: true)
             var state = state
             change(&state)
+            if mount.plantedBug == .snapshotVouches { state.stamp = 0 }
             mount.disk.identity = (id, state)
         }
     }

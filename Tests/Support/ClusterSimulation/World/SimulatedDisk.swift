@@ -108,6 +108,17 @@ final class SimulatedDisk: @unchecked Sendable {
         return count
     }
 
+    /// Takes a snapshot, and returns what restores it.
+    func snapshot() -> () -> Void {
+        let saved = (
+            segments, checkpoint, newestNumber, identity, texts, trims, keptBlocks, flushNotes
+        )
+        return { [self] in
+            (segments, checkpoint, newestNumber, identity, texts, trims, keptBlocks, flushNotes) =
+                saved
+        }
+    }
+
     /// Replaces the disk by an empty one.
     func replace() {
         remove(numbers)
