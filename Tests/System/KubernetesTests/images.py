@@ -9,9 +9,7 @@ import tarfile
 
 from commands import ROOT, WORK, Failure, run, say
 
-LAST_RELEASE = "2dc748e"
-# The chart of this commit also runs the image of the last release.
-LAST_CHART = "1b0e526"
+LAST_RELEASE = "1b0e526"
 
 
 def provide(old: bool, scripts: pathlib.Path | None) -> str:

@@ -14,7 +14,7 @@ import remote_write
 
 from cluster import password_of, with_password
 from commands import ROOT, Skip, expect, run, say, wait_until
-from images import LAST_CHART, check_out
+from images import LAST_RELEASE, check_out
 from load import TENANT
 from release import CHART, PATIENCE_SECONDS, PODS, Release, image_values, selector
 
@@ -82,7 +82,7 @@ def wrong_url(release: Release) -> None:
 @step(installs=True)
 def upgrade_from_release(release: Release) -> None:
     """`helm upgrade` replaces the chart and the executables of the last release, and migrates the schema."""
-    release.install_cluster(release.old_image, chart=check_out(LAST_CHART) / CHART.relative_to(ROOT))
+    release.install_cluster(release.old_image, chart=check_out(LAST_RELEASE) / CHART.relative_to(ROOT))
     release.upgrade(image_values(release.image))
     images = {pod["spec"]["containers"][0]["image"] for pod in release.pods()}
     expect(images == {release.image}, f"the pods have the images {images}")
