@@ -40,12 +40,13 @@ WEB_FILES := Sources/Network/WebInterface/page Tests/System/WebInterfaceTests de
 LINTERS := .build-tools/linters
 
 # The parts of `make nightly`. NO_KUBERNETES=1 leaves out the one that needs a cluster.
-PARTS := tiers example package $(if $(NO_KUBERNETES),,kubernetes) simulation chaos sanitizers fuzzing
+PARTS := tiers example package upgrade $(if $(NO_KUBERNETES),,kubernetes) simulation chaos sanitizers fuzzing
 THOROUGH := ENGRAM_TEST_THOROUGH=1 ENGRAM_TEST_CEPH=1
 # Each word is the arguments of one call of make.
 NIGHTLY_tiers := nightly-dependencies 'test $(THOROUGH)' 'test-system $(THOROUGH)' 'test-nightly $(THOROUGH)'
 NIGHTLY_example := example
 NIGHTLY_package := test-package
+NIGHTLY_upgrade := test-upgrade
 NIGHTLY_kubernetes := test-kubernetes
 NIGHTLY_simulation := 'simulate SEEDS=1500' 'simulate SEEDS=200 ROLLOUTS=1' 'simulate SEEDS=300 BUCKET=1'
 NIGHTLY_chaos := 'chaos MINUTES=30' 'outage MINUTES=15'
@@ -57,7 +58,7 @@ RUN_LONG_TESTS := scripts/run-tests --tier all --timeout inf --show-output
 
 .PHONY: help dependencies test-dependencies system-dependencies nightly-dependencies deno browser-tools test-clients \
 	build run demo build-shared install package build-tests test test-system test-web test-nightly test-package \
-	test-kubernetes nightly example fuzz chaos outage simulate sanitize lint lint-swift lint-web lint-others format \
+	test-upgrade test-kubernetes nightly example fuzz chaos outage simulate sanitize lint lint-swift lint-web lint-others format \
 	cluster cluster-stop bench docs
 
 help:
@@ -118,6 +119,16 @@ package: build-shared ## write a Debian package and an archive to dist/
 
 test-package: package ## install, use, upgrade and purge the package in a clean Debian
 	Tests/System/PackageTests/run dist
+
+LAST_RELEASE := 1b0e526
+RELEASED ?= .build-released/$(LAST_RELEASE)/.build/release
+
+.build-released/%/.build/release:
+	mkdir -p .build-released/$* && git archive $* | tar -x -C .build-released/$*
+	$(MAKE) -C .build-released/$* build || { rm -f $@; exit 1; }
+
+test-upgrade: test-dependencies build-tests $(RELEASED) ## upgrade a cluster of the last release under load; RELEASED=folder has its executables
+	ENGRAM_TEST_RELEASED=$(abspath $(RELEASED)) $(RUN_LONG_TESTS) 'EnduranceTests/UpgradeTests'
 
 test-kubernetes: build-shared ## play the life cycle of the chart on the cluster of kubectl; STEPS='…' plays some steps
 	ENGRAM_OUT=$(CURDIR)/$(SHARED) Tests/System/KubernetesTests/run.py $(STEPS)

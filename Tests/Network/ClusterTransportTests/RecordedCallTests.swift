@@ -127,6 +127,7 @@ private struct Recording: Sendable {
         try await connection.executeThenClose { inbound, outbound in
             var incoming = inbound.makeAsyncIterator()
             var expected = FrameLog()
+            expected.addedToWrites = ["engram-withdrawals: 1"]
             var received = FrameLog()
             for step in steps {
                 if step.side == side {
@@ -155,6 +156,8 @@ private struct FrameLog {
     private(set) var streams: [UInt32: Stream] = [:]
     /// Number of headers and bytes, which only grows.
     private(set) var size = 0
+    /// The headers that clients have got since the recording; the recorded server ignores them.
+    var addedToWrites: [String] = []
     private var rest: [UInt8] = []
     private var hasBegun = false
     private var decoder = HPACKDecoder(allocator: ByteBufferAllocator())
@@ -186,9 +189,10 @@ private struct FrameLog {
             size += payload.count
         case 1:
             var bytes = ByteBuffer(bytes: payload)
-            let headers = try decoder.decodeHeaders(from: &bytes).map { name, value, _ in
+            var headers = try decoder.decodeHeaders(from: &bytes).map { name, value, _ in
                 [":authority", "grpc-timeout"].contains(name) ? name : "\(name): \(value)"
             }
+            if headers.contains(":path: /engram.Ingester/Write") { headers += addedToWrites }
             streams[stream, default: .init()].headers.append(headers.sorted())
             size += 1
         default: return
