@@ -28,6 +28,8 @@ public final class LogGapWatch: CallAdmission {
 
     private let state: Mutex<State>
     private let logStamp: @Sendable () -> Int64
+    /// The uptime at which the process has opened the log.
+    private let openedAt: Int64
     private let writeMargin: Int64
     private let settings: SharedSettings
     private let limits: LimitsTable
@@ -71,6 +73,7 @@ public final class LogGapWatch: CallAdmission {
         state = Mutex(State(repair: repair, identity: identity, claim: claim))
         self.logStamp = logStamp
         self.settings = settings.shared
+        openedAt = clock.uptime
         self.limits = limits
         self.losses = losses
         self.clock = clock
@@ -92,15 +95,18 @@ public final class LogGapWatch: CallAdmission {
     public var gap: LogGap? { state.withLock { $0.repair.gap(at: clock.uptime) } }
 
     public func admit(_ request: SelectRequest) throws(IngesterError) {
-        guard let age = state.withLock({ $0.repair.lastMissingAge(at: clock.uptime) }) else {
-            return
-        }
+        let (now, repair) = (clock.uptime, state.withLock { $0.repair })
+        // Until it has been compared with the ring, the log may be an older copy.
+        let unchecked = repair.knowsPredecessor ? nil : now - openedAt
+        guard let age = repair.lastMissingAge(at: now) ?? unchecked else { return }
         // Samples may be this far ahead of the clock.
         let ahead = limits.limits(for: request.tenant).creationGracePeriodMilliseconds
         let (complete, overflows) = (clock.wallClock - age).addingReportingOverflow(ahead)
         guard overflows || request.range.start < complete else { return }
         throw .notAcceptingReads(
-            state: "waiting for other ingesters to store the samples that its log has lost"
+            state: repair.isLogComplete
+                ? "waiting to compare its log with the ring"
+                : "waiting for other ingesters to store the samples that its log has lost"
         )
     }
 

@@ -76,4 +76,20 @@ import Testing
             #expect(original.isReady && scenario.logged("a copy of its disk") == 1)
         }
     }
+
+    @Test func `a snapshot answers no query while it waits for its name`() throws {
+        try Scenario.play { scenario in
+            let machines = scenario.ingesters
+            machines[0].crash()
+            let restore = machines[1].disk.snapshot()
+            scenario.wait(15)
+            for machine in machines { machine.crash() }
+            restore()
+            for machine in machines.prefix(2) { machine.start() }
+            scenario.wait(8)
+            #expect(scenario.query() == [false, false])
+            machines[2].start()
+            scenario.wait(45)
+        }
+    }
 }
