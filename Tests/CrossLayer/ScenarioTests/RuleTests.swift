@@ -185,6 +185,7 @@ import Testing
             scenario.cluster.start("querier-1")
             scenario.endOutage()
             try scenario.wait { scenario.areGroupsShared(8, by: 2) }
+            #expect(webhook.messages.count == 16)
         }
     }
 }

@@ -29,6 +29,11 @@ extension GroupState {
     /// Whether the group is not evaluated until it changes.
     var isStopped: Bool { isSetAside || standing?.isTenantDeleted == true }
 
+    /// Whether this state may replace a stored one, because its evaluations have got further.
+    func continues(_ stored: GroupState) -> Bool {
+        !stored.isStopped && lastSlot ?? .min > stored.lastSlot ?? .min
+    }
+
     /// Marks the state before it is stored, so that the next process learns of it if this one dies.
     ///
     /// - Parameter process: Differs for each start of a process.

@@ -105,8 +105,13 @@ package final class Ruler: Sendable {
         } else {
             try await leases?.renew { partition in queue.withLock { $0.isIdle(partition) } }
         }
+        takeReceipts()
+        let borrowed = queue.withLock { $0.entries.filter { isBorrowed($0.value.partition) } }
+            .mapValues(\.state)
         let new = newPartitions()
-        if !new.isEmpty { await begin(new, with: try await store.ruleStates(of: nil), at: now) }
+        if !new.isEmpty {
+            await begin(new, with: try await store.ruleStates(of: nil), or: borrowed, at: now)
+        }
         for tenant in queue.withLock({ $0.tenantsWithNewAlerts }) {
             let states = try await store.groupStates(of: tenant, logger: logger) { _ in true }
             queue.withLock { $0.takeOverAlerts(of: tenant, from: states) }
@@ -140,15 +145,25 @@ package final class Ruler: Sendable {
         }
     }
 
+    /// - Parameter borrowed: The states that groups have reached here without a lease.
     private func begin(
         _ partitions: Set<HeldPartition>,
         with rows: [RuleStateRow],
+        or borrowed: [RuleGroupKey: GroupState] = [:],
         at now: Int64
     ) async {
         let numbers = Set(partitions.map(\.number))
         var states = rows.groupStates(logger: logger) { numbers.contains($0.partition) }
         for key in states.keys { states[key]?.resume(in: process) }
-        for group in queue.withLock({ $0.begin(partitions, with: states, at: now) }) {
+        let newer = borrowed.filter { key, own in
+            states[key].map(own.continues) ?? numbers.contains(key.partition)
+        }
+        states.merge(newer) { _, own in own }
+        let setAside = queue.withLock { queue in
+            defer { for key in newer.keys { queue.entries[key]?.isUnsaved = true } }
+            return queue.begin(partitions, with: states, at: now)
+        }
+        for group in setAside {
             logger.error(
                 "a rule group is set aside, because processes died while they evaluated it",
                 metadata: group.key.metadata()
@@ -235,7 +250,7 @@ package final class Ruler: Sendable {
         _ partition: HeldPartition
     ) async -> SaveOutcome {
         guard !isStoreAway else { return .failed }
-        // Whoever gets the lease goes on from the stored state.
+        // The state is stored once the partition has a lease.
         guard !isBorrowed(partition) else { return .saved }
         do {
             let row = RuleStateRow(

@@ -89,7 +89,8 @@ package final class WorkerLeases: Sendable {
                 $0.remove(leases.compactMap { WorkerShare.partition(of: $0)?.number })
             }
         }
-        for effect in share.withLock({ $0.renewed(all, asked: asked) }) {
+        let numbers = HeldPartition.all.filter(isBorrowed).map(\.number).sorted()
+        for effect in share.withLock({ $0.renewed(all, asked: asked, borrowed: numbers) }) {
             switch effect {
             case .acquire(let name):
                 let asked = clock()

@@ -77,7 +77,8 @@ public struct WorkerShare: Sendable {
     /// - Parameters:
     ///   - all: The leases of all workers.
     ///   - asked: When the store was asked.
-    public mutating func renewed(_ all: [Lease], asked: Int64) -> [Effect] {
+    ///   - borrowed: The partitions that it has evaluated without a lease; it acquires them at once, to store their states.
+    public mutating func renewed(_ all: [Lease], asked: Int64, borrowed: [Int] = []) -> [Effect] {
         // After an outage all leases have ended. Their workers have newer states than the store, and get time to renew.
         if asked - (renewedAt ?? asked) > 2 * Self.renewalInterval {
             acquiresFrom = Self.end(asked)
@@ -95,9 +96,14 @@ public struct WorkerShare: Sendable {
         for (index, partition) in own.enumerated() {
             holdings[Self.name(partition.number)]?.isLeaving = index >= share
         }
-        let free = (0..<HeldPartition.count).map(Self.name).filter { !names.contains($0) }
-        return (holdings[presence] == nil ? [.acquire(presence)] : [])
-            + free.prefix(asked < acquiresFrom ? 0 : max(0, share - own.count)).map(Effect.acquire)
+        let urgent = borrowed.map(Self.name).filter { !names.contains($0) }
+        let free = (0..<HeldPartition.count).map(Self.name).filter {
+            !names.contains($0) && !urgent.contains($0)
+        }
+        let room = asked < acquiresFrom ? 0 : max(0, share - own.count - urgent.count)
+        let wanted: [String] =
+            (holdings[presence] == nil ? [presence] : []) + urgent + free.prefix(room)
+        return wanted.map(Effect.acquire)
             + own.dropFirst(share).map(Effect.release)
     }
 
