@@ -17,8 +17,8 @@ extension Fetcher {
 
     /// - Parameter name: nil for the names of all labels.
     private func labels(_ name: String?, _ request: SelectRequest) async throws -> [String] {
-        let known = try await deletions(request)
-        guard !known.isEmpty || cutoffs(request) != nil else {
+        let known = try await deletions(request.wholeDays)
+        guard !known.isEmpty || listCutoffs(request) != nil else {
             let recent = try await recentLabels(name, request)
             let stored = try await labels(name, request, in: blocks(after: recent))
             return SortedUnion.strings([recent.answer] + stored)
@@ -78,14 +78,14 @@ extension Fetcher {
         /// Blocks with a cutoff inside, and their answers if all series that have it there count.
         var cut: [(block: LocatedBlock, atMost: [String])] = []
         let located = try await blocks.locate(request)
-        let rules = try await rules(request, known, located.map(\.record))
+        let rules = try await listRules(request, known, located.map(\.record))
         func visibleTexts(of block: LocatedBlock) async throws -> [String] {
             let range = block.record.range.intersection(request.range)
             return try await texts(name, request, of: block) {
                 try await blocks.undeleted($0, of: block, in: range, rules, lists)
             }.sorted
         }
-        let cutoffs = cutoffs(request)
+        let cutoffs = listCutoffs(request)
         let doubtful = try await mayHaveExpiredSeries(located.map(\.record), request)
         for block in located {
             let range = block.record.range.intersection(request.range)
@@ -94,7 +94,7 @@ extension Fetcher {
                 continue
             }
             guard let cutoffs, doubtful.contains(block.record.id),
-                case let touched = cutoffs.expired(at: range.start),
+                case let touched = cutoffs.expired(at: block.record.range.start),
                 !touched.labelPages(in: block.directory, matching: request.matchers).isEmpty
             else {
                 whole.append(block.record)

@@ -141,10 +141,10 @@ struct Fetcher: Sendable {
     }
 
     private func foundSeries(_ request: SelectRequest) async throws -> [Labels] {
-        let known = try await deletions(request)
+        let known = try await deletions(request.wholeDays)
         let asked = try await visibleRecentSeries(request, pendingRules(request, known))
         let stored = try await blocks(after: asked).series(request, memory: lists) {
-            try await self.rules(request, known, $0)
+            try await self.listRules(request, known, $0)
         }
         return SortedUnion.labels([asked.answer, stored])
     }

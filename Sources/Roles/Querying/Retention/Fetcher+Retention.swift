@@ -14,6 +14,15 @@ extension Fetcher {
         )
     }
 
+    /// The cutoffs that a list has to heed in the blocks of a request, that of the longest period included.
+    func listCutoffs(_ request: SelectRequest) -> RetentionCutoffs? {
+        let cutoffs = retention.policy(request.tenant)?.cutoffs(at: retention.now()).narrowed(
+            to: request.matchers
+        )
+        return !request.range.isEmpty && cutoffs?.latest ?? .min > request.wholeDays.range.start
+            ? cutoffs : nil
+    }
+
     /// Those of some blocks that are past a cutoff, and that compaction has not marked as free of these series.
     func mayHaveExpiredSeries(
         _ blocks: [BlockRecord],

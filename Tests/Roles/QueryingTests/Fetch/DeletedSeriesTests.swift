@@ -97,4 +97,18 @@ import Testing
             clock: ManualClock()
         )
     }
+
+    @Test(arguments: [false, true], [0, 50] as [Int64])
+    func `a series is not listed for hidden samples in another part of its block`(
+        isExpired: Bool,
+        start: Int64
+    ) async throws {
+        let deletions = isExpired ? [] : [deletion(1, TimeRange(start: 0, end: 10), .ordered)]
+        var fetcher = try fetcher([[], [], [series(1, [5]), series(2, [5, 90])]], deletions)
+        if isExpired { fetcher.retention = Retention(now: { 100 }, of: { _ in 80 }) }
+        var request = request(nil)
+        request.range.start = start
+        #expect(try await fetcher.series(request).map { $0.value(of: "pod") } == ["2"])
+        #expect(try await fetcher.labelValues("pod", request) == ["2"])
+    }
 }
