@@ -34,6 +34,7 @@ extension ServiceProcess {
         )
         parts.discards = DiscardsAPI(distributor: distributor)
         parts.haTracker = HATrackerAPI(distributor: distributor, now: SystemClock.now)
+        parts.catalog?.querier = querier
         parts.limits = limitsAPI
     }
 

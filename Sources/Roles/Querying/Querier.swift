@@ -215,7 +215,14 @@ public final class Querier: Sendable {
 
     /// Warnings about lost samples for an answer that has read these time ranges.
     public func lossWarnings(for tenants: TenantSet, in ranges: [TimeRange]) async -> [String] {
-        await settings.losses?.warnings(for: tenants.tenants, in: ranges) ?? []
+        await gate.lossWarnings(for: tenants, in: ranges)
+    }
+
+    /// Makes a response again, with its reads alone, if it does not fit beside the other requests of its tenant.
+    package func repeatingIfCrowded<Value>(
+        _ respond: () async throws -> Value
+    ) async throws -> Value {
+        try await gate.repeatingIfCrowded(respond)
     }
 
     /// How long the samples of all of the tenants can be queried, in milliseconds; nil for ever.

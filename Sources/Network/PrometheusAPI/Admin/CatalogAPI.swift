@@ -4,7 +4,7 @@ internal import HTTPTypes
 internal import Hummingbird
 internal import JSONCoding
 internal import MetricsModel
-internal import Querying
+package import Querying
 
 /// Lists tenants and counts the series of each metric by day, from the catalog alone.
 public struct CatalogAPI: Sendable {
@@ -12,6 +12,8 @@ public struct CatalogAPI: Sendable {
     /// Milliseconds since the Unix epoch.
     private let now: @Sendable () -> Int64
     let spoolDirectories: [String]
+    /// Knows what the catalog may lack; nil if nothing does.
+    package var querier: Querier?
 
     /// Most days of one request.
     static let maximumDays: Int64 = 400
@@ -94,8 +96,10 @@ public struct CatalogAPI: Sendable {
         let limit = try parameters.count("limit", in: 0...QueryAPI.maximumListed, default: 20)
         var json = JSONBuffer()
         json.raw("{\"status\":\"success\",\"data\":[")
+        var ranges: [TimeRange] = []
         for (index, start) in try starts(parameters).enumerated() {
             var day = DayCounts(start: start)
+            ranges.append(day.range)
             for tenant in tenants.tenants {
                 day.add(try await catalog.metrics(of: tenant, overlapping: day.range))
             }
@@ -106,7 +110,13 @@ public struct CatalogAPI: Sendable {
                 &json
             )
         }
-        json.raw("]}")
+        json.raw("]")
+        ResultJSON.notes(
+            "warnings",
+            await querier?.lossWarnings(for: tenants, in: ranges) ?? [],
+            &json
+        )
+        json.raw("}")
         return json
     }
 

@@ -68,11 +68,14 @@ public struct QueryAPI: Sendable {
     ) async throws -> Response {
         let parameters = try await QueryParameterReader(request, context, now: now())
         return try await whilePresent(request, context) {
-            try await compressed(
-                try await handler(request, context, parameters),
-                request,
-                context
-            )
+            try await querier.repeatingIfCrowded {
+                context.memory.dropText()
+                return try await compressed(
+                    try await handler(request, context, parameters),
+                    request,
+                    context
+                )
+            }
         }
     }
 
@@ -98,9 +101,10 @@ public struct QueryAPI: Sendable {
         let bytes = text.bytes
         let tenants = context.requestedTenants ?? TenantSet(.anonymous)
         try checkSize(bytes.readableBytes, tenants)
-        // The read has given its memory back, and the text stays until it is compressed and spooled.
+        try context.memory.checkText()
+        // The text stays until it is compressed and spooled.
         if bytes.readableBytes > AnswerSpool.memorySize {
-            context.memory.add(bytes.readableBytes, for: .queries)
+            try context.memory.keepText(bytes.readableBytes)
         }
         var response = Response(status: .ok, headers: [.contentType: text.type])
         // Caches have to store each coding separately.

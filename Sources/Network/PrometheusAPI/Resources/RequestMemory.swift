@@ -19,6 +19,7 @@ final class RequestMemory: Sendable {
     private let claims = Mutex<[MemoryUse: MemoryClaim]>([:])
     private let parsed = Mutex<MemoryAccount?>(nil)
     private let hasSpool = Atomic(false)
+    private let textClaim = Mutex<MemoryClaim?>(nil)
     private let textRefusal = Mutex<MemoryShortage?>(nil)
 
     init(of tenant: TenantID = .anonymous, in ledger: MemoryLedger = MemoryLedger()) {
@@ -31,15 +32,30 @@ final class RequestMemory: Sendable {
         try claim(for: use).take(bytes)
     }
 
-    /// Counts bytes that exist already, so that a refusal would only waste the work that made them.
-    func add(_ bytes: Int, for use: MemoryUse) { claim(for: use).add(bytes) }
+    /// Charges for the whole text of the response, whose read has given its memory back.
+    ///
+    /// The text exists already, so it may have half of the room beyond the limit; the rest is for other tenants.
+    func keepText(_ size: Int) throws(MemoryShortage) {
+        do { try text.cover(size) } catch {
+            guard error.refusal != .crowded, error.needed - error.limit <= error.limit / 8 else {
+                throw error
+            }
+            text.set(size)
+        }
+    }
+
+    /// Forgets a text that will not be sent.
+    func dropText() {
+        text.set(0)
+        textRefusal.withLock { $0 = nil }
+    }
 
     /// Takes bytes for a writer that cannot throw.
     ///
     /// - Returns: False if it has to leave out the rest; ``checkText()`` then throws.
     func takeForText(_ bytes: Int) -> Bool {
         do {
-            try take(bytes, for: .queries)
+            try text.take(bytes)
             return true
         } catch {
             textRefusal.withLock { $0 = error }
@@ -88,6 +104,14 @@ final class RequestMemory: Sendable {
     var isResponseSpooled: Bool {
         get { hasSpool.load(ordering: .relaxed) }
         set { hasSpool.store(newValue, ordering: .relaxed) }
+    }
+
+    private var text: MemoryClaim {
+        textClaim.withLock { known in
+            let claim = known ?? ledger.claim(of: tenant, for: .queries)
+            known = claim
+            return claim
+        }
     }
 
     private func claim(for use: MemoryUse) -> MemoryClaim {

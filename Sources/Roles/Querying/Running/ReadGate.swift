@@ -41,6 +41,8 @@ final class ReadGate: Sendable {
     private static let shortWork = Duration.milliseconds(10)
     /// How often a request runs at most; responses of earlier ones may still hold memory during its second attempt.
     private static let maximumAttempts = 4
+    /// Whether the response to the request has not fitted before.
+    @TaskLocal private static var isRepeated = false
 
     init(
         _ settings: QueryingSettings,
@@ -124,6 +126,28 @@ final class ReadGate: Sendable {
         }
     }
 
+    /// Runs a request again, with its reads alone, if its response does not fit beside the other requests of its tenant.
+    func repeatingIfCrowded<Value>(_ respond: () async throws -> Value) async throws -> Value {
+        var attempt = 1
+        while true {
+            do {
+                return try await Self.$isRepeated.withValue(attempt > 1, operation: respond)
+            } catch let error as MemoryShortage
+                where error.mayFitAlone && attempt < Self.maximumAttempts
+            {
+                attempt += 1
+            }
+        }
+    }
+
+    /// What an answer that has read these time ranges may lack for good, or show although it is deleted.
+    func lossWarnings(for tenants: TenantSet, in ranges: [TimeRange]) async -> [String] {
+        // The bucket has the deletions of recent days too.
+        let doubt = settings.bucketAge == nil ? nil : await settings.bucketDoubt()
+        let losses = await settings.losses?.warnings(for: tenants.tenants, in: ranges) ?? []
+        return [doubt].compactMap(\.self) + losses
+    }
+
     /// Runs work that reads no series in the time slices of a tenant; see ``Querier/compute(for:_:)``.
     func compute<Value: Sendable>(
         for tenant: TenantID,
@@ -188,7 +212,7 @@ final class ReadGate: Sendable {
             try read.applyRejections(reading: TimeRange(start: subject.start, end: subject.end))
         }
         let id = register.add(read) { handle.cancel() }
-        let task = start(read, isAlone: attempt.number > 1, body)
+        let task = start(read, isAlone: attempt.number > 1 || Self.isRepeated, body)
         handle.set(task)
         let watched = deadlines.add(read.deadline) { task.cancel() }
         defer {

@@ -105,12 +105,7 @@ final class TenantRead: Sendable {
         let ranges = ranges.withLock { exchange(&$0, with: []) }
         // The querier that asks for a part adds the warnings of the whole query.
         guard !ranges.isEmpty, subject.measured != .part else { return [] }
-        var lost: [String] = []
-        // The bucket has the deletions of recent days too.
-        if gate.settings.bucketAge != nil, let doubt = await gate.settings.bucketDoubt() {
-            lost.append(doubt)
-        }
-        lost += await gate.settings.losses?.warnings(for: tenants.tenants, in: ranges) ?? []
+        let lost = await gate.lossWarnings(for: tenants, in: ranges)
         return (fetcher.notes?.all ?? []) + (fetcher.partial?.warnings ?? []) + lost
     }
 

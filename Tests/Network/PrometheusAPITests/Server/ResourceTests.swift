@@ -91,4 +91,16 @@ import Testing
             )
         }
     }
+
+    @Test func `finished texts count once, and leave room for other tenants`() throws {
+        ledger.setLimit(1000, for: .queries)
+        let requests = (0..<3).map { _ in RequestMemory(in: ledger) }
+        #expect(requests[0].takeForText(800))
+        try requests[0].keepText(900)
+        try requests[1].keepText(200)
+        #expect(throws: MemoryShortage.self) { try requests[2].keepText(200) }
+        #expect(ledger.size(of: .queries) == 1100)
+        try RequestMemory(of: TenantID("neighbour"), in: ledger).take(100, for: .queries)
+        extendLifetime(requests)
+    }
 }
