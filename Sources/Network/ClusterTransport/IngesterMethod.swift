@@ -71,7 +71,7 @@ enum IngesterMethod: String, CaseIterable {
 
     /// Marks a stream of writes that come from no client.
     static let ownWritesHeader = "engram-own-writes"
-    /// Says on both ends of a push stream that they know withdrawals and repeated rows.
+    /// Asks for replies with receipts on a push stream.
     static let withdrawalsHeader = "engram-withdrawals"
 
     /// The headers of a read.

@@ -37,6 +37,7 @@ public final class Ingester: IngesterClient {
     let deletionSource = Mutex<DeletionSource?>(nil)
     /// When flushing for lack of memory is tried again.
     let relief = Mutex(FlushBackoff())
+    let repeated = Mutex(RepeatedSamples())
 
     /// - Parameters:
     ///   - limits: Read once for each batch.
@@ -132,7 +133,7 @@ public final class Ingester: IngesterClient {
         guard batch.isConsistent else {
             throw IngesterError.invalidRequest("the columns of the batch do not match")
         }
-        if batch.isWithdrawal { return try await withdraw(batch) }
+        if let receipt = batch.withdrawnReceipt { return try await withdraw(batch, since: receipt) }
         let limits = limits.limits(for: batch.tenant)
         try checkMemory(forWriteOf: batch.tenant, weight: limits.tenantWeight)
         guard log.hasRoom else {
@@ -164,6 +165,7 @@ public final class Ingester: IngesterClient {
             limits: first.isAside
                 ? .none : SeriesLimits(limits, share: heads.ringShare.withLock { $0 })
         )
+        append.answer.receipt = repeated.withLock { $0.position }
         if !first.isAside {
             append.memoryRefusal = refusal(ofNewSeries: batch.tenant, weight: limits.tenantWeight)
         }
@@ -175,7 +177,8 @@ public final class Ingester: IngesterClient {
             await Task.yield()
             tenant = try await replayer.gate.heads(heads).head(of: batch.tenant)
         }
-        if first.isAside { append.answer.repeatedRows = Array(0..<UInt32(batch.rowCount)) }
+        // The part of the log that is not replayed yet may have any of these samples.
+        if first.isAside { repeated.withLock { $0.forget() } }
         return append
     }
 
@@ -199,6 +202,7 @@ public final class Ingester: IngesterClient {
                 throw .notAcceptingWrites(state: "read only, its log failed: \(cause)")
             }
             append.runSlice(on: &state.head, segment: log.currentSegment)
+            if !append.repeated.isEmpty { repeated.withLock { $0.add(append.repeated) } }
             append.stored.note(
                 in: &state.changes,
                 number: latestChange.add(1, ordering: .relaxed).newValue

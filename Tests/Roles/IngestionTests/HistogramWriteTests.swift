@@ -90,7 +90,7 @@ import WriteAheadLog
         let fixture = Fixture { $0.lateWindow = 0 }
         #expect(try await fixture.ingester.write(batch()) == WriteAnswer())
         expectSame(try await memory(of: fixture.ingester))
-        #expect(try await fixture.ingester.write(batch()) == WriteAnswer().repeating([0, 1]))
+        #expect(try await fixture.ingester.write(batch()) == WriteAnswer())
         expectSame(try await memory(of: fixture.ingester))
     }
 
@@ -129,7 +129,7 @@ import WriteAheadLog
         fixture.ingester.finishReplay(ReplayOutcome())
         fixture.ingester.setLife(.active)
         expectSame(try await memory(of: fixture.ingester))
-        #expect(try await fixture.ingester.write(batch()) == WriteAnswer().repeating([0, 1]))
+        #expect(try await fixture.ingester.write(batch()) == WriteAnswer())
     }
 
     @Test func `samples of all kinds are in the blocks of a flush`() async throws {

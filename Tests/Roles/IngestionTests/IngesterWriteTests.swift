@@ -202,7 +202,7 @@ import WriteAheadLog
         await #expect(throws: IngesterError.overloaded(what: "tenants", limit: 1)) {
             try await fixture.ingester.write(WriteBatch(other, Fixture.labels(1), [(start, 1)]))
         }
-        #expect(try await fixture.ingester.write(first) == WriteAnswer().repeating([0]))
+        #expect(try await fixture.ingester.write(first) == WriteAnswer())
     }
 
     @Test func `tenants with the same series see only their own samples`() async throws {

@@ -200,9 +200,7 @@ import WriteAheadLog
         new.ingester.beginReplay()
         new.ingester.setLife(.replaying)
         // It is not known yet whether the last run had these series.
-        #expect(
-            try await write(series(4..<8), to: new, at: 1) == WriteAnswer().repeating([0, 1, 2, 3])
-        )
+        #expect(try await write(series(4..<8), to: new, at: 1) == WriteAnswer())
         try replay(old.log.records, into: new)
         #expect(await new.ingester.endArrivals().isLast)
         try replay(new.log.records, into: new)

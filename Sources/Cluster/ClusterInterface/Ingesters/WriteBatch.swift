@@ -31,8 +31,10 @@ public struct WriteBatch: Sendable, Equatable {
     public var metadata: [MetricMetadata] = []
     /// False for samples that Engram has made itself, such as results of rules.
     public var isFromClient = true
-    /// Whether the samples are to be taken back; the answer refuses a sample of each row in which some may stay.
-    package var isWithdrawal = false
+    /// Set if the samples are to be taken back: the ``WriteAnswer/receipt`` of their write.
+    ///
+    /// The answer then refuses a sample of each row in which some may stay.
+    package var withdrawnReceipt: UInt64?
 
     public init(tenant: TenantID) { self.tenant = tenant }
 
@@ -112,8 +114,13 @@ public struct WriteAnswer: Sendable, Equatable {
     public var unknownRows: [UInt32]
     /// Samples, exemplars and metadata that were refused; a retry cannot succeed.
     public var refusals: [Refusal]
-    /// Rows of which the ingester may have had a sample before, so that it may have been acknowledged.
-    package var repeatedRows: [UInt32] = []
+    /// Lets the caller withdraw samples of this write; nil from an earlier version.
+    package var receipt: UInt64?
+
+    /// Compares what was stored; receipts are random.
+    public static func == (left: Self, right: Self) -> Bool {
+        left.unknownRows == right.unknownRows && left.refusals == right.refusals
+    }
 
     public init(unknownRows: [UInt32] = [], refusals: [Refusal] = []) {
         self.unknownRows = unknownRows

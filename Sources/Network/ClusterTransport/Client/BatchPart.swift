@@ -23,7 +23,7 @@ struct BatchPart {
     private init(of whole: WriteBatch, rows: Range<Int>, metadata: Range<Int>) {
         batch = WriteBatch(tenant: whole.tenant)
         batch.isFromClient = whole.isFromClient
-        batch.isWithdrawal = whole.isWithdrawal
+        batch.withdrawnReceipt = whole.withdrawnReceipt
         batch.fingerprints = Array(whole.fingerprints[rows])
         batch.metadata = Array(whole.metadata[metadata])
         let keys = Self.copy(whole.keyEnds, rows, to: &batch.keyEnds)
@@ -52,7 +52,8 @@ struct BatchPart {
     /// Adds the answer to this part to that of the whole batch.
     func add(_ answer: WriteAnswer, to whole: inout WriteAnswer) {
         whole.unknownRows += answer.unknownRows.map { $0 &+ UInt32(firstRow) }
-        whole.repeatedRows += answer.repeatedRows.map { $0 &+ UInt32(firstRow) }
+        // Parts are sent in order, and the earliest receipt covers all.
+        if firstRow == 0 { whole.receipt = answer.receipt }
         for var refusal in answer.refusals {
             if refusal.row != WriteAnswer.Refusal.noRow { refusal.row &+= UInt32(firstRow) }
             refusal.sample = numberInWhole(refusal.sample)

@@ -24,8 +24,6 @@ public final class RemoteIngesterClient: IngesterClient {
     private let toldMismatch = Mutex(false)
     /// Whether the server of the current stream knows ``TraceMessage``.
     private let takesTraces = Atomic(false)
-    /// Whether it knows withdrawals; one would end the stream of an earlier version.
-    private let takesWithdrawals = Atomic(false)
 
     /// - Parameters:
     ///   - identity: The ingester that has to answer; nil for whichever has the address.
@@ -87,12 +85,7 @@ public final class RemoteIngesterClient: IngesterClient {
     public func shutdown() { pushes.stop() }
 
     public func write(_ batch: WriteBatch) async throws -> WriteAnswer {
-        guard !batch.isWithdrawal || takesWithdrawals.load(ordering: .relaxed) else {
-            throw IngesterError.invalidRequest(
-                "the version of the ingester cannot withdraw samples"
-            )
-        }
-        return try await traced(.calling(IngesterMethod.write.spanName, at: address)) { span in
+        try await traced(.calling(IngesterMethod.write.spanName, at: address)) { span in
             try await pushes.write(batch, in: span.map { TraceMessage($0.headers) })
         }
     }
@@ -118,7 +111,6 @@ public final class RemoteIngesterClient: IngesterClient {
         // Writes wait for the first attempt, so that it has to fail quickly. Nobody waits for later attempts.
         let isRetry = if case .retrying = pushes.link { true } else { false }
         takesTraces.store(false, ordering: .relaxed)
-        takesWithdrawals.store(false, ordering: .relaxed)
         var headers = headers
         headers.add(name: IngesterMethod.withdrawalsHeader, value: "1")
         if !settings.writesForClients {
@@ -161,10 +153,6 @@ public final class RemoteIngesterClient: IngesterClient {
             let headers = try await call.headers()
             positions?.learn(from: headers)
             takesTraces.store(headers.contains(name: TraceMessage.header), ordering: .relaxed)
-            takesWithdrawals.store(
-                headers.contains(name: IngesterMethod.withdrawalsHeader),
-                ordering: .relaxed
-            )
             if let mismatch = ProtocolVersion.mismatch(headers) {
                 report(mismatch)
                 return (false, mismatch)

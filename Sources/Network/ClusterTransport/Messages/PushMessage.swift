@@ -46,7 +46,8 @@ struct PushMessage: WireMessage {
     }
 
     var bodySize: Int {
-        Self.fixedSize + batch.tenant.name.utf8.count
+        let fixed = Self.fixedSize + (batch.withdrawnReceipt == nil ? 0 : 8)
+        return fixed + batch.tenant.name.utf8.count
             + batch.rowCount * 16
             + (layout.hasSampleEnds ? batch.rowCount * 4 : 0)
             + (batch.keys.isEmpty ? 0 : batch.rowCount * 4 + batch.keys.count)
@@ -69,7 +70,7 @@ struct PushMessage: WireMessage {
         writer.integer(flags)
         writer.integer(layout.width)
         writer.integer(UInt8(batch.tenant.name.utf8.count))
-        writer.integer(UInt8(batch.isWithdrawal ? 1 : 0))
+        writer.integer(UInt8(batch.withdrawnReceipt == nil ? 0 : 1))
         writer.integer(UInt32(batch.rowCount))
         writer.integer(UInt32(batch.timestamps.count))
         writer.integer(UInt32(batch.keys.count))
@@ -92,6 +93,7 @@ struct PushMessage: WireMessage {
         histograms?.write(into: &writer)
         exemplars?.write(into: &writer)
         metadata?.write(into: &writer)
+        if let receipt = batch.withdrawnReceipt { writer.integer(receipt) }
     }
 
     init(from reader: inout WireReader) throws(WireError) {
@@ -109,7 +111,6 @@ struct PushMessage: WireMessage {
         let keySize = Int(try reader.integer(UInt32.self))
         let base = try reader.integer(Int64.self)
         var batch = WriteBatch(tenant: try reader.tenant(size: Int(tenantSize)))
-        batch.isWithdrawal = purpose == 1
         batch.fingerprints = try reader.fingerprints(rowCount)
         batch.sampleEnds = try Self.sampleEnds(
             from: &reader,
@@ -135,6 +136,7 @@ struct PushMessage: WireMessage {
         )
         batch.values = try reader.column(sampleCount)
         try Self.readOthers(from: &reader, flags: flags, into: &batch)
+        if purpose == 1 { batch.withdrawnReceipt = try reader.integer(UInt64.self) }
         guard batch.isConsistent else { throw .inconsistentColumns }
         self.init(sequence: sequence, batch: batch)
     }

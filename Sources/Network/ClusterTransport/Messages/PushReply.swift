@@ -19,8 +19,8 @@ enum PushReply: WireMessage, Equatable {
     var bodySize: Int {
         switch self {
         case .answer(_, let answer):
-            Self.fixedSize + answer.unknownRows.count * 4 + answer.refusals.count * Self.refusalSize
-                + (answer.repeatedRows.isEmpty ? 0 : 4 + answer.repeatedRows.count * 4)
+            Self.fixedSize + (answer.receipt == nil ? 0 : 8) + answer.unknownRows.count * 4 + answer
+                .refusals.count * Self.refusalSize
         case .failure(_, let failure): 1 + 8 + failure.bodySize
         case .goodbye: 1
         }
@@ -29,7 +29,7 @@ enum PushReply: WireMessage, Equatable {
     func write(into writer: inout WireWriter) {
         switch self {
         case .answer(let sequence, let answer):
-            writer.integer(UInt8(answer.repeatedRows.isEmpty ? 0 : 3))
+            writer.integer(UInt8(answer.receipt == nil ? 0 : 3))
             writer.integer(sequence)
             writer.integer(UInt32(answer.unknownRows.count))
             writer.integer(UInt32(answer.refusals.count))
@@ -39,9 +39,7 @@ enum PushReply: WireMessage, Equatable {
                 writer.integer(refusal.sample)
                 writer.integer(refusal.reason.code)
             }
-            guard !answer.repeatedRows.isEmpty else { return }
-            writer.integer(UInt32(answer.repeatedRows.count))
-            writer.column(answer.repeatedRows)
+            if let receipt = answer.receipt { writer.integer(receipt) }
         case .failure(let sequence, let failure):
             writer.integer(UInt8(1))
             writer.integer(sequence)
@@ -56,11 +54,7 @@ enum PushReply: WireMessage, Equatable {
         case 0, 3:
             let sequence = try reader.integer(UInt64.self)
             var answer = try Self.answer(from: &reader)
-            if status == 3 {
-                let count = Int(try reader.integer(UInt32.self))
-                guard count > 0 else { throw .invalidField("repeatedRows", found: 0) }
-                answer.repeatedRows = try reader.column(count)
-            }
+            if status == 3 { answer.receipt = try reader.integer(UInt64.self) }
             self = .answer(sequence: sequence, answer)
         case 1:
             let sequence = try reader.integer(UInt64.self)

@@ -35,14 +35,12 @@ struct IngesterService: CallService {
         if method == .write {
             let takesTraces = TraceSpan.isEnabled
             if takesTraces { start.add(name: TraceMessage.header, value: "1") }
-            let withdraws = headers.contains(name: IngesterMethod.withdrawalsHeader)
-            if withdraws { start.add(name: IngesterMethod.withdrawalsHeader, value: "1") }
             call.begin(start, isUrgent: true)
             let receiver = PushReceiver(
                 ingester: ingester,
                 isFromClients: !headers.contains(name: IngesterMethod.ownWritesHeader),
                 takesTraces: takesTraces,
-                namesRepeatedRows: withdraws,
+                sendsReceipts: headers.contains(name: IngesterMethod.withdrawalsHeader),
                 executors: executors,
                 maximumConcurrentWrites: settings.maximumConcurrentWrites,
                 maximumSize: settings.maximumPendingBytes,

@@ -9,8 +9,8 @@ struct PushReceiver: Sendable {
     let isFromClients: Bool
     /// Whether the client was told that it may send ``TraceMessage``.
     let takesTraces: Bool
-    /// Whether the client can read replies with repeated rows.
-    let namesRepeatedRows: Bool
+    /// Whether the client can read replies with receipts.
+    let sendsReceipts: Bool
     /// Where the batches of a tenant are stored.
     let executors: @Sendable (TenantID) -> (any TaskExecutor)?
     /// Maximum number of batches of this stream that are processed at the same time; no more are read meanwhile.
@@ -76,7 +76,7 @@ struct PushReceiver: Sendable {
                 headers: trace
             )
             var answer = try await traced(span) { _ in try await ingester.write(batch) }
-            if !namesRepeatedRows { answer.repeatedRows = [] }
+            if !sendsReceipts { answer.receipt = nil }
             return .answer(sequence: message.sequence, answer)
         } catch {
             return .failure(sequence: message.sequence, RemoteFailure(error))

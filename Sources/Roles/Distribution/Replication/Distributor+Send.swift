@@ -114,7 +114,6 @@ extension Distributor {
             let client = destinations.clients[target.member]
             let answer = try await client.write(target.batch)
             var refused = try plan.refusals(in: answer, to: target, of: write)
-            var repeated = answer.repeatedRows.map { target.requestRow(Int($0)) }
             var introduced = target.rowsWithKey.map {
                 write.fingerprints[target.requestRow(Int($0))]
             }
@@ -124,7 +123,6 @@ extension Distributor {
                 let second = try await client.write(resent.batch)
                 guard second.unknownRows.isEmpty else { throw AnswerError.stillUnknown }
                 refused += try plan.refusals(in: second, to: resent, of: write)
-                repeated += second.repeatedRows.map { resent.requestRow(Int($0)) }
                 introduced += resent.batch.fingerprints
             }
             if !introduced.isEmpty {
@@ -136,7 +134,7 @@ extension Distributor {
                 )
             }
             metrics.countStoredReplica()
-            progress.record(.stored(refused: refused, repeatedRows: repeated), from: index)
+            progress.record(.stored(refused: refused, receipt: answer.receipt), from: index)
         } catch {
             metrics.count(ReplicaFailure(error))
             if (error as? any ReplicaError)?.isTooLarge == true { progress.isTooLarge = true }
@@ -256,7 +254,6 @@ extension WritePlan {
         of write: PreparedWrite
     ) throws(AnswerError) -> [QuorumWrite.RefusedSample] {
         guard answer.unknownRows.allSatisfy({ Int($0) < target.batch.rowCount }),
-            answer.repeatedRows.allSatisfy({ Int($0) < target.batch.rowCount }),
             // Each row at most once: otherwise the second batch could be larger than the first.
             answer.unknownRows.count <= target.batch.rowCount
         else { throw .outOfRange }

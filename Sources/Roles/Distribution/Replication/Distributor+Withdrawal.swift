@@ -13,17 +13,19 @@ extension Distributor {
         let withdrawal = Withdrawal(
             of: refused,
             groups: plan.groups,
-            replies: replies,
-            row: write.row(ofSample:)
+            replies: replies
         )
         // These tasks go on if the client closes its connection, as those of the write do.
-        let tasks = zip(plan.targets, withdrawal.samples).filter { !$1.isEmpty }.map {
-            target,
-            samples in
-            let client = destinations.clients[target.member]
-            return Task.immediate(executorPreference: shortWorkExecutors(write.tenant)) {
-                (try? await client.write(write.withdrawal(of: samples)))?.refusals.isEmpty == true
-            }
+        var tasks: [Task<Bool, Never>] = []
+        for case (let target, .stored(_, let receipt?)) in replies.enumerated()
+        where !withdrawal.samples[target].isEmpty {
+            let client = destinations.clients[plan.targets[target].member]
+            let batch = write.withdrawal(of: withdrawal.samples[target], with: receipt)
+            tasks.append(
+                Task.immediate(executorPreference: shortWorkExecutors(write.tenant)) {
+                    (try? await client.write(batch))?.refusals.isEmpty == true
+                }
+            )
         }
         var isComplete = !withdrawal.isIncomplete
         for task in tasks where await !task.value { isComplete = false }
@@ -34,9 +36,9 @@ extension Distributor {
 
 extension PreparedWrite {
     /// The batch that takes back some floats and histograms, with one row for each series.
-    fileprivate func withdrawal(of samples: [Int]) -> WriteBatch {
+    fileprivate func withdrawal(of samples: [Int], with receipt: UInt64) -> WriteBatch {
         var batch = WriteBatch(tenant: tenant)
-        batch.isWithdrawal = true
+        batch.withdrawnReceipt = receipt
         let series = Dictionary(grouping: samples) { fingerprints[row(ofSample: $0)] }
         for (fingerprint, samples) in series.sorted(by: { $0.key < $1.key }) {
             for (kind, index) in samples.lazy.map(place(ofSample:)) {

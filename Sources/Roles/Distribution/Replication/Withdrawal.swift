@@ -2,12 +2,11 @@ internal import HashRing
 
 /// Decides which replicas take back samples that they have stored although the request refuses them.
 ///
-/// A sample is withdrawn only if no earlier request can rely on that copy; see `docs/decisions/merging.md`.
+/// A replica keeps a copy on which another request may rely; see `docs/decisions/merging.md`.
 struct Withdrawal {
     /// What a replica has done with its batch.
     enum Reply {
-        /// The rows and samples have their numbers in the request.
-        case stored(refused: [QuorumWrite.RefusedSample], repeatedRows: [Int])
+        case stored(refused: [QuorumWrite.RefusedSample], receipt: UInt64?)
         case turnedAway
         case unknown
     }
@@ -31,27 +30,19 @@ struct Withdrawal {
     init(
         of refused: [QuorumWrite.RefusedSample],
         groups: [QuorumWrite.Group],
-        replies: [Reply],
-        row: (_ sample: Int) -> Int
+        replies: [Reply]
     ) {
         samples = replies.map { _ in [] }
-        var reasons = [[Int: DiscardReason]](repeating: [:], count: replies.count)
-        var repeated = [Set<Int>](repeating: [], count: replies.count)
-        for case (let target, .stored(let refused, let rows)) in replies.enumerated() {
-            for one in refused { reasons[target][one.sample] = one.reason }
-            repeated[target] = Set(rows)
+        var refusals = [Set<Int>](repeating: [], count: replies.count)
+        for case (let target, .stored(let refused, _)) in replies.enumerated() {
+            refusals[target] = Set(refused.map(\.sample))
         }
         for one in refused where Self.concerns(one) {
-            let group = groups[one.group]
-            let refusals = group.targets.count { reasons[$0][one.sample] != nil }
-            let rivals = group.targets.count { reasons[$0][one.sample] == .newValueForTimestamp }
-            guard rivals > 0 || refusals >= group.required else { continue }
-            for target in group.targets where reasons[target][one.sample] == nil {
+            for target in groups[one.group].targets where !refusals[target].contains(one.sample) {
                 switch replies[target] {
-                case .stored
-                where rivals >= group.required || !repeated[target].contains(row(one.sample)):
-                    samples[target].append(one.sample)
-                case .stored, .unknown: isIncomplete = isIncomplete || rivals > 0
+                case .stored(_, receipt: _?): samples[target].append(one.sample)
+                case .stored, .unknown:
+                    isIncomplete = isIncomplete || one.reason == .newValueForTimestamp
                 case .turnedAway: break
                 }
             }

@@ -30,6 +30,8 @@ struct BatchAppend {
     var tickets: [LogTicket] = []
     /// The samples that the last slice has stored.
     private(set) var stored: NewSamples
+    /// The keys of those that it has found there already.
+    private(set) var repeated: [UInt64] = []
     /// The next row, and how many of its floats and histograms are done.
     private var next = (row: 0, floats: 0, histograms: 0)
     /// How much more work the current slice may do, in floats.
@@ -61,6 +63,7 @@ struct BatchAppend {
         defer { storedCount += stored.count }
         guard next == (0, 0, 0) else {
             stored.removeAll()
+            repeated.removeAll(keepingCapacity: true)
             while !isFinished, budget > 0 { appendRow(to: nil, of: &head) }
             return
         }
@@ -208,7 +211,10 @@ struct BatchAppend {
             stored.add(sample, of: series)
         case .duplicate:
             duplicates += 1
-            if answer.repeatedRows.last != UInt32(row) { answer.repeatedRows.append(UInt32(row)) }
+            let histogram = sample - batch.timestamps.count
+            let time =
+                histogram < 0 ? batch.timestamps[sample] : batch.histograms.timestamps[histogram]
+            repeated.append(RepeatedSamples.key(batch.fingerprints[row], time))
         case .refused(let refusal):
             refuse(row: row, sample: sample, RefusalReason(refusal))
         }

@@ -9,8 +9,15 @@ extension Ingester {
     /// The most floats, and the most histograms, that are withdrawn while the head is locked.
     private static let withdrawnPerSlice = 256
 
-    func withdraw(_ batch: WriteBatch) async throws -> WriteAnswer {
-        var (answer, ticket) = (WriteAnswer(), LogTicket?.none)
+    private struct Progress {
+        /// The keys of ``RepeatedSamples`` from the write up to this position.
+        var position: UInt64
+        var repeated: Set<UInt64> = []
+        var ticket: LogTicket?
+    }
+
+    func withdraw(_ batch: WriteBatch, since receipt: UInt64) async throws -> WriteAnswer {
+        var (answer, progress) = (WriteAnswer(), Progress(position: receipt))
         for row in 0..<batch.rowCount {
             var (floats, histograms) = (
                 batch.sampleRange(ofRow: row), batch.histogramRange(ofRow: row)
@@ -25,13 +32,13 @@ extension Ingester {
                 )
                 floats = floats.dropFirst(Self.withdrawnPerSlice)
                 histograms = histograms.dropFirst(Self.withdrawnPerSlice)
-                left.subtract(try await withdraw(slice, of: batch.tenant, &ticket))
+                left.subtract(try await withdraw(slice, of: batch.tenant, &progress))
                 await Task.yield()
             }
             guard !left.isEmpty else { continue }
             answer.refusals.append(.init(row: UInt32(row), sample: UInt32(first), reason: .tooOld))
         }
-        if let ticket { try await journal.wait(for: ticket) }
+        if let ticket = progress.ticket { try await journal.wait(for: ticket) }
         return answer
     }
 
@@ -39,15 +46,23 @@ extension Ingester {
     private func withdraw(
         _ withdrawn: WithdrawnSamples,
         of tenant: TenantID,
-        _ ticket: inout LogTicket?
+        _ progress: inout Progress
     ) async throws -> Set<Int64> {
         let head = try await replayer.gate.heads(heads).head(of: tenant)
         return head.state.withLock { state in
-            guard !state.isForgotten, life.takesWrites, log.failureReason == nil else { return [] }
+            guard !state.isForgotten, life.takesWrites, log.failureReason == nil,
+                let keys = repeated.withLock({ $0.read(from: &progress.position) })
+            else { return [] }
+            progress.repeated.formUnion(keys)
+            var withdrawn = withdrawn
+            withdrawn.samples.removeAll { [series = withdrawn.series] in
+                progress.repeated.contains(RepeatedSamples.key(series, $0))
+            }
+            guard !withdrawn.samples.isEmpty else { return [] }
             let removed = state.head.withdraw(withdrawn)
             let change = latestChange.add(1, ordering: .relaxed).newValue
             for time in removed.sorted() { _ = state.changes.note(time, number: change) }
-            ticket = journal.append(LogRecordEncoder.withdrawal(withdrawn, tenant: tenant))
+            progress.ticket = journal.append(LogRecordEncoder.withdrawal(withdrawn, tenant: tenant))
             return removed
         }
     }

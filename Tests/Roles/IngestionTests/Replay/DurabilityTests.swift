@@ -41,7 +41,7 @@ import WriteAheadLog
                     let answer = try await fixture.ingester.write(
                         WriteBatch(tenant, Fixture.labels(1), [(start, 1)])
                     )
-                    #expect(answer == WriteAnswer().repeating([0]))
+                    #expect(answer == WriteAnswer())
                     answered.increment()
                 }
                 try await eventually { fixture.log.waitingCount == turn }

@@ -48,7 +48,7 @@ import WriteAheadLog
         #expect(report.samples == 2)
         #expect(fixture.log.records.isEmpty)
         // The client tries again and gets a success, because the sample is in a block.
-        #expect(try await fixture.ingester.write(batch(start + 1)) == WriteAnswer().repeating([0]))
+        #expect(try await fixture.ingester.write(batch(start + 1)) == WriteAnswer())
         #expect(try SampleSet.stored(in: fixture.store.blocks).count == 2)
         let before = fixture.log.records.count
         _ = try await fixture.ingester.write(batch(start + 2))

@@ -21,11 +21,9 @@ import WriteAheadLog
             tenant,
             [.init(labels: Fixture.labels(1), samples: [(start + 1, 2)], hasKey: false)]
         )
-        #expect(
-            try await fixture.ingester.write(batch) == WriteAnswer(unknownRows: [0]).repeating([0])
-        )
+        #expect(try await fixture.ingester.write(batch) == WriteAnswer(unknownRows: [0]))
         batch = WriteBatch(tenant, Fixture.labels(1), [(start + 1, 2)])
-        #expect(try await fixture.ingester.write(batch) == WriteAnswer().repeating([0]))
+        #expect(try await fixture.ingester.write(batch) == WriteAnswer())
         #expect(fixture.log.records.count == 1)
 
         await #expect(throws: IngesterError.notAcceptingReads(state: "replaying its log")) {
@@ -64,7 +62,7 @@ import WriteAheadLog
         let old = try await oldRun()
         let fixture = restarted(old)
         let batch = WriteBatch(tenant, Fixture.labels(1), [(start, 5), (start + 1, 2)])
-        #expect(try await fixture.ingester.write(batch) == WriteAnswer().repeating([0]))
+        #expect(try await fixture.ingester.write(batch) == WriteAnswer())
         try await finish(old, into: fixture)
         let memory = try await SampleSet.memory(of: fixture.ingester, [tenant])
         let series = SampleSet.Series(tenant: tenant, labels: Fixture.labels(1))

@@ -48,7 +48,7 @@ struct RemoteIngester: ForwardingIngesterClient {
     }
 
     func write(_ batch: WriteBatch) async throws -> WriteAnswer {
-        if batch.isWithdrawal, plantedBug == .refusedValueKept { return WriteAnswer() }
+        if batch.withdrawnReceipt != nil, plantedBug == .refusedValueKept { return WriteAnswer() }
         return try await forward(.write) { try await $0.write(batch) }
     }
 
