@@ -34,7 +34,6 @@ extension ServiceProcess {
         )
         parts.discards = DiscardsAPI(distributor: distributor)
         parts.haTracker = HATrackerAPI(distributor: distributor, now: SystemClock.now)
-        parts.catalog?.querier = querier
         parts.limits = limitsAPI
     }
 
@@ -59,6 +58,7 @@ extension ServiceProcess {
             spoolDirectory: settings.roles.directory,
             now: SystemClock.now
         )
+        parts.catalog?.querier = querier
         parts.limits = limitsAPI
         parts.overrides = OverridesAPI(
             editor: OverridesEditor(
