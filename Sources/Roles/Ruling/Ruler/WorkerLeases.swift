@@ -5,6 +5,8 @@ internal import Synchronization
 package final class WorkerLeases: Sendable {
     private let share: Mutex<WorkerShare>
     private let borrowed = Mutex(BorrowedPartitions())
+    /// The mask of the partitions that other workers have borrowed; nil before the first heartbeat.
+    private let reserved = Mutex<UInt64?>(nil)
     private let worker: String
     /// Sends a heartbeat to some ingesters, and returns what they have.
     private let heartbeats: @Sendable (String) async -> [String]
@@ -51,6 +53,7 @@ package final class WorkerLeases: Sendable {
             )
         }
         let all = await heartbeats(own.text).compactMap(BorrowedPartitions.Heartbeat.init(text:))
+        reserved.withLock { $0 = all.filter { $0.worker != worker }.reduce(0) { $0 | $1.borrowed } }
         if !all.isEmpty { borrowed.withLock { [own] in $0.update(own: own, among: all) } }
     }
 
@@ -74,6 +77,7 @@ package final class WorkerLeases: Sendable {
     ///
     /// - Parameter isIdle: Whether no group of a partition is being evaluated.
     func renew(isIdle: (HeldPartition) -> Bool) async throws {
+        if reserved.withLock({ $0 == nil }) { await beat(isStoreAway: false) }
         let duration = Duration.milliseconds(WorkerShare.leaseDuration)
         let asked = clock()
         let all: [Lease]
@@ -86,13 +90,19 @@ package final class WorkerLeases: Sendable {
         defer {
             let leases = all + share.withLock { $0.leases }
             borrowed.withLock {
-                $0.remove(leases.compactMap { WorkerShare.partition(of: $0)?.number })
+                $0.remove(leases.compactMap { WorkerShare.number(named: $0.name) })
             }
         }
         let numbers = HeldPartition.all.filter(isBorrowed).map(\.number).sorted()
         for effect in share.withLock({ $0.renewed(all, asked: asked, borrowed: numbers) }) {
             switch effect {
             case .acquire(let name):
+                // A borrower has newer states than the store, so it gets the lease first.
+                if let number = WorkerShare.number(named: name),
+                    reserved.withLock({ $0 ?? 0 }) >> number & 1 == 1
+                {
+                    continue
+                }
                 let asked = clock()
                 let lease = try await store.acquireLease(
                     name,

@@ -144,11 +144,13 @@ public struct WorkerShare: Sendable {
 
     private static func name(_ partition: Int) -> String { "\(partitions)\(partition)" }
 
-    static func partition(of lease: Lease) -> HeldPartition? {
-        guard lease.name.hasPrefix(partitions) else { return nil }
-        return Int(lease.name.dropFirst(partitions.count)).map {
-            HeldPartition(number: $0, lease: lease)
-        }
+    /// The partition whose lease has a name; nil for another lease.
+    static func number(named name: String) -> Int? {
+        name.hasPrefix(partitions) ? Int(name.dropFirst(partitions.count)) : nil
+    }
+
+    private static func partition(of lease: Lease) -> HeldPartition? {
+        number(named: lease.name).map { HeldPartition(number: $0, lease: lease) }
     }
 
     private func holding(of partition: HeldPartition) -> Holding? {
