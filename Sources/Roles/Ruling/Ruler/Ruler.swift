@@ -124,9 +124,11 @@ package final class Ruler: Sendable {
     }
 
     /// Begins the groups of processes that have died while the store is away, from states that were read before.
-    func share(from states: () -> [RuleStateRow], at now: Int64) async {
-        // In any other partition, an old state would replace a newer one in the store.
-        let new = newPartitions().filter(isBorrowed)
+    ///
+    /// - Parameter isRestart: Whether this run has never reached the store; a single process then begins all groups.
+    func share(from states: () -> [RuleStateRow], isRestart: Bool, at now: Int64) async {
+        // After a short failure, an old state would replace a newer one in the store.
+        let new = newPartitions().filter { isBorrowed($0) || isRestart && leases == nil }
         if !new.isEmpty { await begin(new, with: states(), at: now) }
     }
 

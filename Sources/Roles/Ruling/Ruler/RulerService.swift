@@ -144,6 +144,7 @@ package struct RulerService: Service {
         if isAway {
             await ruler.share(
                 from: { copies?.load(RuleCopy.self, from: .rules)?.states ?? [] },
+                isRestart: sources.stored.isRestored,
                 at: clock.wallClock
             )
         } else {

@@ -50,6 +50,8 @@ final class StoredRules: Sendable {
     /// Whether ``snapshot`` has all groups that there were at some time.
     var isRead: Bool { state.withLock { $0.isRead } }
 
+    var isRestored: Bool { state.withLock { $0.isRestored } }
+
     /// Whether groups have changed since the last call.
     func takeChange() -> Bool {
         state.withLock { state in
