@@ -70,6 +70,17 @@ import Testing
             scenario.wait(30)
         }
     }
+
+    @Test func `copies that cannot be written are not trusted`() throws {
+        try Scenario.play { scenario in
+            scenario.database.stopServer()
+            scenario.cluster.servers["distributor-1"]?.disk.isFull = true
+            scenario.cluster.restart("distributor-1")
+            scenario.wait(30)
+            #expect(scenario.cluster.servers["distributor-1"]?.isReady == false)
+            scenario.endOutage()
+        }
+    }
 }
 
 extension Scenario {

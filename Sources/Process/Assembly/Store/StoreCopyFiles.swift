@@ -41,11 +41,11 @@ package final class StoreCopyFiles: StoreCopies, Service {
         self.logger = logger
         let (now, limit) = (clock.wallClock, Self.maximumDowntime.milliseconds)
         if let mark = read(Mark.self, from: Self.markFile), mark.version == 1, mark.store == store,
-            (now - limit...now + limit).contains(mark.time)
+            (now - limit...now + limit).contains(mark.time),
+            // The last run could not update files that cannot be written.
+            write(mark, to: Self.markFile)
         {
             usable.withLock { $0 = Set(StoreCopyName.allCases) }
-        } else {
-            for name in StoreCopyName.allCases { try? disk.setText(nil, of: name.file) }
         }
     }
 
@@ -67,7 +67,11 @@ package final class StoreCopyFiles: StoreCopies, Service {
 
     package func run() async throws {
         await PeriodicJob(every: Self.markInterval, startsAtOnce: true, on: clock).run { [self] in
-            write(Mark(store: store, time: clock.wallClock), to: Self.markFile)
+            usable.withLock { usable in
+                let outdated = StoreCopyName.allCases.filter { !usable.contains($0) }
+                guard outdated.allSatisfy({ write(Mark?.none, to: $0.file) }) else { return }
+                write(Mark(store: store, time: clock.wallClock), to: Self.markFile)
+            }
         }
     }
 
