@@ -4,6 +4,7 @@ internal import ClusterMembership
 internal import ClusterTransport
 internal import ConfigurationText
 internal import Credentials
+internal import Foundation
 internal import Glibc
 internal import Limits
 internal import Logging
@@ -179,11 +180,18 @@ struct ServiceProcess {
         // A database may be unavailable for a long time. Meanwhile the process answers probes and signals.
         readiness.set(StoreService.condition, .notReady(reason: "waiting for the store"))
         if migrating { store.expectMigration() }
+        let name =
+            "\(settings.roles.instanceID):\(URL(fileURLWithPath: settings.roles.directory).path)"
+        let use = SingleUse(
+            store: store.kind,
+            singleName: configuration.executable == .engram ? name : nil
+        )
+        try await use.checkIfStoreAnswers()
         return [
             StoreService(
                 store: store,
                 migrating: migrating,
-                singleName: configuration.executable == .engram ? settings.roles.instanceID : nil,
+                use: use,
                 readState: readState,
                 hasState: { [limits] in limits.isStoreRead },
                 readiness: readiness,

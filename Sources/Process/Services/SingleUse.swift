@@ -12,12 +12,48 @@ struct SingleUse {
     private struct Conflict: Error, CustomStringConvertible { let description: String }
 
     let store: any SQLStore & RoleStore
+    /// The name and directory of a process that has all roles; nil in a cluster.
+    let singleName: String?
 
     private static let leasePrefix = "single/"
     private static let leaseDuration = Duration.seconds(8)
 
-    /// Throws if ingesters are at work.
-    func requireNoCluster() async throws {
+    /// Throws if a cluster or another single `engram` is at work, and this process cannot work beside it.
+    func check() async throws {
+        if singleName != nil { try await requireNoCluster() }
+        // The lease of a dead process ends meanwhile.
+        let end = ContinuousClock.now + Self.leaseDuration + .seconds(1)
+        while let holder = try await patiently(otherSingles).first {
+            guard .now < end else {
+                throw Conflict(
+                    description:
+                        "the single engram \(holder) uses this database; stop it with SIGTERM first, or use another store.url"
+                )
+            }
+            try await Task.sleep(for: .milliseconds(250))
+        }
+    }
+
+    /// Checks before the process takes any request, unless the store is away or has no schema yet.
+    func checkIfStoreAnswers() async throws {
+        let (answers, feed) = AsyncStream.makeStream(of: Bool.self)
+        // These tasks are not structured, because the start must not wait for a connection that hangs.
+        let tasks = [
+            Task { feed.yield((try? await otherSingles()) != nil) },
+            Task {
+                try? await Task.sleep(for: .seconds(2))
+                return feed.yield(false)
+            },
+        ]
+        defer { for task in tasks { task.cancel() } }
+        if await answers.first(where: { _ in true }) == true { try await check() }
+    }
+
+    private func otherSingles() async throws -> [String] {
+        try await store.leaseHolders(Self.leasePrefix).filter { $0 != singleName }
+    }
+
+    private func requireNoCluster() async throws {
         let timeout = MembershipSettings().heartbeatTimeout.milliseconds
         guard
             let live = try await patiently(store.members).first(where: {
@@ -31,28 +67,16 @@ struct SingleUse {
         )
     }
 
-    /// Throws if a single `engram` renews its lease; that of a dead one ends meanwhile.
-    func requireNoSingle() async throws {
-        let first = try await patiently { try await store.leaseHolders(Self.leasePrefix) }
-        guard !first.isEmpty else { return }
-        try await Task.sleep(for: Self.leaseDuration + .seconds(1))
-        let second = try await patiently { try await store.leaseHolders(Self.leasePrefix) }
-        guard let holder = second.first else { return }
-        throw Conflict(
-            description:
-                "the single engram \(holder) uses this database; stop it with SIGTERM first, or use another store.url"
-        )
-    }
-
     /// Shows others that this single `engram` runs, until it stops.
-    func hold(as name: String, logger: Logger) async throws {
+    func hold(logger: Logger) async throws {
+        guard let singleName else { return }
         var timing = MembershipSettings()
         (timing.pollInterval, timing.heartbeatTimeout) = (
             Self.leaseDuration / 4, Self.leaseDuration
         )
         try await ProcessPresence(
             leasePrefix: Self.leasePrefix,
-            holder: name,
+            holder: singleName,
             settings: timing,
             store: store,
             clock: SystemClock(),

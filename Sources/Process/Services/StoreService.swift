@@ -10,8 +10,7 @@ internal import Telemetry
 struct StoreService: Service {
     let store: Store
     let migrating: Bool
-    /// The name of a process that has all roles; nil in a cluster.
-    let singleName: String?
+    let use: SingleUse
     /// Reads limits and tokens from the store, or from their copies while it is away.
     let readState: @Sendable () async -> Void
     /// Whether that has succeeded.
@@ -22,25 +21,22 @@ struct StoreService: Service {
     static let condition = "store"
 
     func run() async throws {
-        let use = SingleUse(store: store.kind)
         try await cancelWhenGracefulShutdown {
             do {
                 try await store.prepare(migrating: migrating, logger: logger) {
                     if !hasState() { await readState() }
                     if hasState() { readiness.set(Self.condition, .ready) }
                 }
-                if singleName != nil { try await use.requireNoCluster() }
+                try await use.check()
                 await readState()
                 readiness.set(Self.condition, .ready)
                 if (try? await store.kind.server())?.bypassesRowSecurity == true { warnOfRole() }
-                // A restart after a crash does not wait for this.
-                try await use.requireNoSingle()
             } catch is CancellationError {
                 return
             }
         }
-        if let singleName, !Task.isShuttingDownGracefully {
-            try await use.hold(as: singleName, logger: logger)
+        if !Task.isShuttingDownGracefully {
+            try await use.hold(logger: logger)
         }
         try await gracefulShutdown()
     }

@@ -192,6 +192,7 @@ extension IntegrationTests.RingOperationsTests {
                 "\(other.log)"
             )
         }
+        #expect(!others.contains { $0.wholeLog.contains("listening") })
         #expect(try first.stop() == 0)
     }
 }
