@@ -5,8 +5,9 @@ internal import Synchronization
 package final class WorkerLeases: Sendable {
     private let share: Mutex<WorkerShare>
     private let borrowed = Mutex(BorrowedPartitions())
-    /// The mask of the partitions that other workers have borrowed; nil before the first heartbeat.
+    /// The mask of the partitions for which other workers have newer states; nil before the first heartbeat.
     private let reserved = Mutex<UInt64?>(nil)
+    private let startedAt: Int64
     private let worker: String
     /// Sends a heartbeat to some ingesters, and returns what they have.
     private let heartbeats: @Sendable (String) async -> [String]
@@ -27,6 +28,7 @@ package final class WorkerLeases: Sendable {
         var share = WorkerShare(worker: worker)
         share.rest(at: clock())
         self.share = Mutex(share)
+        startedAt = clock()
         self.worker = worker
         self.heartbeats = heartbeats
         self.holder = holder
@@ -53,7 +55,12 @@ package final class WorkerLeases: Sendable {
             )
         }
         let all = await heartbeats(own.text).compactMap(BorrowedPartitions.Heartbeat.init(text:))
-        reserved.withLock { $0 = all.filter { $0.worker != worker }.reduce(0) { $0 | $1.borrowed } }
+        // A process that starts as the store returns leaves the others time to renew their leases.
+        let isNew = clock() - startedAt < WorkerShare.leaseDuration
+        let mask = all.filter { $0.worker != worker }.reduce(UInt64(0)) {
+            $0 | $1.borrowed | (isNew && $1.isStoreAway ? $1.leased : 0)
+        }
+        reserved.withLock { $0 = mask }
         if !all.isEmpty { borrowed.withLock { [own] in $0.update(own: own, among: all) } }
     }
 
@@ -97,7 +104,6 @@ package final class WorkerLeases: Sendable {
         for effect in share.withLock({ $0.renewed(all, asked: asked, borrowed: numbers) }) {
             switch effect {
             case .acquire(let name):
-                // A borrower has newer states than the store, so it gets the lease first.
                 if let number = WorkerShare.number(named: name),
                     reserved.withLock({ $0 ?? 0 }) >> number & 1 == 1
                 {
