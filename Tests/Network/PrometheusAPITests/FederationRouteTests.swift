@@ -43,7 +43,7 @@ import Testing
         }
     }
 
-    @Test func `a header tells of lost samples`() async throws {
+    @Test func `routes without a query tell of lost samples`() async throws {
         let folder = FileManager.default.temporaryDirectory
             .appending(path: "engram-api-\(UUID().uuidString)")
         defer { try? FileManager.default.removeItem(at: folder) }
@@ -56,6 +56,10 @@ import Testing
             let answer = try await client.get("/federate?match[]=up")
             let warnings = answer.headers.filter { $0.name.canonicalName == "x-engram-warning" }
             #expect(answer.status == 200 && warnings.map { $0.value.contains("lost") } == [true])
+            for path in ["metadata", "cardinality/bytes", "retention/dry_run"] {
+                let answer = try await client.get("/api/v1/" + path)
+                #expect(answer.status == 200 && answer.body.contains("lost"), "\(path)")
+            }
         }
         await store.close()
     }

@@ -122,7 +122,10 @@ public struct DeletionAPI: Sendable {
         }
         if try parameters.flag("dry_run") {
             return .json(
-                preview(try await querier.preview(of: tenant, matching: selectors, in: range))
+                preview(
+                    try await querier.preview(of: tenant, matching: selectors, in: range),
+                    warnings: await querier.lossWarnings(for: TenantSet(tenant), in: [range])
+                )
             )
         }
         let deletion = try await order(texts, of: tenant, in: range)
@@ -172,12 +175,15 @@ public struct DeletionAPI: Sendable {
         )
     }
 
-    private func preview(_ preview: DeletionPreview) -> JSONBuffer {
-        .success([
-            "dryRun": true, "series": preview.seriesCount, "samples": preview.sampleCount,
-            "firstTime": preview.firstTime.map(JSON.timestamp),
-            "lastTime": preview.lastTime.map(JSON.timestamp),
-        ])
+    private func preview(_ preview: DeletionPreview, warnings: [String]) -> JSONBuffer {
+        .success(
+            [
+                "dryRun": true, "series": preview.seriesCount, "samples": preview.sampleCount,
+                "firstTime": preview.firstTime.map(JSON.timestamp),
+                "lastTime": preview.lastTime.map(JSON.timestamp),
+            ],
+            warnings: warnings
+        )
     }
 
     @Sendable private func list(

@@ -29,7 +29,8 @@ extension JSONBuffer {
     }
 
     /// The answer to a request that has succeeded.
-    static func success(_ data: JSON) -> JSONBuffer {
-        JSONBuffer(["status": "success", "data": data])
+    static func success(_ data: JSON, warnings: [String] = []) -> JSONBuffer {
+        let answer: JSON = ["status": "success", "data": data]
+        return JSONBuffer(warnings.isEmpty ? answer : answer.appending(["warnings": warnings.json]))
     }
 }

@@ -18,10 +18,11 @@ extension QueryAPI {
         let end = try parameters.time("end") ?? parameters.now
         let (earliest, isBefore) = end.subtractingReportingOverflow(Self.metadataRange)
         let start = try parameters.time("start") ?? (isBefore ? .min : earliest)
+        let range = TimeRange(start: start, end: end == .max ? .max : end + 1)
         let found = try await querier.metadata(
             of: try context.tenants,
             metric: parameters.text("metric"),
-            in: TimeRange(start: start, end: end == .max ? .max : end + 1)
+            in: range
         )
         // As in Prometheus, a limit of 0 metrics shows none, but a limit of 0 entries shows all. Negative limits show all.
         let shown = limit.map { $0 < 0 ? found[...] : found.prefix($0) } ?? found[...]
@@ -42,7 +43,13 @@ extension QueryAPI {
                 json.raw("}")
             }
         }
-        json.raw("}}")
+        json.raw("}")
+        ResultJSON.notes(
+            "warnings",
+            await querier.lossWarnings(for: try context.tenants, in: [range]),
+            &json
+        )
+        json.raw("}")
         return json
     }
 }

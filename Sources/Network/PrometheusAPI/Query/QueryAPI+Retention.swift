@@ -77,10 +77,16 @@ extension QueryAPI {
                 "series": loss.seriesCount, "samples": loss.sampleCount, "bytes": loss.size,
             ])
         }
-        return .success([
-            "rules": rules, "has_more_series": preview.hasMoreSeries,
-            "stored_bytes": preview.storedSize,
-        ])
+        return .success(
+            [
+                "rules": rules, "has_more_series": preview.hasMoreSeries,
+                "stored_bytes": preview.storedSize,
+            ],
+            warnings: await querier.lossWarnings(
+                for: TenantSet(tenant),
+                in: [try parameters.range()]
+            )
+        )
     }
 
     private static func json(_ pending: PendingRetention) -> JSON {

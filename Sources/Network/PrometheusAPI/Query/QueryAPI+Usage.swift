@@ -47,19 +47,20 @@ extension QueryAPI {
         _ parameters: QueryParameterReader
     ) async throws -> JSONBuffer {
         let limit = try parameters.count("limit", in: 0...Self.maximumListed, default: 20)
-        let usage = try await querier.storage.usage(
-            of: try context.tenants,
-            in: try parameters.range()
-        )
+        let (tenants, range) = (try context.tenants, try parameters.range())
+        let usage = try await querier.storage.usage(of: tenants, in: range)
         let metrics = usage.metrics.prefix(limit).map { metric -> JSON in
             ["metric_name": metric.name, "bytes": metric.size, "samples": metric.sampleCount]
         }
         let size: Int = usage.tenants.reduce(0) { $0 + $1.size }
         let otherSize: Int = usage.metrics.dropFirst(limit).reduce(0) { $0 + $1.size }
-        return .success([
-            "bytes": size, "tenants": usage.tenants.map(Self.json),
-            "metric_count": usage.metrics.count, "metrics": metrics, "other_bytes": otherSize,
-        ])
+        return .success(
+            [
+                "bytes": size, "tenants": usage.tenants.map(Self.json),
+                "metric_count": usage.metrics.count, "metrics": metrics, "other_bytes": otherSize,
+            ],
+            warnings: await querier.lossWarnings(for: tenants, in: [range])
+        )
     }
 
     @Sendable private func tenantUsage(
