@@ -16,7 +16,7 @@ package final class EngramProcess {
     private var earlierLogSize = 0
     package let folder: ScratchFolder
     /// The directory of an ingester's log.
-    private let dataDirectory: String
+    package let dataDirectory: String
     private var arguments: [String]
     private let environment: [String: String]
     /// Words before the command.

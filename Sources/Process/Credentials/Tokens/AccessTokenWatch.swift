@@ -134,7 +134,9 @@ package final class AccessTokenWatch: Service {
             guard !state.hasTokens, let tokens = copies?.load([AccessTokenRow].self, from: .tokens)
             else { return }
             state.hasTokens = true
-            register.replace(tokens)
+            // The last run may have been unable to update the copy.
+            let revoked = Set(state.revoked)
+            register.replace(tokens.filter { !revoked.contains($0.definition.id) })
         }
     }
 

@@ -138,6 +138,8 @@ extension IntegrationTests.AccessTokenTests {
         try eventually(within: 60, "token and limit") {
             try engram.send(push(revoked)).status == 400
         }
+        let copy = engram.dataDirectory + "/last-known/engram/tokens.json"
+        let outdated = try String(contentsOfFile: copy, encoding: .utf8)
         _ = try tokens(["revoke", id(revoked)], store: store)
         try eventually(within: 60, "the revocation") {
             try engram.send(push(revoked)).status == 401
@@ -147,6 +149,11 @@ extension IntegrationTests.AccessTokenTests {
         engram.killNow()
         try engram.start()
         #expect(try engram.send(push(kept)).text.contains("refused 1 of 2"))
+        #expect(try engram.send(push(revoked)).status == 401)
+
+        engram.killNow()
+        try outdated.write(toFile: copy, atomically: true, encoding: .utf8)
+        try engram.start()
         #expect(try engram.send(push(revoked)).status == 401)
     }
 }
