@@ -165,7 +165,7 @@ public final class Ingester: IngesterClient {
             limits: first.isAside
                 ? .none : SeriesLimits(limits, share: heads.ringShare.withLock { $0 })
         )
-        append.answer.receipt = repeated.withLock { $0.position }
+        append.answer.receipt = repeated.withLock { $0.makeReceipt() }
         if !first.isAside {
             append.memoryRefusal = refusal(ofNewSeries: batch.tenant, weight: limits.tenantWeight)
         }

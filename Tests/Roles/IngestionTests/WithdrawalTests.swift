@@ -1,5 +1,6 @@
 import ClusterInterface
 import MetricsModel
+import TestSupport
 import Testing
 
 @testable import Ingestion
@@ -26,5 +27,29 @@ import Testing
         let isGone = other == .none || other == .anotherSample
         #expect(try await ingester.write(withdrawal).refusals.isEmpty == isGone)
         #expect(try await ingester.write(batch(50)).refusals.isEmpty == isGone)
+    }
+
+    @Test(arguments: 0..<20 as Range<UInt64>)
+    func `a copy goes with the last of the requests that have sent it`(seed: UInt64) async throws {
+        var random = SeededGenerator(seed: seed)
+        let ingester = Fixture().ingester
+        var relying: [WriteBatch] = []
+        for _ in 0..<100 {
+            if !relying.isEmpty, Int.random(in: 0..<5, using: &random) < 3 {
+                let withdrawal = relying.remove(at: .random(in: relying.indices, using: &random))
+                #expect(try await ingester.write(withdrawal).refusals.isEmpty == relying.isEmpty)
+                continue
+            }
+            let value = Double(Int.random(in: 1...2, using: &random))
+            let samples = Array(
+                repeating: (Fixture.start, value),
+                count: .random(in: 1...2, using: &random)
+            )
+            var batch = WriteBatch(.anonymous, Fixture.labels(1), samples)
+            let answer = try await ingester.write(batch)
+            #expect(answer.refusals.isEmpty == relying.allSatisfy { $0.values[0] == value })
+            batch.withdrawnReceipt = answer.receipt
+            if answer.refusals.isEmpty { relying.append(batch) }
+        }
     }
 }

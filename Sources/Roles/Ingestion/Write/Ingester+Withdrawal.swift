@@ -10,20 +10,22 @@ extension Ingester {
     private static let withdrawnPerSlice = 256
 
     private struct Progress {
-        /// The keys of ``RepeatedSamples`` from the write up to this position.
-        var position: UInt64
-        var repeated: Set<UInt64> = []
+        var reading: RepeatedSamples.Reading
+        /// How often the row has each timestamp that is not released yet.
+        var counts: [Int64: Int] = [:]
         var ticket: LogTicket?
     }
 
     func withdraw(_ batch: WriteBatch, since receipt: UInt64) async throws -> WriteAnswer {
-        var (answer, progress) = (WriteAnswer(), Progress(position: receipt))
+        var (answer, progress) = (WriteAnswer(), Progress(reading: .init(receipt: receipt)))
         for row in 0..<batch.rowCount {
             var (floats, histograms) = (
                 batch.sampleRange(ofRow: row), batch.histogramRange(ofRow: row)
             )
             let first = floats.first ?? batch.timestamps.count + histograms.lowerBound
-            var left = Set(batch.timestamps[floats] + batch.histograms.timestamps[histograms])
+            let times = batch.timestamps[floats] + batch.histograms.timestamps[histograms]
+            progress.counts = Dictionary(times.lazy.map { ($0, 1) }, uniquingKeysWith: +)
+            var left = Set(times)
             while !floats.isEmpty || !histograms.isEmpty {
                 let slice = batch.withdrawn(
                     ofRow: row,
@@ -50,14 +52,19 @@ extension Ingester {
     ) async throws -> Set<Int64> {
         let head = try await replayer.gate.heads(heads).head(of: tenant)
         return head.state.withLock { state in
-            guard !state.isForgotten, life.takesWrites, log.failureReason == nil,
-                let keys = repeated.withLock({ $0.read(from: &progress.position) })
-            else { return [] }
-            progress.repeated.formUnion(keys)
-            var withdrawn = withdrawn
-            withdrawn.samples.removeAll { [series = withdrawn.series] in
-                progress.repeated.contains(RepeatedSamples.key(series, $0))
+            guard !state.isForgotten, life.takesWrites, log.failureReason == nil else { return [] }
+            var released: Set<Int64> = []
+            repeated.withLock { repeated in
+                for time in withdrawn.samples.timestamps + withdrawn.samples.histograms.timestamps {
+                    guard let count = progress.counts.removeValue(forKey: time) else { continue }
+                    let key = RepeatedSamples.key(withdrawn.series, time)
+                    if repeated.release(key, count: count, &progress.reading) {
+                        released.insert(time)
+                    }
+                }
             }
+            var withdrawn = withdrawn
+            withdrawn.samples.removeAll { !released.contains($0) }
             guard !withdrawn.samples.isEmpty else { return [] }
             let removed = state.head.withdraw(withdrawn)
             let change = latestChange.add(1, ordering: .relaxed).newValue

@@ -1,19 +1,40 @@
 internal import MetricsModel
 
-/// The latest samples that an ingester had already when they were written; it never withdraws these.
+/// Counts the requests that rely on an ingester's copy of a sample, so that only the last one takes it back.
 ///
-/// Each request that finds a sample counts that copy for its quorum. So a request may take back only a copy that it has
-/// made itself, and that no other one has found since.
+/// These are the request that has made the copy, and each one that has found it since: all count it for their quorums.
+/// Whatever is forgotten here leaves a copy in place.
 struct RepeatedSamples {
-    /// A ring of keys, which is allocated with the first one.
+    /// What one withdrawal has read so far, so that it reads each position once.
+    struct Reading {
+        fileprivate var range: Range<UInt64>
+        /// The positions of each key.
+        fileprivate var positions: [UInt64: [UInt64]] = [:]
+        fileprivate let receipt: UInt64
+
+        init(receipt: UInt64) { (self.receipt, range) = (receipt, receipt..<receipt) }
+    }
+
+    /// A ring with the keys of the samples that writes have found, which is allocated with the first one.
     private var keys: [UInt64] = []
-    /// Grows with each sample; it begins at random, so that no position of an earlier process is valid.
-    private(set) var position = UInt64.random(in: 0...UInt64.max / 2)
+    /// Grows with each key and each receipt; it begins at random, so that no receipt of an earlier process is valid.
+    private var position = UInt64.random(in: 0...UInt64.max / 2)
+    /// For the keys of copies that had to stay: how often each receipt has given them up.
+    private var releases: [UInt64: [UInt64: Int]] = [:]
+    private var releaseCount = 0
 
     private static let capacity: UInt64 = 1 << 17
+    private static let maximumReleases = 1 << 14
 
     static func key(_ series: Fingerprint, _ timestamp: Int64) -> UInt64 {
         series.low &+ UInt64(bitPattern: timestamp)
+    }
+
+    /// Names a write that is about to begin.
+    mutating func makeReceipt() -> UInt64 {
+        if !keys.isEmpty { keys[Int(position % Self.capacity)] = 0 }
+        position += 1
+        return position - 1
     }
 
     mutating func add(_ new: [UInt64]) {
@@ -24,12 +45,38 @@ struct RepeatedSamples {
         }
     }
 
-    /// Makes all earlier positions invalid, because any sample may have been repeated.
+    /// Makes all earlier receipts invalid, because any sample may have been repeated.
     mutating func forget() { position += Self.capacity + 1 }
 
-    /// The keys that were added since a position, which is moved to the end; nil if they are not known.
-    func read(from start: inout UInt64) -> [UInt64]? {
-        guard start <= position, position - start <= keys.count else { return nil }
-        return (exchange(&start, with: position)..<position).map { keys[Int($0 % Self.capacity)] }
+    /// Notes that a write gives up a copy, and returns whether all writes that rely on it have done so.
+    ///
+    /// - Parameter count: How often the write had the sample.
+    mutating func release(_ key: UInt64, count: Int, _ reading: inout Reading) -> Bool {
+        guard isValid(reading.receipt) else { return false }
+        var counts = releases.removeValue(forKey: key) ?? [:]
+        if !counts.keys.allSatisfy(isValid) { counts = [:] }
+        counts[reading.receipt] = count
+        let first = counts.keys.reduce(reading.receipt, min)
+        extend(&reading, from: first)
+        // Only the write that has made the copy has not found it.
+        let found = reading.positions[key]?.count { $0 >= first } ?? 0
+        if counts.values.reduce(0, +) > found { return true }
+        releaseCount += 1
+        if releaseCount.isMultiple(of: Self.maximumReleases) { releases = [:] }
+        releases[key] = counts
+        return false
+    }
+
+    private func isValid(_ receipt: UInt64) -> Bool {
+        receipt < position && position - receipt <= Self.capacity
+    }
+
+    private func extend(_ reading: inout Reading, from first: UInt64) {
+        let (known, start) = (reading.range, min(first, reading.range.lowerBound))
+        reading.range = start..<position
+        guard !keys.isEmpty else { return }
+        for place in [start..<known.lowerBound, known.upperBound..<position].joined() {
+            reading.positions[keys[Int(place % Self.capacity)], default: []].append(place)
+        }
     }
 }
