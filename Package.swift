@@ -377,8 +377,10 @@ let process = layer("Process") {
     plain(
         "ServerAssembly",
         [
-            "Assembly", "ClusterInterface", "ClusterMembership", "Compaction", "Distribution",
-            "Limits", "Querying", "Ruling", "StorageSchema", "Telemetry", lifecycle, logging,
+            "Assembly", "BackgroundWork", "ClusterInterface", "ClusterMembership", "Compaction",
+            "Distribution",
+            "HashRing", "Limits", "Querying", "Ruling", "StorageSchema", "Telemetry", lifecycle,
+            logging,
         ]
     )
     plain(

@@ -12,13 +12,19 @@ package struct CopyRepair: Sendable {
             case removal
             /// The member takes writes after a crash, or after a time with too few members for all copies.
             case arrival
+            /// Distributors do not reach some member that sends heartbeats.
+            case disconnection
+            /// They reach it again.
+            case reconnection
         }
 
-        package let instance: String
+        /// nil if all members share one pause, because writes to all of them time out in an overloaded cluster.
+        package let instance: String?
         package let kind: Kind
 
         package var description: String {
-            "ingester \(instance) " + (kind == .arrival ? "has missed writes" : "is dead")
+            guard let instance else { return "distributors could not reach an ingester" }
+            return "ingester \(instance) " + (kind == .arrival ? "has missed writes" : "is dead")
         }
     }
 
@@ -31,6 +37,8 @@ package struct CopyRepair: Sendable {
 
     /// A member that flaps causes each kind of flush only once in this time.
     package static let pause: Int64 = 15 * 60_000
+    /// Writes that fail for a shorter time are not worth a flush of the cluster.
+    private static let shortestDisconnection: Int64 = 15_000
 
     private let instance: String
     private let replicationFactor: Int
@@ -42,11 +50,19 @@ package struct CopyRepair: Sendable {
     /// For each cause, the first and the last time before which all samples have to be stored.
     private var needs: [Cause: ClosedRange<Int64>] = [:]
     private var lastFlushes: [Cause: Int64] = [:]
+    /// The first and the last report that writes have not reached a live member.
+    private var disconnections: [String: ClosedRange<Int64>] = [:]
 
     package init(instance: String, replicationFactor: Int, pollInterval: Int64) {
         self.instance = instance
         self.replicationFactor = replicationFactor
         margin = DeadMembers.margin + pollInterval
+    }
+
+    /// Takes the report of a distributor, because the ring does not show writes that a live member misses.
+    package mutating func noteMissedWrites(of member: String, at now: Int64) {
+        guard sightings[member]?.isDead == false else { return }
+        disconnections[member] = min(now, disconnections[member]?.lowerBound ?? now)...now
     }
 
     /// Takes a new reading of the ring.
@@ -61,6 +77,7 @@ package struct CopyRepair: Sendable {
     ) -> [Cause] {
         guard replicationFactor > 1 else { return [] }
         noteChanges(members, at: now)
+        noteDisconnections(at: now)
         lastFlushes = lastFlushes.filter { now - $0.value < Self.pause }
         if let unstoredAge { needs = needs.filter { $0.value.upperBound >= now - unstoredAge } }
         let due = needs.filter { $0.value.lowerBound <= now }.keys
@@ -100,13 +117,31 @@ package struct CopyRepair: Sendable {
             needs[Cause(instance: name, kind: .removal)] = nil
             need(Cause(instance: name, kind: .arrival), at: now + margin)
         }
+        // Deaths and restarts have their own flushes.
+        disconnections = disconnections.filter { name, _ in
+            seen[name]?.isDead == false && seen[name]?.epoch == sightings[name]?.epoch
+        }
         sightings = seen
         let hasAllCopies = FailureMargin(members, replicationFactor: replicationFactor).hasAllCopies
         if hasAllCopies || hadAllCopies != nil { hadAllCopies = hasAllCopies }
     }
 
+    private mutating func noteDisconnections(at now: Int64) {
+        for (member, reports) in disconnections {
+            let length = reports.upperBound - reports.lowerBound
+            if length > margin {
+                need(Cause(instance: nil, kind: .disconnection), at: reports.upperBound)
+            }
+            guard now - reports.upperBound > margin else { continue }
+            disconnections[member] = nil
+            guard length >= Self.shortestDisconnection else { continue }
+            need(Cause(instance: nil, kind: .reconnection), at: reports.upperBound)
+        }
+    }
+
     /// Keeps the first time too, so that a member that keeps crashing does not put the flush off for ever.
     private mutating func need(_ cause: Cause, at time: Int64) {
-        needs[cause] = min(time, needs[cause]?.lowerBound ?? time)...time
+        let known = needs[cause] ?? time...time
+        needs[cause] = min(time, known.lowerBound)...max(time, known.upperBound)
     }
 }

@@ -36,6 +36,8 @@ enum IngesterMethod: String, CaseIterable {
     case ruleHeartbeats = "RuleHeartbeats"
     /// Takes a ``SelectMessage`` whose label is a number; returns a list with one number.
     case logStamp = "LogStamp"
+    /// Takes a ``SelectMessage`` whose label is the name of another ingester; returns an empty list.
+    case missedWrites = "MissedWrites"
 
     private static let service = "/engram.Ingester/"
 
@@ -57,7 +59,7 @@ enum IngesterMethod: String, CaseIterable {
             .changes, .read:
             true
         case .write, .metadata, .storeSamples, .statistics, .wholeSince, .newestSent,
-            .ruleHeartbeats, .logStamp:
+            .ruleHeartbeats, .logStamp, .missedWrites:
             false
         }
     }
@@ -149,6 +151,7 @@ extension IngesterService {
             try await send(time.map { [String($0)] } ?? [], call)
         case .ruleHeartbeats:
             try await send(try await ingester.ruleHeartbeats(adding: message.label), call)
+        case .missedWrites: try await ingester.noteMissedWrites(of: message.label)
         case .logStamp:
             let stamp = try await ingester.logStamp(lastSeen: Int64(message.label) ?? 0)
             try await send([String(stamp)], call)

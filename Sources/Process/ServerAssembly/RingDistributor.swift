@@ -36,6 +36,12 @@ package struct RingDistributor: Sendable {
             [
                 builder.presence(of: process), RingWatchService(watch: watch), counting,
                 LogStampWitness(of: watch, over: transport, builder),
+                MissedWritesReport(
+                    distributor: distributor,
+                    watch: watch,
+                    transport: transport,
+                    clock: builder.clock
+                ),
                 builder.drain(of: distributor),
             ] + distributing
     }

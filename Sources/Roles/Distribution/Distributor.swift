@@ -27,6 +27,8 @@ public final class Distributor: Sendable {
     private let pool: WriteScratchPool
     /// Counts the requests in flight.
     private let requests = Mutex(TenantShares())
+    /// The ingesters that a write has not reached in time.
+    let unreached = Mutex<Set<ByteString>>([])
     let rates = IngestionRates()
     let discarded: DiscardLog
     let refusals = RefusalReports()

@@ -34,6 +34,7 @@ public final class Ingester: IngesterClient {
     private let storedBefore: Mutex<StoredPast>
     let heartbeats = Mutex(RuleHeartbeats())
     private let compareStamp = Mutex<@Sendable (Int64) -> Int64>({ _ in 0 })
+    private let onMissedWrites = Mutex<@Sendable (String) -> Void>({ _ in })
     let deletionSource = Mutex<DeletionSource?>(nil)
     /// When flushing for lack of memory is tried again.
     let relief = Mutex(FlushBackoff())
@@ -126,6 +127,12 @@ public final class Ingester: IngesterClient {
     }
 
     public func logStamp(lastSeen: Int64) -> Int64 { compareStamp.withLock { $0 }(lastSeen) }
+
+    package func observeMissedWrites(_ body: @escaping @Sendable (_ instance: String) -> Void) {
+        onMissedWrites.withLock { $0 = body }
+    }
+
+    public func noteMissedWrites(of instance: String) { onMissedWrites.withLock { $0 }(instance) }
 
     public func write(_ batch: WriteBatch) async throws -> WriteAnswer {
         let life = life

@@ -66,4 +66,29 @@ import Testing
         }
         #expect(FailureMargin(members, replicationFactor: factor).count == expected)
     }
+
+    @Test(
+        arguments: [
+            (100...110, []), (100...130, [200]), (100...400, [170, 470]),
+            (100...3600, [170, 1070, 1970, 2870]),
+        ] as [(ClosedRange<Int64>, [Int64])]
+    )
+    func `reports of missed writes cause few flushes`(
+        reports: ClosedRange<Int64>,
+        expected: [Int64]
+    ) {
+        var repair = CopyRepair(instance: "a", replicationFactor: 3, pollInterval: 5000)
+        var times: [Int64] = []
+        for second in stride(from: 0 as Int64, to: 3600, by: 5) {
+            for name in ["b", "c"] where reports.contains(second) {
+                repair.noteMissedWrites(of: name, at: second * 1000)
+            }
+            let age = (second - (times.last ?? 0)) * 1000
+            let members = ["a", "b", "c"].map { Self.member($0) }
+            if !repair.update(members, unstoredAge: age, at: second * 1000).isEmpty {
+                times.append(second)
+            }
+        }
+        #expect(times == expected)
+    }
 }

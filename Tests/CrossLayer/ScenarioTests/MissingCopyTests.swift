@@ -45,4 +45,19 @@ import Testing
             }
         }
     }
+
+    @Test(arguments: [40, 200] as [Int64])
+    func `writes that miss an ingester with heartbeats are in blocks soon`(seconds: Int64) throws {
+        try Scenario.play(settings: Self.real) { scenario in
+            for (isCut, wait) in [(true, seconds), (false, 110)] {
+                for name in scenario.cluster.serviceNames {
+                    scenario.cluster.network.cut(from: name, to: scenario.ingesters[0].name, isCut)
+                }
+                scenario.wait(wait)
+            }
+            for other in scenario.ingesters.dropFirst() {
+                #expect(other.ingester?.unstoredAge ?? .max < 110_000)
+            }
+        }
+    }
 }

@@ -102,6 +102,10 @@ extension ForwardingIngesterClient {
         try await forward(.other) { try await $0.logStamp(lastSeen: lastSeen) }
     }
 
+    public func noteMissedWrites(of instance: String) async throws {
+        try await forward(.other) { try await $0.noteMissedWrites(of: instance) }
+    }
+
     public func ruleHeartbeats(adding own: String) async throws -> [String] {
         try await forward(.other) { try await $0.ruleHeartbeats(adding: own) }
     }

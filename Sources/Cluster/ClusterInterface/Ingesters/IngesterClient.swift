@@ -101,6 +101,9 @@ public protocol IngesterClient: Sendable {
     /// Returns the stamp of the log; an ingester whose log has never had the stamp that the caller saw is on an old copy.
     func logStamp(lastSeen: Int64) async throws -> Int64
 
+    /// Tells that writes have not reached another ingester, so that this one may hold samples with too few copies.
+    func noteMissedWrites(of instance: String) async throws
+
     /// Takes the heartbeat of a process that evaluates rules, and returns the recent heartbeats of all of them.
     ///
     /// Each is a text that begins with the name of its process and a space.
@@ -185,6 +188,10 @@ extension IngesterClient {
 
     public func logStamp(lastSeen: Int64) async throws -> Int64 {
         throw IngesterError.invalidRequest("it knows no stamp of its log")
+    }
+
+    public func noteMissedWrites(of instance: String) async throws {
+        throw IngesterError.invalidRequest("it does not make up for missed writes")
     }
 
     public func ruleHeartbeats(adding own: String) async throws -> [String] {

@@ -100,6 +100,11 @@ extension RemoteIngesterClient {
         }
     }
 
+    public func noteMissedWrites(of instance: String) async throws {
+        let request = SelectRequest(tenant: .anonymous, matchers: [], range: .all)
+        let _: [String] = try await read(.missedWrites, SelectMessage(request, label: instance))
+    }
+
     public func ruleHeartbeats(adding own: String) async throws -> [String] {
         let request = SelectRequest(tenant: .anonymous, matchers: [], range: .all)
         return try await read(.ruleHeartbeats, SelectMessage(request, label: own))

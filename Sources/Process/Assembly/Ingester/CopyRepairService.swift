@@ -5,10 +5,11 @@ internal import HashRing
 internal import Ingestion
 internal import Logging
 internal import ServiceLifecycle
+internal import Synchronization
 
 /// Flushes everything when `CopyRepair` finds that other ingesters lack copies.
-struct CopyRepairService: Service {
-    private let repair: CopyRepair
+final class CopyRepairService: Service {
+    private let repair: Mutex<CopyRepair>
     private let ingester: Ingester
     private let readings: AsyncStream<[ShownMember]>
     private let clock: any ProcessClock
@@ -16,10 +17,12 @@ struct CopyRepairService: Service {
 
     init(of ingester: Ingester, on watch: RingWatch, _ builder: RoleBuilder) {
         let settings = builder.settings.membership
-        repair = CopyRepair(
-            instance: builder.settings.instanceID,
-            replicationFactor: settings.replicationFactor,
-            pollInterval: settings.pollInterval.milliseconds
+        repair = Mutex(
+            CopyRepair(
+                instance: builder.settings.instanceID,
+                replicationFactor: settings.replicationFactor,
+                pollInterval: settings.pollInterval.milliseconds
+            )
         )
         let (readings, feed) = AsyncStream.makeStream(
             of: [ShownMember].self,
@@ -29,17 +32,18 @@ struct CopyRepairService: Service {
         (self.ingester, self.readings, clock, logger) = (
             ingester, readings, builder.clock, builder.logger
         )
+        ingester.observeMissedWrites { [weak self, clock] member in
+            self?.repair.withLock { $0.noteMissedWrites(of: member, at: clock.uptime) }
+        }
     }
 
     func run() async throws {
-        await GracefulStop.cancelling {
-            var repair = repair
+        await GracefulStop.cancelling { [self] in
             for await members in readings {
-                let causes = repair.update(
-                    members,
-                    unstoredAge: ingester.unstoredAge,
-                    at: clock.uptime
-                )
+                let age = ingester.unstoredAge
+                let causes = repair.withLock {
+                    $0.update(members, unstoredAge: age, at: clock.uptime)
+                }
                 guard let cause = causes.first else { continue }
                 logger.info(
                     "flushing to make up for missing copies",

@@ -1,6 +1,7 @@
 internal import ClusterInterface
 internal import HashRing
 internal import MetricsModel
+internal import Synchronization
 internal import Telemetry
 
 extension Distributor {
@@ -34,6 +35,11 @@ extension Distributor {
             count(error, of: write.tenant.name, samples: write.received)
             throw error
         }
+    }
+
+    /// The names of the ingesters that writes have not reached since the last call, sorted.
+    package func takeUnreachedIngesters() -> [String] {
+        unreached.withLock { exchange(&$0, with: []) }.sorted().map(\.string)
     }
 
     func replicate(_ write: PreparedWrite) async throws(PushError) -> PushOutcome {
@@ -139,6 +145,9 @@ extension Distributor {
             metrics.count(ReplicaFailure(error))
             if (error as? any ReplicaError)?.isTooLarge == true { progress.isTooLarge = true }
             let instance = destinations.ring.members[target.member].instance
+            if [.unreachable, .timeout].contains(ReplicaFailure(error)) {
+                unreached.withLock { _ = $0.insert(ByteString(instance)) }
+            }
             let reply: Withdrawal.Reply =
                 ReplicaFailure(error) == .notAccepting ? .turnedAway : .unknown
             progress.record(reply, from: index, cause: "\(instance): \(error)")

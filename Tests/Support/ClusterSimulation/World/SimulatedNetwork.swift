@@ -1,3 +1,5 @@
+internal import ClusterInterface
+
 /// Carries calls between processes; loses, delays, repeats and reorders them.
 ///
 /// A call ends with its answer, with a failure, or at its time limit. Without an answer the caller cannot know
@@ -145,10 +147,12 @@ final class Endpoint<Role: Sendable>: @unchecked Sendable {
 }
 
 /// Why a call has no answer, as far as the caller can know.
-enum NetworkError: Error, CustomStringConvertible {
+enum NetworkError: ReplicaError, CustomStringConvertible {
     case timedOut
     /// No process listens there.
     case refused
+
+    var failure: ReplicaFailure { self == .timedOut ? .timeout : .unreachable }
 
     var description: String {
         switch self {
