@@ -8,7 +8,7 @@ public struct QueryFeatures: Sendable, Hashable {
     /// Features of the evaluation.
     public var evaluation: EvaluationFeatures
 
-    /// What Prometheus 3.14 enables by default.
+    /// What Prometheus enables by default.
     public static let standard = QueryFeatures(language: .standard, evaluation: [])
 
     public init(language: LanguageFeatures, evaluation: EvaluationFeatures) {

@@ -154,8 +154,8 @@ extension FunctionDefinition {
                     needs: .all,
                     Evaluation.histogramQuantiles
                 ).reading(.buckets).experimental
-            case .histogramStddev: .histogram { $0.variance.squareRoot() }
-            case .histogramStdvar: .histogram { $0.variance }
+            case .histogramStddev: .histogram { $0.variance.squareRoot() }.reading(.buckets)
+            case .histogramStdvar: .histogram { $0.variance }.reading(.buckets)
             case .histogramSum: .histogram { $0.sum }.reading(.totals)
             case .hour: .date { $0.hour }
             case .idelta: .range(.lastGrowth(isRate: false))

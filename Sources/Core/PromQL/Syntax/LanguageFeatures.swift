@@ -16,7 +16,7 @@ public struct LanguageFeatures: OptionSet, Sendable, Hashable {
     public static let fillModifiers = LanguageFeatures(rawValue: 1 << 3)
 
     /// The features that are always on.
-    public static let standard: LanguageFeatures = [.durationExpressions]
+    public static let standard: LanguageFeatures = [.durationExpressions, .extendedRangeSelectors]
     public static let all: LanguageFeatures = [
         .experimentalFunctions, .durationExpressions, .extendedRangeSelectors, .fillModifiers,
     ]

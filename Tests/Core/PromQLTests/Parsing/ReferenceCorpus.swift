@@ -19,7 +19,8 @@ struct ReferenceCorpus {
         entries = try text.split(separator: "\n").filter { !$0.hasPrefix("#") }.map { line in
             let fields = line.split(separator: "\t", omittingEmptySubsequences: false)
             return Entry(
-                features: fields[0] == "exp" ? .all : .standard,
+                // The reference is Prometheus 3.14, which has only this feature by default.
+                features: fields[0] == "exp" ? .all : .durationExpressions,
                 columns: try fields.dropFirst().map {
                     try JSONDecoder().decode(String.self, from: Data($0.utf8))
                 }
