@@ -260,4 +260,16 @@ import Testing
     func `a digest is MD5`(text: String, lastHalf: UInt64) {
         #expect(MD5.lastHalf(of: Array(text.utf8)) == lastHalf)
     }
+
+    @Test func `a list of labels to keep leaves the mark of deltas`() throws {
+        let relabeling = try Relabeling(rules: [
+            Self.rule { ($0.regex, $0.action) = ("a", .labelkeep) }
+        ])
+        let labels: Labels = ["__temporality__": "delta", "a": "1", "b": "2"]
+        #expect(
+            labels.key.withUnsafeBufferPointer { relabeling.apply(to: $0) } == [
+                "__temporality__": "delta", "a": "1",
+            ]
+        )
+    }
 }

@@ -89,6 +89,10 @@ public final class Relabeling: Sendable, Equatable {
         case .labeldrop, .labelkeep:
             for (name, _) in labels.pairs
             where step.expression.matches(name) == (rule.action == .labeldrop) {
+                // Without its mark, a series of deltas would be a counter that stands still.
+                if rule.action == .labelkeep, name == Labels.temporality, labels[name] == "delta" {
+                    continue
+                }
                 labels.remove(name)
             }
             return true

@@ -58,7 +58,7 @@ public struct Rule: Sendable {
         var labels = LabelsBuilder(element)
         labels.set(Labels.metricName, name)
         // A result is no delta: the next evaluation may have the same growth again.
-        if element.value(of: "__temporality__") == "delta" { labels.set("__temporality__", "") }
+        if element.areOfDeltas { labels.set(Labels.temporality, "") }
         for field in self.labels { labels.set(field.name, field.text) }
         return labels.build()
     }
