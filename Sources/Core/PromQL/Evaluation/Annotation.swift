@@ -31,6 +31,8 @@ struct Annotation: Hashable, Sendable {
         case fractionExcludesNaN
         /// The annotation for a ``MonotonicityFix`` until its numbers are known.
         case forcedMonotonicity
+        /// Only Engram has this one; see ``TotalSelectors``.
+        case deltasAsTotals
         /// One of the others, as another querier tells it.
         case told(ByteString, isWarning: Bool, hasDetails: Bool)
     }
@@ -62,7 +64,8 @@ struct Annotation: Hashable, Sendable {
         case .told(_, let isWarning, _): isWarning
         case .invalidQuantile, .invalidRatio, .badBucketLabel, .sortInRangeQuery,
             .incompatibleBuckets, .mixedKinds, .mixedKindsInAggregation, .mixedClassicAndNative,
-            .mixedSchemas, .notACounter, .notAGauge, .conflictingResets, .overlappingStartTime:
+            .mixedSchemas, .notACounter, .notAGauge, .conflictingResets, .overlappingStartTime,
+            .deltasAsTotals:
             true
         case .possibleNonCounter, .possibleNonCounterType, .incompatibleTypes,
             .forcedMonotonicity, .reconciledBounds, .ignoredHistogramsInRange,
@@ -96,6 +99,9 @@ struct Annotation: Hashable, Sendable {
             "input to histogram_quantile needed to be fixed for monotonicity (see "
                 + "https://prometheus.io/docs/prometheus/latest/querying/functions/"
                 + "#histogram_quantile)" + metric
+        case .deltasAsTotals:
+            "the samples are deltas, not running totals; for their growth, apply increase or rate "
+                + "directly to the selector, as in sum(increase(x[5m]))"
         default: histogramBody
         }
     }

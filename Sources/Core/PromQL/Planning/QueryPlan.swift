@@ -23,6 +23,8 @@ public struct QueryPlan: Sendable {
 
     /// Selectors of which only the counts and sums of histograms are needed.
     let countedSelectors: Set<SourceRange>
+    /// See ``TotalSelectors``.
+    let totalSelectors: Set<SourceRange>
 
     /// - Throws: ``EvaluationError/invalidQuery(message:)`` for invalid durations, and for types that a range
     ///   query cannot have.
@@ -46,6 +48,7 @@ public struct QueryPlan: Sendable {
         self.parameters = parameters
         isDivisible = !parameters.isInstant && !expression.dependsOnQueryRange
         countedSelectors = CountedSelectors(resolved).positions
+        totalSelectors = TotalSelectors(resolved).positions
         try planSelectors()
     }
 

@@ -80,7 +80,7 @@ struct DeltaGrowth {
     /// The samples to add up, and what to divide their sum by.
     private func terms(of window: DeltaWindow) -> (indexes: Range<Int>, divisor: Double)? {
         guard case .growth(_, let isRate) = function.computation else {
-            return window.lastSeconds.map { (window.indexes.suffix(1), $0) }
+            return window.lastInterval.map { ($0.indexes, $0.seconds) }
         }
         let seconds = windows.edges == .anchored ? window.seconds : window.coveredSeconds
         return (window.indexes, isRate ? seconds : seconds / window.seconds)

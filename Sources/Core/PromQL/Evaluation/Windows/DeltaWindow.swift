@@ -48,13 +48,32 @@ struct DeltaWindow {
         return HistogramWindow.seconds(from: starts[first], to: timestamps[last])
     }
 
-    /// The time that the last sample is the growth of; nil if neither its start nor an earlier sample tells it.
-    var lastSeconds: Double? {
+    /// The samples in the last interval of the last sender, and its length; nil if nothing tells that.
+    ///
+    /// Other senders that share the series have their samples in between.
+    var lastInterval: (indexes: Range<Int>, seconds: Double)? {
         let last = indexes.upperBound - 1
-        guard indexes.count > 1 else { return seconds(of: last) }
-        // Some senders never move their start, and several may share a series.
-        let distance = HistogramWindow.seconds(from: timestamps[last - 1], to: timestamps[last])
-        return min(seconds(of: last) ?? distance, distance)
+        func after(_ index: Int) -> (indexes: Range<Int>, seconds: Double) {
+            (
+                index + 1..<last + 1,
+                HistogramWindow.seconds(from: timestamps[index], to: timestamps[last])
+            )
+        }
+        guard let length = seconds(of: last) else {
+            return indexes.count > 1 ? after(last - 1) : nil
+        }
+        var first = last
+        while first > indexes.lowerBound, timestamps[first - 1] > starts[last] {
+            first -= 1
+            // Some senders never move their start.
+            if starts[first] == starts[last] { return after(first) }
+        }
+        // The sender's own sample before is the one nearest to the start, and may be stamped a little after it.
+        let late = HistogramWindow.seconds(from: starts[last], to: timestamps[first])
+        let early =
+            first > indexes.lowerBound
+            ? HistogramWindow.seconds(from: timestamps[first - 1], to: starts[last]) : .infinity
+        return late < min(early, Self.jitter * length) ? after(first) : (first..<last + 1, length)
     }
 
     /// Whether a sample starts at the time of the one before, without a gap or an overlap.
@@ -69,5 +88,17 @@ struct DeltaWindow {
             return nil
         }
         return HistogramWindow.seconds(from: starts[index], to: timestamps[index])
+    }
+}
+
+extension SeriesSource {
+    var hasDeltas: Bool {
+        hasLabels(in: DeltaWindow.label) && (0..<count).contains(where: isDeltas)
+    }
+
+    func isDeltas(_ index: Int) -> Bool {
+        var isMarked = false
+        withKey(at: index) { isMarked = DeltaWindow.isMarked($0) }
+        return isMarked
     }
 }

@@ -47,6 +47,9 @@ extension Evaluation {
         guard let index = plan.selectorIndex[position] else {
             preconditionFailure("selector at \(position) was not planned")
         }
+        if plan.totalSelectors.contains(position), sources[index].hasDeltas {
+            annotations.add(Annotation(.deltasAsTotals), at: position)
+        }
         guard plan.countedSelectors.contains(position) else { return sources[index] }
         return HistogramTotals(source: sources[index], range: plan.selectors[index].range)
     }

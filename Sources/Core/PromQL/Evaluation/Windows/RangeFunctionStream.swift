@@ -71,7 +71,7 @@ final class RangeFunctionStream: ElementStream {
     }
 
     func compute(_ index: Int, _ memory: EvaluationMemory) throws(EvaluationError) {
-        if mayHaveDeltas, isDeltas(index) { return try addUpDeltas(index, memory) }
+        if mayHaveDeltas, input.source.isDeltas(index) { return try addUpDeltas(index, memory) }
         if let processed = try shapes?.compute(index, of: input.source, memory) {
             return try finish(index, processed, memory)
         }
@@ -102,12 +102,6 @@ final class RangeFunctionStream: ElementStream {
         let processed = try run(runner, memory, sharing: windows == nil ? shapes : nil)
         memory.countSteps(in: input.windows)
         try finish(index, processed, memory)
-    }
-
-    private func isDeltas(_ index: Int) -> Bool {
-        var isMarked = false
-        input.source.withKey(at: index) { isMarked = DeltaWindow.isMarked($0) }
-        return isMarked
     }
 
     private func addUpDeltas(_ index: Int, _ memory: EvaluationMemory) throws(EvaluationError) {

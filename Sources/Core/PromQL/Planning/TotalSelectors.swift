@@ -1,0 +1,49 @@
+internal import MetricsModel
+
+/// Finds the selectors whose samples are taken for running totals, so that a series of deltas would seem to stand still.
+struct TotalSelectors {
+    private(set) var positions: Set<SourceRange> = []
+
+    /// A selector whose values are passed on to the expression above.
+    private typealias Source = (selector: VectorSelector, position: SourceRange)
+
+    init(_ expression: Expression) { _ = sources(of: expression) }
+
+    private mutating func sources(of expression: Expression) -> [Source] {
+        switch expression {
+        case .number, .string: return []
+        case .vectorSelector(let node): return [(node, node.sourceRange)]
+        case .matrixSelector(let node): return [(node.selector, node.sourceRange)]
+        case .subquery(let node): return sources(of: node.expression)
+        case .parenthesized(let node): return sources(of: node.expression)
+        case .unary(let node): return sources(of: node.operand)
+        case .aggregation(let node):
+            if let parameter = node.parameter { _ = sources(of: parameter) }
+            let found = sources(of: node.expression)
+            return [.count, .countValues, .group].contains(node.operation) ? [] : found
+        case .binary(let node):
+            let (left, right) = (sources(of: node.left), sources(of: node.right))
+            if node.operation == .subtract {
+                let subtracted = Set(right.map(\.selector.matchers))
+                note(left.filter { subtracted.contains($0.selector.matchers) })
+            }
+            return [.and, .unless].contains(node.operation) ? left : left + right
+        case .call(let node): return sources(of: node)
+        }
+    }
+
+    private mutating func sources(of call: Call) -> [Source] {
+        let found = call.arguments.flatMap { sources(of: $0) }
+        switch call.function {
+        case .increase, .rate, .irate:
+            if case .subquery = call.arguments[0].withoutParentheses { note(found) }
+        case .delta, .idelta, .deriv, .predictLinear, .resets, .changes: note(found)
+        case .firstOverTime, .lastOverTime, .minOverTime, .maxOverTime: return found
+        case .absent, .timestamp, .startTimestamp: break
+        default: if !call.function.signature.argumentTypes.contains(.matrix) { return found }
+        }
+        return []
+    }
+
+    private mutating func note(_ sources: [Source]) { positions.formUnion(sources.map(\.position)) }
+}
