@@ -30,6 +30,7 @@ package struct OTLPFormat: WriteFormat {
             var transcoder = JSONTranscoder(message, maximumSize: limits.maximumBodySize)
             try transcoder.run()
             try translate(transcoder.output.raw, limits: limits, into: &series)
+            if let warning = transcoder.warning { last.counts.withLock { $0.warning = warning } }
             _ = consume transcoder
         }
     }
@@ -39,7 +40,7 @@ package struct OTLPFormat: WriteFormat {
         limits: WriteRequestLimits,
         into series: inout DecodedSeries
     ) throws(WriteRequestError) {
-        var translator = Translator(options: options, limits: limits)
+        var translator = Translator(encoding: encoding, options: options, limits: limits)
         swap(&translator.output.series, &series)
         defer { swap(&translator.output.series, &series) }
         do throws(Fault) {

@@ -45,7 +45,7 @@ import Testing
             errors.isEmpty == (translated.reason == nil),
             "\(translated.reason ?? "nothing is refused")"
         )
-        #expect(translated.counts.warning == nil)
+        #expect((translated.counts.warning != nil) == (item.id == "number-no-value"))
         let differences = Array(
             Self.texts(of: rows).difference(from: Self.texts(of: try expectedRows(item)))
         )

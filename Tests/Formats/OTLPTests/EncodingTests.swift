@@ -109,4 +109,22 @@ import Testing
                 == #"{"code":8,"message":"slow","details":[{"@type":"\#(type)","retryDelay":"5s"}]}"#
         )
     }
+
+    @Test(arguments: ["'asDouble':null", "'value':5"], ["sum", "gauge"])
+    func `a point without a value is refused in JSON`(fields: String, kind: String) throws {
+        let translated = try Translated(
+            json: Sent.metrics(
+                Sent.metric(kind, [Sent.point(fields), Sent.point("'asInt':0", at: 1001)])
+            )
+        )
+        #expect(translated.rows.map(\.time) == [1_001_000])
+        #expect(translated.reason?.hasSuffix("it has no value") == true)
+    }
+
+    @Test(arguments: ["resourceMetrics", "scopeMetrics", "dataPoints"])
+    func `a member in the wrong letter case is named`(name: String) throws {
+        let request = Sent.metrics(Sent.metric("sum", [Sent.point()]))
+        let translated = try Translated(json: request.replacing(name, with: name.lowercased()))
+        #expect(translated.counts.warning?.hasSuffix("spelt \(name)") == true)
+    }
 }

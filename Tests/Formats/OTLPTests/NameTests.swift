@@ -77,7 +77,9 @@ import Testing
 
     @Test func `a point wins over promoted attributes, and loses against job and instance`() throws
     {
-        let point = Sent.point(Sent.attributes(["zone": "own", "job": "own", "host": ""]))
+        let point = Sent.point(
+            "'asInt':0," + Sent.attributes(["zone": "own", "job": "own", "host": ""])
+        )
         let resource = Sent.resource(
             [
                 "service.name": "api", "service.namespace": "shop", "zone": "z", "host": "h",
@@ -112,6 +114,6 @@ import Testing
     }
 
     private static func gauge(_ fields: String) -> String {
-        Sent.metrics(Sent.metric("gauge", [Sent.point(fields)]))
+        Sent.metrics(Sent.metric("gauge", [Sent.point("'asInt':0," + fields)]))
     }
 }

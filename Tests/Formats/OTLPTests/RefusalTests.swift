@@ -73,8 +73,12 @@ import Testing
 
     @Test func `the deepest value is taken`() throws {
         #expect(
-            try Translated(json: Sent.metrics(Sent.metric("gauge", [Sent.point(Self.nested(16))])))
-                .rows.count == 1
+            try Translated(
+                json: Sent.metrics(
+                    Sent.metric("gauge", [Sent.point("'asInt':0," + Self.nested(16))])
+                )
+            )
+            .rows.count == 1
         )
     }
 

@@ -13,6 +13,8 @@ struct JSONTranscoder: ~Copyable {
     private static let lengthSize = 5
 
     private(set) var output = ByteBuffer()
+    /// Names the first skipped member that differs from a known one only in letter case.
+    private(set) var warning: String?
     private var scanner: JSONScanner
     private let maximumSize: Int
     private var camelCase = ByteBuffer()
@@ -74,13 +76,23 @@ struct JSONTranscoder: ~Copyable {
         among fields: [JSONSchema.Field]
     ) -> JSONSchema.Field? {
         if let field = fields.first(where: { name.equals($0.name) }) { return field }
-        guard name.contains(.underscore) else { return nil }
+        guard name.contains(.underscore) else {
+            if warning == nil { noteMisspelling(name, among: fields) }
+            return nil
+        }
         camelCase.removeAll()
         for (index, byte) in name.enumerated() where byte != .underscore {
             camelCase.append(index > 0 && name[index - 1] == .underscore ? byte & ~0x20 : byte)
         }
         let converted = camelCase.bytes
         return fields.first { converted.equals($0.name) }
+    }
+
+    private mutating func noteMisspelling(_ name: Bytes, among fields: [JSONSchema.Field]) {
+        for field in fields
+        where name.elementsEqual(Bytes(field.name), by: { $0 | 0x20 == $1 | 0x20 }) {
+            warning = "the member \(name.quoted) is left out; its name is spelt \(field.name)"
+        }
     }
 
     private mutating func skipValue(depth: Int) throws(Failure) {

@@ -24,7 +24,7 @@ struct DataPoint: ~Copyable {
     private(set) var hasTooManyExemplars = false
 
     /// Of a gauge or a sum.
-    private(set) var value = 0.0
+    private(set) var value: Double?
     private(set) var count: UInt64 = 0
     private(set) var sum: Double?
     /// The bits of the explicit bounds of a histogram, or of the quantiles of a summary.
@@ -46,7 +46,7 @@ struct DataPoint: ~Copyable {
         as kind: Metric.Kind,
         budget: inout WorkBudget
     ) throws(Fault) {
-        (start, time, isStale, value) = (0, 0, false, 0)
+        (start, time, isStale, value) = (0, 0, false, nil)
         attributes.removeAll()
         if !exemplars.isEmpty { exemplars.removeAll(keepingCapacity: true) }
         hasTooManyExemplars = false

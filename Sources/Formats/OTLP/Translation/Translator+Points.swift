@@ -17,7 +17,9 @@ extension Translator {
         var timing = Timing(time: point.time, start: point.start, isDelta: metric.isDelta)
         timing.addsZero = options.addsZeroAtStart && hasJustBegunCounting(metric)
         switch metric.kind {
-        case .gauge, .sum: try add(keys.key.bytes, point.value, timing)
+        case .gauge, .sum:
+            if point.value == nil, !point.isStale { try noteMissingValue(of: metric) }
+            try add(keys.key.bytes, point.value ?? 0, timing)
         case .exponentialHistogram: try add(point.exponentialHistogram(), timing)
         case .histogram where options.convertsHistogramsToNHCB:
             try add(point.customHistogram(), timing)
@@ -25,6 +27,13 @@ extension Translator {
         case .summary: return try addSummary(timing)
         }
         for index in exemplars.indices { output.add(exemplars[index].exemplar) }
+    }
+
+    /// Prometheus stores 0 for such a point; but in JSON it is a misspelt name, or the `null` that stands for NaN.
+    @inline(never)
+    private mutating func noteMissingValue(of metric: Metric) throws(Fault) {
+        if encoding == .json { throw .refused(.valueMissing) }
+        warn("metric \(metric.name.quoted): a point without a value is stored as 0")
     }
 
     private func hasJustBegunCounting(_ metric: Metric) -> Bool {

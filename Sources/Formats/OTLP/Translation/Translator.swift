@@ -13,6 +13,7 @@ struct Translator: ~Copyable {
         var hasMetadata = false
     }
 
+    let encoding: OTLPEncoding
     let options: OTLPOptions
     let limits: WriteRequestLimits
     var output: SeriesOutput
@@ -38,7 +39,8 @@ struct Translator: ~Copyable {
     var exemplars: [(bucket: Int, exemplar: Exemplar)] = []
     var exemplarCount = 0
 
-    init(options: OTLPOptions, limits: WriteRequestLimits) {
+    init(encoding: OTLPEncoding, options: OTLPOptions, limits: WriteRequestLimits) {
+        self.encoding = encoding
         self.options = options
         self.limits = limits
         output = SeriesOutput(limits: limits, droppedLabels: options.droppedLabels)
