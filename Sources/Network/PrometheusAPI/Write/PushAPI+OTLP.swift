@@ -29,8 +29,10 @@ extension PushAPI {
         grpc.isGRPC = true
         let http = Route(
             [.post],
-            // The paths of Mimir, of Prometheus and Cortex, and of a collector.
-            ["/otlp/v1/metrics"] + QueryAPI.paths("otlp/v1/metrics") + ["/v1/metrics"],
+            // The paths of Mimir, of Prometheus and Cortex, of a collector, and of VictoriaMetrics.
+            ["/otlp/v1/metrics"] + QueryAPI.paths("otlp/v1/metrics") + [
+                "/v1/metrics", "/opentelemetry/v1/metrics",
+            ],
             for: .tenant,
             scope: .write,
             "Stores metrics of OpenTelemetry, in protobuf or JSON.",

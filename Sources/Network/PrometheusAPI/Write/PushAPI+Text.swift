@@ -12,7 +12,9 @@ extension PushAPI {
         [
             Route(
                 [.post, .put],
-                QueryAPI.paths("import/prometheus").reversed(),
+                QueryAPI.paths("import/prometheus").reversed() + [
+                    "/api/v1/import/prometheus/metrics/**"
+                ],
                 for: .tenant,
                 scope: .write,
                 "Stores samples in the text format of Prometheus or in OpenMetrics.",
@@ -56,7 +58,7 @@ extension PushAPI {
         return labels
     }
 
-    private static let maximumExtraLabels = 100
+    static let maximumExtraLabels = 100
 
     private static func time(in parameters: FormParameters) throws(WriteFailure) -> Int64? {
         guard let text = parameters.first(timestamp.name) else { return nil }
@@ -80,6 +82,12 @@ extension PushAPI {
                 "the body is a form; send the text itself, as `curl --data-binary` does"
             )
         }
+        guard type != "application/vnd.google.protobuf" else {
+            throw WriteFailure(
+                .unsupportedMediaType,
+                "the body is protobuf; choose the text format in the client"
+            )
+        }
         let parameters = FormParameters(urlOf: request, context)
         // A misspelt one would store other series or times.
         if let name = parameters.firstUndeclared {
@@ -88,15 +96,22 @@ extension PushAPI {
                 "\"\(name.prefix(100))\" is not a parameter; parameters are extra_label and timestamp"
             )
         }
+        let groupingKey = context.parameters.getCatchAll()
         let format = MetricsTextFormat(
             dialect: type == "application/openmetrics-text" ? .openMetrics : nil,
             now: try Self.time(in: parameters) ?? endpoint.now(),
-            extraLabels: try Self.extraLabels(in: parameters)
+            extraLabels: try GroupingKey.labels(
+                of: groupingKey,
+                over: try Self.extraLabels(in: parameters)
+            )
         )
         let compression = try WriteContent.compression(named: request.headers[.contentEncoding])
         let reader = BodyReader(format, compression)
-        return WriteResponse.response(
+        var response = WriteResponse.response(
             to: try await endpoint.store(request, of: try context.tenant, with: reader)
         )
+        // A Pushgateway answers 200, and some of its clients take 204 for a failure.
+        if !groupingKey.isEmpty, response.status == .noContent { response.status = .ok }
+        return response
     }
 }

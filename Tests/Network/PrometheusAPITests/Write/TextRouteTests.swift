@@ -145,4 +145,25 @@ import Testing
             #expect(try await Self.send(body, query: "?extra_label=job", by: client).status == 400)
         }
     }
+
+    @Test(arguments: [
+        ("job/a%20b", 200, #""job":"a b"}"#), ("job@base64/YS9i/x@base64/=", 200, #""job":"a/b"}"#),
+        ("job/a/x%40base64/Pz8-", 200, #""job":"a","x":"??"#), ("job/a/x", 400, "[]"),
+        ("job@base64/_w", 400, "[]"), ("job/a/@base64/YQ", 400, "[]"),
+    ])
+    func `the path of a Pushgateway gives labels`(
+        path: String,
+        status: Int,
+        found: String
+    ) async throws {
+        try await TestNode().serve { client async throws in
+            let answer = try await Self.send(
+                ByteBuffer(string: "m 1\n"),
+                query: "/metrics/" + path,
+                by: client
+            )
+            #expect(answer.status == status)
+            #expect(try await client.get("/api/v1/query?query=m").body.contains(found))
+        }
+    }
 }

@@ -14,6 +14,7 @@ write:
   - /otlp
   - /api/v1/otlp
   - /v1/metrics
+  - /opentelemetry/v1/metrics
   - /api/v1/import
   - /api/v2/write
   - /api/v3/write_lp

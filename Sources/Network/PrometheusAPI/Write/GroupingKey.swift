@@ -1,0 +1,45 @@
+internal import Foundation
+internal import HTTPTypes
+internal import MetricsModel
+
+/// The labels that clients of a Pushgateway put into the path: `job/NAME/LABEL/VALUE/…`.
+enum GroupingKey {
+    /// Ends the name of a label whose value is in the base64 of URLs, because it is empty or has a slash.
+    private static let encodedSuffix = "@base64"
+
+    /// - Parameter parts: The parts of the path after `/metrics`, with their percent escapes.
+    static func labels(of parts: [Substring], over others: Labels) throws(WriteFailure) -> Labels {
+        guard parts.count.isMultiple(of: 2), parts.count <= 2 * PushAPI.maximumExtraLabels else {
+            throw WriteFailure(
+                .badRequest,
+                "the path must end with at most \(PushAPI.maximumExtraLabels) pairs of /LABEL/VALUE"
+            )
+        }
+        var labels = others
+        for index in stride(from: 0, to: parts.count, by: 2) {
+            var (name, value) = (
+                parts[index].removingPercentEncoding, parts[index + 1].removingPercentEncoding
+            )
+            if name?.hasSuffix(encodedSuffix) == true {
+                name?.removeLast(encodedSuffix.count)
+                value = value.flatMap(decoded)
+            }
+            guard let name, !name.isEmpty, let value else {
+                throw WriteFailure(
+                    .badRequest,
+                    "the label \"\(parts[index].prefix(100))\" in the path is not correctly encoded"
+                )
+            }
+            labels = labels.setting(name, to: value)
+        }
+        return labels
+    }
+
+    private static func decoded(_ text: String) -> String? {
+        let digits = text.filter { $0 != "=" }.replacing("-", with: "+").replacing("_", with: "/")
+        let padding = String(repeating: "=", count: (4 - digits.utf8.count % 4) % 4)
+        return Data(base64Encoded: digits + padding).flatMap {
+            String(validating: $0, as: UTF8.self)
+        }
+    }
+}
