@@ -44,16 +44,27 @@ import Testing
         }
     }
 
-    @Test(arguments: [("up[1h]", true), ("up", false)])
-    func `a history without samples is not confirmed`(text: String, lacksHistory: Bool) throws {
+    @Test(arguments: [(nil, "empty"), ("no org id", "FAIL")] as [(String?, String)])
+    func `answers without series confirm nothing`(error: String?, verdict: String) {
         var table = ComparisonTable()
-        let time = Query.Time.range(start: "7200", end: "7200", step: "3600")
-        for query in try ComparedQuery(text).windows(at: time) {
-            _ = table.add(
-                .init(query: query, differences: [], durations: (nil, nil), isEmpty: true)
+        let row = table.add(
+            .init(
+                query: ComparedQuery("sum(up)"),
+                differences: [],
+                durations: (nil, nil),
+                isEmpty: true,
+                error: error
             )
+        )
+        #expect(row.hasPrefix(verdict) && row.hasSuffix((error ?? "sum(up)") + "\n"))
+        #expect(table.isAgreement && !table.confirmsSomething)
+    }
+
+    @Test func `only the samples themselves are compared strictly`() {
+        let queries = ["up", "up[1h] @ 5", "rate(up[1h])"].map {
+            ComparedQuery($0).strictForSamples
         }
-        #expect(table.isAgreement && table.lacksHistory == lacksHistory)
+        #expect(queries.map(\.tolerance) == [1e-14, 1e-14, nil])
     }
 
     @Test(arguments: [

@@ -9,6 +9,8 @@ public struct ComparedQuery: Sendable, Equatable {
     ///
     /// Prometheus 2 and servers with its engine have the sample at the start of the range, and others do not.
     package var rangeStart: Int64?
+    /// The tolerance for this query; nil for that of the comparison.
+    package var tolerance: Double?
 
     public init(_ expression: String, time: Query.Time? = nil) {
         self.expression = expression

@@ -28,6 +28,8 @@ public struct ServerComparison: Sendable {
         public var durations: (first: Duration?, second: Duration?)
         /// Whether the answers agree only because both are errors or have no series.
         package var isEmpty = false
+        /// The error with which the first server has answered.
+        package var error: String?
     }
 
     public var first: Side
@@ -108,7 +110,7 @@ public struct ServerComparison: Sendable {
 
     private func outcome(_ query: ComparedQuery, _ answers: (Answer, Answer)) -> Outcome {
         var comparison = AnswerComparison()
-        comparison.tolerance = tolerance
+        comparison.tolerance = query.tolerance ?? tolerance
         comparison.ignoredLabels = ignoredLabels
         comparison.rangeStart = query.rangeStart
         let differences =
@@ -125,7 +127,8 @@ public struct ServerComparison: Sendable {
             differences: differences,
             durations: (answers.0.duration, answers.1.duration),
             isEmpty: differences.isEmpty
-                && (try? answers.0.result.get()).map(comparison.hasValues) != true
+                && (try? answers.0.result.get()).map(comparison.hasValues) != true,
+            error: (try? answers.0.result.get())?.error
         )
     }
 

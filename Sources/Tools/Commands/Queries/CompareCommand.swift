@@ -16,13 +16,13 @@ struct CompareCommand: ServerCommand {
             A is the server of --url, B that of --with: Engram, Cortex, Mimir, Thanos or
             Prometheus. Without a file, they are asked the queries that cost A the most
             lately. A file has one query a line, or JSON lines, as the query log of
-            Prometheus does. Ends with status 1 if an answer differs.
+            Prometheus does. Ends with status 1 if an answer differs, or if none has series.
 
             Queries without a time are evaluated five minutes ago, unless there is a --time.
             Times are as in engram query. The order of series does not matter.
 
             A selector with a range, such as up[1h], compares the samples themselves;
-            with --start, at each step. Then it also fails if no step has samples.
+            with --start, at each step.
             """
     )
 
@@ -70,9 +70,12 @@ struct CompareCommand: ServerCommand {
 
     @Option(
         parsing: .unconditional,
-        help: ArgumentHelp("Largest relative difference of equal values.", valueName: "share")
+        help: ArgumentHelp(
+            "Largest relative difference of equal values (default: 1e-6; for samples, 1e-14).",
+            valueName: "share"
+        )
     )
-    var tolerance = 1e-6
+    var tolerance: Double?
 
     @Option(
         parsing: .unconditional,
@@ -86,7 +89,7 @@ struct CompareCommand: ServerCommand {
     func validate() throws {
         _ = try comparison
         try check("--last", last, in: 1...10_000)
-        try check("--tolerance", tolerance, in: 0...1)
+        if let tolerance { try check("--tolerance", tolerance, in: 0...1) }
         try check("--timeout", timeout, in: 0.001...86_400)
     }
 
@@ -103,6 +106,7 @@ struct CompareCommand: ServerCommand {
             throw CommandFailure("there are no queries to compare; name a file with --queries")
         }
         compared = try compared.flatMap { try $0.windows(at: try queryTime) }
+        if tolerance == nil { compared = compared.map(\.strictForSamples) }
         var table = ComparisonTable()
         print(table.head(comparison.first.server, comparison.second.server), terminator: "")
         try await comparison.run(compared, environment: environment) {
@@ -110,9 +114,9 @@ struct CompareCommand: ServerCommand {
         }
         print(table.summary, terminator: "")
         guard table.isAgreement else { throw ArgumentParser.ExitCode.failure }
-        guard !table.lacksHistory else {
+        guard table.confirmsSomething else {
             throw CommandFailure(
-                "no samples were compared; check --tenant, the selector and the times"
+                "no samples were compared; check --tenant, the queries and the times"
             )
         }
     }
@@ -135,7 +139,7 @@ struct CompareCommand: ServerCommand {
                 .init(second, tenant: withTenant ?? server.tenant),
                 time: try queryTime.aligned
             )
-            comparison.tolerance = tolerance
+            if let tolerance { comparison.tolerance = tolerance }
             comparison.timeout = timeout
             comparison.ignoredLabels = (ignoreLabels ?? "").split(separator: ",").map {
                 $0.trimmingCharacters(in: .whitespaces)

@@ -6,6 +6,16 @@ extension ComparedQuery {
     /// As many steps as a range query may have in Prometheus.
     private static let maximumStepCount: Int64 = 11_000
 
+    /// A selector with a tolerance for little more than the last digit, which bounds of buckets need; other queries as they are.
+    var strictForSamples: ComparedQuery {
+        var query = self
+        switch try? Parser.parse(expression) {
+        case .matrixSelector?, .vectorSelector?: query.tolerance = 1e-14
+        default: break
+        }
+        return query
+    }
+
     /// A selector with a range as one query for each step, because range queries cannot have it; other queries as they are.
     ///
     /// - Parameter usual: The time of queries that have none.

@@ -11,12 +11,9 @@ struct ComparisonTable {
     private var fasterFirst = 0
     private var total = (first: Duration.zero, second: Duration.zero)
 
-    /// Whether samples of a history are compared, of which some must exist.
-    private var isOfHistory = false
-
     var isAgreement: Bool { differing == 0 }
 
-    var lacksHistory: Bool { isOfHistory && empty == agreeing + differing }
+    var confirmsSomething: Bool { agreeing > 0 }
 
     func head(_ first: ServerURL, _ second: ServerURL) -> String {
         "A is \(first)\nB is \(second)\n\n" + Self.row("ANSWERS", "A", "B", "QUERY")
@@ -24,8 +21,7 @@ struct ComparisonTable {
 
     mutating func add(_ outcome: ServerComparison.Outcome) -> String {
         let isEqual = outcome.differences.isEmpty
-        if isEqual { agreeing += 1 } else { differing += 1 }
-        if outcome.isEmpty { empty += 1 }
+        if outcome.isEmpty { empty += 1 } else if isEqual { agreeing += 1 } else { differing += 1 }
         if case (let first?, let second?) = outcome.durations {
             timed += 1
             total.first += first
@@ -37,18 +33,24 @@ struct ComparisonTable {
         )
         if let start = outcome.query.rangeStart {
             text += " after \(UTCTime.text(start))"
-            isOfHistory = true
+        }
+        var (verdict, details) = (isEqual ? "agree" : "DIFFER", outcome.differences)
+        if outcome.isEmpty {
+            verdict = outcome.error == nil ? "empty" : "FAIL"
+            if let error = outcome.error {
+                details = ["both fail; A says: " + TerminalText.field(error)]
+            }
         }
         return Self.row(
-            isEqual ? "agree" : "DIFFER",
+            verdict,
             outcome.durations.first.map(Self.text) ?? "-",
             outcome.durations.second.map(Self.text) ?? "-",
             text
-        ) + outcome.differences.map { "         \($0)\n" }.joined()
+        ) + details.map { "         \($0)\n" }.joined()
     }
 
     var summary: String {
-        let count = agreeing + differing
+        let count = agreeing + differing + empty
         var text = "\n\(count) \(count == 1 ? "query" : "queries"): "
         text += "\(agreeing) agree, \(differing) differ\n"
         if empty > 0 {
