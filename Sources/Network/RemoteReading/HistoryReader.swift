@@ -21,6 +21,7 @@ package final class HistoryReader {
     private let readsExemplars: Bool
     private var pace = ReadPace()
     private var sampleCount = 0
+    private var hasRead = false
     private let seed = TenantSeed(.anonymous)
 
     /// - Parameter selectors: A series is read if it matches one of them, or if there are none.
@@ -92,7 +93,16 @@ package final class HistoryReader {
             sampleCount += samples.count
             try take(Series(labels: labels, samples: samples, exemplars: own), fingerprint)
         }
-        try await server.samples(of: selection, give)
+        do {
+            try await server.samples(of: selection, give)
+        } catch var failure as ReadFailure
+            where hasRead && failure.status == 400 && failure.kind == .final
+        {
+            // Cortex gives this status to all failures, and it has accepted such a request before.
+            failure.kind = .passing
+            throw failure
+        }
+        hasRead = true
         for labels in exemplars.keys.sorted() { try give(labels, SampleColumns()) }
     }
 

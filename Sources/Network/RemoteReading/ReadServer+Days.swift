@@ -79,7 +79,7 @@ extension ReadServer {
         func fail(_ reason: String) -> ReadFailure {
             ReadFailure(.final, "cannot find the oldest sample of \(url): \(reason); give --start")
         }
-        var (low, high) = (Int64(-1), max(end - 1, 0) / Self.dayLength)
+        var (low, high) = (Int64(0), max(end - 1, 0) / Self.dayLength)
         do {
             guard try await hasSeries(through: high) else { throw fail("it names no series") }
             guard try await !hasSeries(through: low) else {
@@ -100,9 +100,10 @@ extension ReadServer {
     /// If the server refuses so long a range, the last days before that end stand for it.
     private func hasSeries(through day: Int64) async throws -> Bool {
         let end = (day + 1) * Self.dayLength
-        var starts = [min(day, 0), day - 27, day - 5, day][...]
+        var starts = [0, day - 27, day - 5, day][...]
         while true {
-            let range = TimeRange(start: starts.removeFirst() * Self.dayLength, end: end)
+            // For a start of 0 or less, Cortex asks only its ingesters.
+            let range = TimeRange(start: max(1000, starts.removeFirst() * Self.dayLength), end: end)
             do {
                 let names = try await json("labels", Self.parameters(range))["data"]
                 return !(names?.elements ?? []).isEmpty

@@ -100,8 +100,13 @@ final class FakeServer: ReadTransport {
         }
         let times = ["start", "end"].map { Int64((Double(parameters[$0] ?? "") ?? 0) * 1000) }
         guard times[1] - times[0] <= maximumLength else { return tooLong }
+        // Cortex then asks only its ingesters, which have the last hours.
+        let start = times[0] > 0 ? times[0] : series.values.compactMap(\.timestamps.last).max() ?? 0
         let matchers = try parameters["match%5b%5d"].map { try Parser.parseSelector($0).matchers }
-        let found = selected(matchers ?? [], TimeRange(start: times[0], end: times[1] + 1))
+        let found = selected(
+            matchers ?? [],
+            TimeRange(start: min(start, times[1] + 1), end: times[1] + 1)
+        )
         let texts = found.flatMap { $0.key.pairs }.compactMap {
             name == "labels" ? $0.name : name == "label/\($0.name)/values" ? $0.value : nil
         }

@@ -208,4 +208,19 @@ import Testing
             #expect(values.filter { matcher.matches($0) } == Array(values[..<index]), "\(pattern)")
         }
     }
+
+    @Test func `status 400 is tried again once a read has worked`() async throws {
+        let fake = FakeServer(seriesCount: 1, days: 2)
+        fake.damage = {
+            if $0 == 1 { $1 = .init(status: 400, body: Array("a store is away".utf8)) }
+        }
+        let reader = HistoryReader(try await fake.connect(), selectors: [], readsExemplars: false)
+        var count = 0
+        for start in [FakeServer.first, FakeServer.first + FakeServer.day] {
+            try await reader.read(
+                TimeRange(start: start, end: start + FakeServer.day)
+            ) { count += $0.samples.count }
+        }
+        #expect(count == 288 && fake.pauses.count == 1)
+    }
 }
