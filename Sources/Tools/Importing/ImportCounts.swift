@@ -19,6 +19,8 @@ package struct ImportCounts: Sendable, Equatable {
     package var repeated = 0
     /// Samples of replicas that fill no gap.
     package var redundant = 0
+    /// Samples of series that the store has from another source for the same time.
+    package var conflicting = 0
     /// Samples that are older than the tenant's retention.
     package var expired = 0
     /// Samples that are further ahead of the clock than the tenant may write.
@@ -43,6 +45,7 @@ package struct ImportCounts: Sendable, Equatable {
         known += other.known
         repeated += other.repeated
         redundant += other.redundant
+        conflicting += other.conflicting
         expired += other.expired
         future += other.future
         refused += other.refused

@@ -6,7 +6,7 @@ package import MetricsModel
 package struct ImportSettings: Sendable {
     /// The tenant of a source without tenants, or the only one to take from a source with tenants.
     package var tenant: TenantID?
-    /// Takes the place of a missing ``tenant`` for a source without tenants.
+    /// The only tenant that servers answer for, if they have no tenants; it takes the place of a missing ``tenant``.
     package var defaultTenant: TenantID?
     package var range = TimeRange.all
     /// A series is taken if it matches one of these with its external labels, or if there are none.
@@ -17,6 +17,8 @@ package struct ImportSettings: Sendable {
     package var addedLabels = Labels.empty
     /// Whether the source is a replica of what is stored, even if no label is dropped.
     package var fillsGaps = false
+    /// Whether samples may go between the stored samples of a series that seems to have another source.
+    package var interleaves = false
     package var isDryRun = false
 
     package var limits = LimitsTable()

@@ -64,6 +64,15 @@ package final class Importer {
         let found = try await source.days(for: context)
         let plan = try ImportPlan(found, settings, now: now())
         for event in plan.events { tell(event) }
+        if let only = settings.defaultTenant,
+            let day = plan.days.first(where: { $0.tenant != only })
+        {
+            tell(
+                .note(
+                    "with auth.mode none, queries see only the tenant \(only), and not \(day.tenant)"
+                )
+            )
+        }
         let days = try await unfinished(plan.days)
         let total = days.reduce(0) { $0 + $1.work }
         var (done, failedInRow) = (0.0, 0)
@@ -144,6 +153,14 @@ package final class Importer {
         report.counts.add(counts)
         report.days += 1
         onEvent(.finished(day.tenant, day: day.number, counts))
+        if let labels = writer.conflict {
+            tell(
+                .failure(
+                    "series such as \(labels) are left out where the store has other samples of the same time; give "
+                        + "--add-label for another source, --fill-gaps for a replica, or --interleave to mix them"
+                )
+            )
+        }
         if counts.invalid > 0 { tell(.failure("histograms with an invalid layout are left out")) }
         guard report.failures == failuresBefore, !settings.isDryRun, let state = writer.state else {
             return

@@ -263,4 +263,36 @@ struct ImporterTests {
             #expect((counted.counts.samples, counted.counts.known) == (25, 5))
         }
     }
+
+    @Test func `another source is not mixed into a stored series`() async throws {
+        try await ImportRig.with { rig throws in
+            rig.settings.journalPath = nil
+            func shifted(_ hours: Range<Int64>) -> SourceSeries {
+                var series = ImportRig.hourly(up, hours)
+                series.samples.timestamps = series.samples.timestamps.map { $0 + 7000 }
+                return series
+            }
+            try await rig.run([ImportRig.hourly(up, 0..<8), ImportRig.hourly(up, 16..<24)])
+            for isDryRun in [true, false] {
+                rig.settings.isDryRun = isDryRun
+                let report = try await rig.run([shifted(0..<24), ImportRig.hourly(down, 0..<5)])
+                #expect(
+                    (report.counts.samples, report.counts.conflicting, report.failures) == (
+                        5, 24, 1
+                    )
+                )
+            }
+            #expect(try await rig.run([shifted(8..<16)]).counts.samples == 8)
+            rig.settings.interleaves = true
+            #expect(try await rig.run([shifted(0..<8)]).counts.samples == 8)
+        }
+    }
+
+    @Test func `a tenant that no query can name is pointed out`() async throws {
+        try await ImportRig.with { rig throws in
+            (rig.settings.tenant, rig.settings.defaultTenant) = (try TenantID("a"), .anonymous)
+            try await rig.run([ImportRig.hourly(up, 0..<2)])
+            #expect(rig.events.count { "\($0)".contains("auth.mode") } == 1)
+        }
+    }
 }

@@ -83,6 +83,9 @@ struct ImportCommand: AsyncParsableCommand {
     @Flag(help: "Take the source for a replica of what is stored, and only fill gaps.")
     var fillGaps = false
 
+    @Flag(help: "Also store samples that lie between the stored samples of their series.")
+    var interleave = false
+
     @Flag(help: "Count what would be stored, and change nothing.")
     var dryRun = false
 
@@ -97,6 +100,11 @@ struct ImportCommand: AsyncParsableCommand {
             )
         }
         if let start, let end, end < start { throw ValidationError("--end is before --start") }
+        if interleave, fillGaps || !dropLabel.isEmpty {
+            throw ValidationError(
+                "--interleave contradicts --fill-gaps and --drop-label, which only fill gaps"
+            )
+        }
         let names = try addedLabels.map(\.0)
         guard names.distinctByBytes().count == names.count else {
             throw ValidationError("--add-label has the same name twice")
@@ -113,6 +121,11 @@ struct ImportCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
+        for (name, value) in try addedLabels where value.contains(/^".*"$|,\s*\w+=/) {
+            printError(
+                "Warning: the label \(name) gets the whole value \(value); --add-label takes one label, without quotes\n"
+            )
+        }
         try await Interruption.cancelling(message: "stopped; the same command goes on from here") {
             let source = try await openSource()
             try await StoreAccess.openForImport(flags.arguments, isDryRun: dryRun) { target in
@@ -178,6 +191,7 @@ struct ImportCommand: AsyncParsableCommand {
         settings.addedLabels = Labels(try addedLabels)
         settings.droppedLabels = dropLabel
         settings.fillsGaps = fillGaps
+        settings.interleaves = interleave
         settings.isDryRun = dryRun
         settings.limits = target.limits
         settings.compaction = target.compaction

@@ -64,6 +64,10 @@ final class ImportDisplay {
             (counts.known, "sample", "in the store already; the stored values stay"),
             (counts.repeated, "sample", "left out: the source has another at the same time"),
             (counts.redundant, "sample", "left out: another replica covers the time"),
+            (
+                counts.conflicting, "sample",
+                "left out: the store has the series from another source"
+            ),
             (counts.expired, "sample", "left out: older than limits.retention"),
             (counts.future, "sample", "left out: in the future"),
             (counts.refused, "sample", "left out: the labels are refused"),

@@ -141,7 +141,7 @@ final class DataFolder {
     /// The wanted blocks, each with its tenant.
     ///
     /// Outside a bucket, labels may name the tenant: `__org_id__` of Cortex, or `tenant_id` of Thanos. A tenant that
-    /// the user names gets all blocks, unless that would mix tenants of Cortex, whose series do not have the label.
+    /// the user names gets all blocks, unless that would mix several tenants.
     private func owners(
         of blocks: [SourceBlock],
         context: ImportContext
@@ -149,7 +149,8 @@ final class DataFolder {
         func label(_ name: String, _ block: SourceBlock) -> ByteString? {
             block.meta.thanosLabels.value(of: name).map { ByteString($0) }
         }
-        let isMixed = Set(blocks.compactMap { label("__org_id__", $0) }).count > 1
+        let isMixed =
+            Set(blocks.compactMap { label("__org_id__", $0) ?? label("tenant_id", $0) }).count > 1
         guard tenant == nil, context.tenant == nil || isMixed else {
             return blocks.map { ($0, tenant) }
         }

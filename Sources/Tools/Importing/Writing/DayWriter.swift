@@ -19,6 +19,8 @@ struct DayWriter {
     let now: Int64
     /// Of the blocks that are complete, and of what was left out.
     private(set) var counts = ImportCounts()
+    /// The first series that is left out because the store has it from another source.
+    private(set) var conflict: Labels?
     /// The day in the store with the new blocks.
     private(set) var state: DayState?
 
@@ -110,6 +112,13 @@ struct DayWriter {
             return samples
         }
         let count = unknown.reduce(0) { $0 + $1.count }
+        if !settings.mergesReplicas, !settings.interleaves,
+            isOfOtherSource(series, unknown[0], than: known)
+        {
+            conflict = conflict ?? series.labels
+            counts.conflicting += count
+            return SampleColumns()
+        }
         guard count > 0, settings.mergesReplicas, unknown.count > 1 || !known.isEmpty else {
             return unknown[0]
         }
@@ -117,6 +126,26 @@ struct DayWriter {
             .additions(to: known, from: series.replicas)
         counts.redundant += count - samples.count
         return samples
+    }
+
+    /// Whether more samples lie between stored ones, outside of gaps, than at the times of stored ones.
+    private func isOfOtherSource(
+        _ series: SortedSeries.Series,
+        _ unknown: SampleColumns,
+        than known: SampleColumns
+    ) -> Bool {
+        guard !unknown.isEmpty, !series.labels.areOfDeltas, case let times = known.allTimestamps,
+            let first = times.first, let last = times.last
+        else { return false }
+        let span = TimeRange(start: first, end: last)
+        let shared = series.replicas[0].count - unknown.count
+        guard unknown.count(in: span) > shared else { return false }
+        let filling = ReplicaMerge(series.labels, range: day.taken).additions(
+            to: known,
+            from: series.replicas
+        )
+        // The samples at both edges of a gap may be near stored ones.
+        return unknown.count(in: span) - filling.count(in: span) > shared + 2
     }
 
     /// A block holds an exemplar only near samples.

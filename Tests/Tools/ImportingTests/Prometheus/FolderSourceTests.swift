@@ -189,4 +189,10 @@ import Testing
         let after = try FolderContent(folder.url).days
         #expect(before[0] == after[0] && before[1].version != after[1].version)
     }
+
+    @Test func `a tenant of Thanos Receive gets only its own blocks`() throws {
+        try folder.block(1, "up", [1], meta: thanos(#""tenant_id":"a""#))
+        try folder.block(2, "up", [2], meta: thanos(#""tenant_id":"b""#))
+        #expect(try FolderContent(folder.url, tenant: "a").lines == [#"a up{tenant_id="a"} 1"#])
+    }
 }
