@@ -56,6 +56,8 @@ package final class BlockFolder: ExportOutput {
         }
     }
 
+    package var omittedCount: Int { 0 }
+
     package var notes: [String] {
         var notes = ["blocks hold no exemplars and no metadata"]
         if startCount > 0 {

@@ -11,7 +11,7 @@ package struct Export {
         package var size = 0
         /// From the first sample to just after the last one.
         package var range = TimeRange(start: 0, end: 0)
-        /// Samples that the server could not give.
+        /// What the server could not give, and samples that the format cannot hold.
         package var warnings: [String] = []
         package var notes: [String] = []
     }
@@ -50,6 +50,11 @@ package struct Export {
             summary.sampleCount = output.sampleCount
             summary.size = output.size
             summary.notes += output.notes
+            if output.omittedCount > 0 {
+                summary.warnings.append(
+                    "the format cannot hold \(output.omittedCount) of the samples"
+                )
+            }
             return summary
         } catch {
             output.discard()
@@ -72,6 +77,7 @@ package struct Export {
         let total = Double(plan.days.reduce(0) { $0 + $1.work })
         var done = 0.0
         var metadata = MetadataQueue()
+        var hasDeltas = false
         for day in plan.days {
             func report(_ share: Double) {
                 progress(day.range.start, (done + share * Double(day.work)) / total)
@@ -94,9 +100,15 @@ package struct Export {
                 }
                 for entry in metadata.take(for: series.labels) { output.add(entry) }
                 try output.add(series)
+                hasDeltas = hasDeltas || series.labels.areOfDeltas
             }
             try output.endDay()
             done += Double(day.work)
+        }
+        if hasDeltas {
+            summary.notes.append(
+                "some series are deltas; in other stores, query them with sum_over_time instead of increase"
+            )
         }
         if let failure = reader.exemplarFailure {
             summary.warnings.append("the server gives no exemplars: \(failure)")

@@ -10,6 +10,8 @@ package protocol ExportOutput: AnyObject {
     /// Samples and bytes that were written.
     var sampleCount: Int { get }
     var size: Int { get }
+    /// Samples that the format cannot hold, not counting stale markers.
+    var omittedCount: Int { get }
     /// What the format cannot hold, and what its readers have to know.
     var notes: [String] { get }
 

@@ -23,6 +23,8 @@ package final class TextExport: ExportOutput {
         addedCount - writer.omitted.staleMarkers - writer.omitted.histograms
     }
 
+    package var omittedCount: Int { writer.omitted.histograms }
+
     package var size: Int { destination.size }
 
     package var notes: [String] { writer.omitted.notes }

@@ -18,6 +18,7 @@ struct ExportCommand: ServerCommand {
 
             blocks is a folder that Prometheus opens. json has the lines of VictoriaMetrics,
             and loses nothing, so it suits a backup. The command says what a format leaves out.
+            The exit status is 3 if the export is written, but is not complete.
 
             \(TimeText.explanation)
             """
@@ -72,6 +73,8 @@ struct ExportCommand: ServerCommand {
     )
     var startTimestamps = false
 
+    private static let incomplete = ArgumentParser.ExitCode(3)
+
     func validate() throws {
         if let start, let end, end < start { throw ValidationError("--end is before --start") }
         if output.isEmpty { throw ValidationError("--output needs a path") }
@@ -101,6 +104,7 @@ struct ExportCommand: ServerCommand {
                 }
             line.clear()
             show(summary)
+            guard summary.warnings.isEmpty else { throw Self.incomplete }
         }
     }
 

@@ -195,7 +195,7 @@ extension IntegrationTests.ExportTests {
             to: "-",
             ["--match", #"{place="new"}"#, "--match", "{place=~'n.*'}"]
         )
-        #expect(part.status == 0 && part.text.contains("exported 1 sample from"), "\(part.text)")
+        #expect(part.status == 3 && part.text.contains("exported 1 sample from"), "\(part.text)")
         #expect(part.text.contains("not complete: max_query_lookback hides"), "\(part.text)")
         let recent = try Self.export(engram, "json", to: folder.file("recent"), ["--start", "-5h"])
         #expect(recent.status == 0 && !recent.text.contains("Warning"), "\(recent.text)")
