@@ -213,3 +213,10 @@ extension BlockReader {
         return answers
     }
 }
+
+extension LocatedBlock {
+    /// Whether all its samples are in a range.
+    func isInside(_ range: TimeRange) -> Bool {
+        range.start <= directory.minTime && directory.maxTime < range.end
+    }
+}

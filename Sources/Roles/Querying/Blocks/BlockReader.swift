@@ -81,7 +81,7 @@ struct BlockReader: Sendable {
         _ memory: MemoryAccount
     ) async throws -> [BlockSeries] {
         let directory = block.directory
-        if range.start <= directory.minTime, directory.maxTime < range.end { return series }
+        if series.isEmpty || block.isInside(range) { return series }
         var times = try block.naming { () throws(BlockFormatError) in
             try BlockSamples(directory: directory, timesOf: series)
         }

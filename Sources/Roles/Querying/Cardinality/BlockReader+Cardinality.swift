@@ -24,13 +24,7 @@ extension BlockReader {
             try await forEachSeries(of: located, matching: request.matchers, memory: memory) {
                 matching in
                 try check()
-                let kept = try await undeleted(matching, of: located, in: range, rules, memory)
-                let found = try await series(
-                    kept,
-                    of: located,
-                    inside: request.range,
-                    memory.part()
-                )
+                let found = try await undeleted(matching, of: located, in: range, rules, memory)
                 var pieces = LabelColumns.pieces(of: found).map { CountedSeries($0) }
                 guard !pieces.isEmpty else { return }
                 pieces[0].chunkCount = found.reduce(0) { $0 + $1.chunkCount }

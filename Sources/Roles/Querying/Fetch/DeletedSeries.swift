@@ -9,14 +9,12 @@ internal import PromQL
 /// decide: the series has to be looked for in the times that the deletions leave.
 extension Fetcher {
     /// What a list has to leave out of some blocks.
-    ///
-    /// - Parameter known: The deletions of the whole days of the request.
     func listRules(
         _ request: SelectRequest,
         _ known: [SeriesDeletion],
         _ blocks: [BlockRecord]
     ) async throws -> DeletionRules {
-        try await rules(request.wholeDays, known, blocks).hiding(listCutoffs(request))
+        try await rules(request, known, blocks).hiding(listCutoffs(request))
     }
 
     /// The series of ingesters that are not hidden, sorted; with a limit, at least so many of the first ones.
@@ -101,7 +99,7 @@ extension Fetcher {
 }
 
 extension BlockReader {
-    /// Those of a block's series of which nothing in the block is hidden, or that have other samples in a range.
+    /// Those of a block's series that have samples in a range which are not hidden.
     func undeleted(
         _ all: [BlockSeries],
         of block: LocatedBlock,
@@ -110,20 +108,16 @@ extension BlockReader {
         _ memory: MemoryAccount
     ) async throws -> [BlockSeries] {
         let place = DeletionRules.Place.block(seen: block.record.deletionsSeen)
-        guard rules.concern(place, within: block.record.range) else { return all }
+        guard rules.concern(place, within: range) else {
+            return try await series(all, of: block, inside: range, memory.part())
+        }
         var builder = BlockSeriesLabels()
         var doubtful: [TimeRange: [BlockSeries]] = [:]
         var kept: Set<Fingerprint> = []
         for one in all {
             try Task.checkCancellation()
-            let whole = block.record.range
-            let visible = rules.visibleRanges(of: builder.labels(of: one), in: place, within: whole)
-            guard visible != [whole] else {
-                kept.insert(one.fingerprint)
-                continue
-            }
-            for left in visible where left.overlaps(range) {
-                doubtful[left.intersection(range), default: []].append(one)
+            for left in rules.visibleRanges(of: builder.labels(of: one), in: place, within: range) {
+                doubtful[left, default: []].append(one)
             }
         }
         for (left, candidates) in doubtful.sorted(by: {
@@ -151,17 +145,5 @@ extension DeletionRules {
         }
         if start < range.end { parts.append(TimeRange(start: start, end: range.end)) }
         return parts
-    }
-}
-
-extension SelectRequest {
-    /// The request for all times of its blocks; a list has their series even if these have no sample in its range.
-    var wholeDays: SelectRequest {
-        let (day, sane) = (DayCounts.duration, Int64.min / 2...Int64.max / 2)
-        func start(ofDay time: Int64) -> Int64 { time - (time % day + day) % day }
-        var request = self
-        if sane ~= range.start { request.range.start = start(ofDay: range.start) }
-        if sane ~= range.end { request.range.end = start(ofDay: range.end - 1) + day }
-        return request
     }
 }

@@ -3,7 +3,7 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
 
-/// Lists label names and values, without those that only deleted or expired series have.
+/// Lists the label names and values of series that have samples in the range, other than deleted or expired ones.
 extension Fetcher {
     /// Label names of the matching series, sorted.
     func labelNames(_ request: SelectRequest) async throws -> [String] {
@@ -17,17 +17,20 @@ extension Fetcher {
 
     /// - Parameter name: nil for the names of all labels.
     private func labels(_ name: String?, _ request: SelectRequest) async throws -> [String] {
-        let known = try await deletions(request.wholeDays)
-        guard !known.isEmpty || listCutoffs(request) != nil else {
-            let recent = try await recentLabels(name, request)
-            let stored = try await labels(name, request, in: blocks(after: recent))
-            return SortedUnion.strings([recent.answer] + stored)
+        let known = try await deletions(request)
+        let (recent, reader): ([[String]], BlockReader)
+        if known.isEmpty, listCutoffs(request) == nil {
+            let asked = try await recentLabels(name, request)
+            (recent, reader) = ([asked.answer], blocks(after: asked))
+        } else {
+            (recent, reader) = (try await visibleRecentLabels(name, request, known), blocks)
         }
-        let recent = try await visibleRecentLabels(name, request, known)
-        let stored = try await QueryError.translating {
-            try await storedLabels(name, request, known)
+        return try await QueryError.translating {
+            let located = try await reader.locate(request)
+            return SortedUnion.strings(
+                try await storedLabels(name, request, known, in: located, addedTo: recent)
+            )
         }
-        return SortedUnion.strings(recent + stored)
     }
 
     private func labels(
@@ -67,17 +70,18 @@ extension Fetcher {
         return found
     }
 
-    /// The answers of blocks; only those with hidden series cost more than usual, and most of them only once.
+    /// The answers of blocks; only those with hidden series, or at an end of the range, cost more than usual.
     private func storedLabels(
         _ name: String?,
         _ request: SelectRequest,
-        _ known: [SeriesDeletion]
+        _ known: [SeriesDeletion],
+        in located: [LocatedBlock],
+        addedTo recent: [[String]]
     ) async throws -> [[String]] {
-        var found: [[String]] = []
+        var found = recent
         var whole: [BlockRecord] = []
-        /// Blocks with a cutoff inside, and their answers if all series that have it there count.
+        /// Blocks with a cutoff or an end of the range inside, and their answers if the times of samples are ignored.
         var cut: [(block: LocatedBlock, atMost: [String])] = []
-        let located = try await blocks.locate(request)
         let rules = try await listRules(request, known, located.map(\.record))
         func visibleTexts(of block: LocatedBlock) async throws -> [String] {
             let range = block.record.range.intersection(request.range)
@@ -86,11 +90,17 @@ extension Fetcher {
             }.sorted
         }
         let cutoffs = listCutoffs(request)
-        let doubtful = try await mayHaveExpiredSeries(located.map(\.record), request)
+        let doubtful =
+            cutoffs == nil ? [] : try await mayHaveExpiredSeries(located.map(\.record), request)
         for block in located {
             let range = block.record.range.intersection(request.range)
             if rules.hiding(nil).concern(.block(seen: block.record.deletionsSeen)) {
                 found.append(try await visibleTexts(of: block))
+                continue
+            }
+            guard block.isInside(request.range) else {
+                let atMost = try await labels(name, request, in: blocks.only([block.record]))
+                cut.append((block, SortedUnion.strings(atMost)))
                 continue
             }
             guard let cutoffs, doubtful.contains(block.record.id),
@@ -107,7 +117,7 @@ extension Fetcher {
             cut.append((block, atMost))
         }
         found += try await labels(name, request, in: blocks.only(whole))
-        // Timestamps are read only if they can change the answer; its cutoff moves, so it is not cached.
+        // Timestamps are read only if they can change the answer; cutoffs and ranges move, so it is not cached.
         for (block, atMost) in cut {
             let known = SortedUnion.strings(found)
             guard SortedUnion.strings([known, atMost]).count > known.count else { continue }

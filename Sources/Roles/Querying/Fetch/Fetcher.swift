@@ -141,7 +141,7 @@ struct Fetcher: Sendable {
     }
 
     private func foundSeries(_ request: SelectRequest) async throws -> [Labels] {
-        let known = try await deletions(request.wholeDays)
+        let known = try await deletions(request)
         let asked = try await visibleRecentSeries(request, pendingRules(request, known))
         let stored = try await blocks(after: asked).series(request, memory: lists) {
             try await self.listRules(request, known, $0)

@@ -19,7 +19,7 @@ extension Fetcher {
         let cutoffs = retention.policy(request.tenant)?.cutoffs(at: retention.now()).narrowed(
             to: request.matchers
         )
-        return !request.range.isEmpty && cutoffs?.latest ?? .min > request.wholeDays.range.start
+        return !request.range.isEmpty && cutoffs?.latest ?? .min > request.range.start
             ? cutoffs : nil
     }
 

@@ -45,6 +45,38 @@ import Testing
         }
     }
 
+    @Test(arguments: 1...12 as ClosedRange<UInt64>, [false, true])
+    func `a list has only the series with samples in its range`(
+        seed: UInt64,
+        deletes: Bool
+    ) async throws {
+        var random = SeededGenerator(seed: seed)
+        let times = (0..<40).map { _ in
+            [Int64.random(in: 100..<300, using: &random), .random(in: 300..<500, using: &random)]
+        }
+        let all = times.indices.map { series(100 + $0, times[$0]) }
+        let fetcher = try fetcher([[], [], all], deletes ? [deletion(100, .all, .ordered)] : [])
+        for limit in [1, 3, nil] {
+            var request = request(limit)
+            let (start, count) = (Int64.random(in: 50..<500, using: &random), limit ?? .max)
+            request.range = TimeRange(
+                start: start,
+                end: start + .random(in: 1..<60, using: &random)
+            )
+            let expected = times.indices.dropFirst(deletes ? 1 : 0)
+                .filter { times[$0].contains(where: request.range.contains) }.prefix(count)
+            #expect(
+                try await Array(fetcher.series(request).prefix(count))
+                    == expected.map { all[$0].labels }
+            )
+            #expect(
+                try await Array(fetcher.labelValues("pod", request).prefix(count))
+                    == expected.map { "\(100 + $0)" }
+            )
+            #expect(try await fetcher.labelNames(request).isEmpty == expected.isEmpty)
+        }
+    }
+
     @Test func `a short list needs little memory while a deletion is pending`() async throws {
         let many = (1000..<9000).map { series($0, [5]) }
         let deletions = [deletion(1000, TimeRange(start: 0, end: 10), .ordered)]
