@@ -20,6 +20,8 @@ package struct OTLPOptions: Sendable {
     package var addsTypeAndUnitLabels = false
     /// Whether series of deltas get the label `__temporality__="delta"`, which Prometheus does not have.
     package var marksDeltas = true
+    /// Whether these series also get the label `__sender__` with a hash of their resource.
+    package var marksSenders = false
     /// Whether a cumulative count that is at most five minutes old also gets a sample of zero at its start.
     package var addsZeroAtStart = false
     /// How far queries look back; `target_info` gets two samples in this time.

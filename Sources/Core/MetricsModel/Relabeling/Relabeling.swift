@@ -89,8 +89,10 @@ public final class Relabeling: Sendable, Equatable {
         case .labeldrop, .labelkeep:
             for (name, _) in labels.pairs
             where step.expression.matches(name) == (rule.action == .labeldrop) {
-                // Without its mark, a series of deltas would be a counter that stands still.
-                if rule.action == .labelkeep, name == Labels.temporality, labels[name] == "delta" {
+                // Without its marks, a series of deltas would stand still, or lose those of other senders.
+                if rule.action == .labelkeep, name == Labels.temporality || name == Labels.sender,
+                    labels[Labels.temporality] == "delta"
+                {
                     continue
                 }
                 labels.remove(name)

@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// The labels that the current resource and its current scope give their series, and those of `target_info`.
 struct Resource: ~Copyable {
     private let options: OTLPOptions
@@ -7,6 +9,7 @@ struct Resource: ~Copyable {
     private var joined = ByteBuffer()
     private var job = Bytes.empty
     private var instance = Bytes.empty
+    private var knownSender: Bytes?
     /// Without those of the scope.
     private var ownLabels = SharedLabels()
 
@@ -31,6 +34,7 @@ struct Resource: ~Copyable {
     mutating func read(_ message: Message, budget: inout WorkBudget) throws(Fault) {
         attributes.removeAll()
         texts.removeAll()
+        knownSender = nil
         var message = message
         while let field = try message.nextField() {
             guard field == 1 else {
@@ -121,6 +125,22 @@ struct Resource: ~Copyable {
         try targetKeys.build(targetAttributes, targetLabels.labels)
         try budget.spend(targetKeys.key.count)
         return targetKeys.key.bytes
+    }
+
+    /// A hash of all attributes in any order; empty if `job` and `instance` tell them all.
+    ///
+    /// It is stored in labels, so another hash would begin new series.
+    mutating func sender() -> Bytes {
+        if let knownSender { return knownSender }
+        var text = Bytes.empty
+        if attributes.items.contains(where: { !Self.identifies($0.key) }) {
+            let hash = attributes.items.reduce(0 as UInt64) {
+                $0 &+ $1.value.fingerprint(seed: $1.key.fingerprint(seed: 0).low).low
+            }
+            text = texts.keep(string: String(hash, radix: 36))
+        }
+        knownSender = text
+        return text
     }
 
     private mutating func identify() {

@@ -58,6 +58,7 @@ extension Translator {
         metricLabels.addUnlessEmpty("__name__", families[number].name)
         if metric.isDelta, options.marksDeltas {
             metricLabels.addUnlessEmpty("__temporality__", Bytes("delta"))
+            if options.marksSenders { metricLabels.addUnlessEmpty("__sender__", resource.sender()) }
         }
         if options.addsTypeAndUnitLabels {
             metricLabels.addUnlessEmpty("__type__", Self.text(of: metric.type))

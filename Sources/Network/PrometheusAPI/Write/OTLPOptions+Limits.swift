@@ -27,5 +27,6 @@ extension OTLPOptions {
         addsTypeAndUnitLabels = limits.addsTypeAndUnitLabels
         addsZeroAtStart = limits.addsZeroAtStart
         marksDeltas = !limits.leavesDeltasUnmarked
+        marksSenders = true
     }
 }

@@ -37,6 +37,8 @@ struct FederatedSeries: SizedSource {
         try tenants[tenant].read(index, in: windows, into: &columns)
     }
 
+    func hasLabels(in names: LabelNameSet) -> Bool { tenants.contains { $0.hasLabels(in: names) } }
+
     var hasSummaries: Bool { tenants.contains(where: \.hasSummaries) }
 
     func read(

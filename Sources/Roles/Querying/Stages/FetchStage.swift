@@ -196,18 +196,45 @@ struct FetchStage: Sendable {
             if let labels = selector.countedBy,
                 let groups = try await selections.first?
                     .groupCounts(
-                        by: labels,
+                        by: (labels + [Labels.sender]).distinctByBytes(),
                         fewestInBlocks: settings.fewestCounted,
                         options,
                         memory: memory
-                    )
+                    ),
+                // All senders of a series count as one.
+                groups.allSatisfy({ $0.labels.value(of: Labels.sender) == nil })
             {
                 source = CountedGroups(groups.map { ($0.labels, $0.count) }, of: selector)
             } else {
-                source = try await selections.samples(options, memory: memory)
+                source = try await samples(of: selections, selector.matchers, read, options, memory)
             }
             span?.set("engram.series", source.seriesCount)
             return source
+        }
+    }
+
+    /// Fetches series, and joins those that differ only in their sender.
+    private func samples(
+        of selections: [TenantSelection],
+        _ matchers: [LabelMatcher],
+        _ read: TenantRead,
+        _ options: TenantSelection.Options,
+        _ memory: MemoryAccount
+    ) async throws -> any SizedSource {
+        var source = try await selections.samples(options, memory: memory)
+        guard JoinedSenders.areNeeded(for: source, matchers) else { return source }
+        guard options.shards == .all else {
+            throw QueryError.evaluation(.notShardable("senders of a series are in several shards"))
+        }
+        if source.hasSummaries {
+            var options = options
+            (options.summaryUse, options.probe) = (nil, nil)
+            source = try await selections.samples(options, memory: memory)
+        }
+        return try await read.compute(size: source.size) { [source] in
+            try JoinedSenders(source, of: read.tenants.tenants[0], memory: memory) {
+                try read.check()
+            }
         }
     }
 

@@ -94,7 +94,7 @@ extension Evaluation {
 
 extension EvaluationError {
     /// The query has to be evaluated as a whole.
-    static func notShardable(_ reason: String) -> EvaluationError {
+    package static func notShardable(_ reason: String) -> EvaluationError {
         .execution(message: "the query cannot be divided by series: \(reason)")
     }
 }

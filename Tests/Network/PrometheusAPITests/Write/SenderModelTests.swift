@@ -1,0 +1,87 @@
+import Foundation
+import HTTPTypes
+import Ingestion
+import NIOCore
+import TestSupport
+import Testing
+
+/// Processes that count by themselves and send by OTLP, compared with what queries say.
+@Suite struct SenderModelTests {
+    /// One request of a process, with its count as a delta and as a total.
+    private struct Report {
+        let process: Int
+        let birth: Int64
+        let time: Int64
+        let delta: Int
+        let total: Int
+
+        /// - Parameter isShared: Whether the totals of all processes have the same labels, as the deltas have.
+        func send(by client: Client, isShared: Bool = false) async throws -> String {
+            let pid = #"{"key":"process.pid","value":{"intValue":\#(process)}}"#
+            let times = #""timeUnixNano":\#(time)000000,"startTimeUnixNano":"#
+            let json = """
+                {"resourceMetrics":[{"resource":{"attributes":[
+                  {"key":"service.name","value":{"stringValue":"shop"}},\(pid)]},"scopeMetrics":[{"metrics":[
+                 {"name":"d","sum":{"aggregationTemporality":1,"isMonotonic":true,"dataPoints":[
+                  {\(times)\(time - 60_000)000000,"asInt":\(delta)}]}},
+                 {"name":"h","exponentialHistogram":{"aggregationTemporality":1,"dataPoints":[
+                  {\(times)\(time - 60_000)000000,"count":\(delta),"sum":0,"zeroCount":\(delta)}]}},
+                 {"name":"c","sum":{"aggregationTemporality":2,"isMonotonic":true,"dataPoints":[
+                  {\(times)\(birth)000000,"asInt":\(total),"attributes":[\(isShared ? "" : pid)]}]}}]}]}]}
+                """
+            return try await client.send(.post, "/otlp/v1/metrics", body: ByteBuffer(string: json))
+            {
+                $0[.contentType] = "application/json"
+            }.body
+        }
+    }
+
+    /// Long and short lives; most processes stamp whole minutes, and many have equal deltas.
+    private static func reports(_ random: inout SeededGenerator) -> [Report] {
+        (0..<8).flatMap { process in
+            let offset: Int64 = Int.random(in: 0..<3, using: &random) == 0 ? 20 : 0
+            let birth = TestNode.now - 60_000 * .random(in: 10...15, using: &random) + offset
+            var total = 0
+            return (1...Int64.random(in: 1...6, using: &random)).map { minute in
+                let delta = Int.random(in: 1...2, using: &random)
+                total += delta
+                return Report(
+                    process: process,
+                    birth: birth,
+                    time: birth + minute * 60_000,
+                    delta: delta,
+                    total: total
+                )
+            }
+        }
+    }
+
+    @Test(arguments: 1...6 as ClosedRange<UInt64>)
+    func `every sender counts once, in any order and with retries`(seed: UInt64) async throws {
+        let node = TestNode()
+        try await node.serve { client async throws in
+            var random = SeededGenerator(seed: seed)
+            let reports = Self.reports(&random)
+            let repeated = reports.filter { _ in Bool.random(using: &random) }
+            for report in (reports + repeated).shuffled(using: &random) {
+                #expect(try await report.send(by: client) == "{}")
+                if Int.random(in: 0..<20, using: &random) == 0 {
+                    _ = await node.ingester.flushAll()
+                }
+            }
+            let total = reports.reduce(0) { $0 + $1.delta }
+            for (query, expected) in [
+                ("increase(d_total[1h])", total), ("sum_over_time(d_total[1h])", total),
+                ("round(rate(d_total[1h]) * 3600)", total),
+                ("histogram_count(increase(h[1h]))", total),
+                ("sum(increase(d_total{__sender__!=''}[1h]))", total),
+                ("sum(last_over_time(c_total[1h]))", total), ("count(d_total offset 8m)", 1),
+                ("count(last_over_time(d_total{__sender__!=''}[1h]))", 8),
+            ] {
+                let body = try await client.post("/api/v1/query", "query=" + query).body
+                let values = body.matches(of: /"value":\[\d+,"(.*?)"/).map { Int($0.1) }
+                #expect(values == [expected] && !body.contains("__sender__"), "\(query): \(body)")
+            }
+        }
+    }
+}
