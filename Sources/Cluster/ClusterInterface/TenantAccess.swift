@@ -100,6 +100,10 @@ public struct ExpressionResult: Sendable {
     public var elements: [SampledSeries]
     /// How many samples it was computed from; nil if that is not known.
     public var samplesRead: Int?
+    /// Why the expression does not compute what it seems to.
+    package var warning: String?
+    /// Why the elements should not be recorded.
+    package var recordingWarning: String?
 
     public init(elements: [SampledSeries], samplesRead: Int? = nil) {
         self.elements = elements

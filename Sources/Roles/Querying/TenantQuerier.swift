@@ -7,6 +7,10 @@ public struct TenantQuerier: ExpressionEvaluator {
     private let querier: Querier
     private let limits: LimitsTable
 
+    /// A warning that only queries of rules get.
+    static let recordedDeltas =
+        "the rule records single deltas, whose rate is not their growth; record rate or increase of the selector"
+
     public init(querier: Querier, limits: LimitsTable) {
         self.querier = querier
         self.limits = limits
@@ -40,10 +44,13 @@ public struct TenantQuerier: ExpressionEvaluator {
         at time: Int64
     ) async throws -> ExpressionResult {
         let result = try await querier.query(try request(expression, tenant, sources, time))
-        return ExpressionResult(
+        var found = ExpressionResult(
             elements: try result.elements(),
             samplesRead: result.statistics.samplesRead
         )
+        found.warning = result.warnings.first { $0.contains(QueryPlan.deltasAsTotals) }
+        found.recordingWarning = result.warnings.first { $0 == Self.recordedDeltas }
+        return found
     }
 
     /// - Throws: ``QueryError``.

@@ -100,7 +100,7 @@ struct Annotation: Hashable, Sendable {
                 + "https://prometheus.io/docs/prometheus/latest/querying/functions/"
                 + "#histogram_quantile)" + metric
         case .deltasAsTotals:
-            "the samples are deltas, not running totals; for their growth, apply increase or rate "
+            QueryPlan.deltasAsTotals + "; for their growth, apply increase or rate "
                 + "directly to the selector, as in sum(increase(x[5m]))"
         default: histogramBody
         }

@@ -3,11 +3,13 @@ internal import MetricsModel
 /// Finds the selectors whose samples are taken for running totals, so that a series of deltas would seem to stand still.
 struct TotalSelectors {
     private(set) var positions: Set<SourceRange> = []
+    /// The selectors whose samples go into the result, which a rule would record as totals.
+    private(set) var passedOn: [SourceRange] = []
 
     /// A selector whose values are passed on to the expression above.
     private typealias Source = (selector: VectorSelector, position: SourceRange)
 
-    init(_ expression: Expression) { _ = sources(of: expression) }
+    init(_ expression: Expression) { passedOn = sources(of: expression).map(\.position) }
 
     private mutating func sources(of expression: Expression) -> [Source] {
         switch expression {
@@ -46,4 +48,19 @@ struct TotalSelectors {
     }
 
     private mutating func note(_ sources: [Source]) { positions.formUnion(sources.map(\.position)) }
+}
+
+extension QueryPlan {
+    /// The beginning of the warning for deltas that are taken for totals.
+    package static let deltasAsTotals = "the samples are deltas, not running totals"
+
+    /// Whether the result has single deltas, and not their growth.
+    package func passesOnDeltas(of sources: [any SeriesSource]) -> Bool {
+        TotalSelectors(expression).passedOn.contains { position in
+            guard let index = selectorIndex[position], !(sources[index] is CountedGroups) else {
+                return false
+            }
+            return sources[index].hasDeltas
+        }
+    }
 }

@@ -142,6 +142,10 @@ extension JSONBuffer {
         }
         raw(",\"health\":")
         string(state.health.rawValue)
+        if let warning = state.warning {
+            raw(",\"warning\":")
+            string(warning)
+        }
         if !state.lastError.isEmpty {
             raw(",\"lastError\":")
             string(state.lastError)

@@ -37,7 +37,9 @@ extension SeriesReader {
     ) async throws -> [String] {
         guard !selectors.isEmpty else { return [] }
         let range = TimeRange(start: now - settings.lookbackDelta, end: now + 1)
-        return try await reading(.series, tenants, selectors, in: range, newFile: newFile) { read in
+        let deltas = DeltaWarning()
+        let warnings = try await reading(.series, tenants, selectors, in: range, newFile: newFile) {
+            read in
             // A series may match several selectors.
             let sorter = self.sorter(read)
             for matchers in selectors {
@@ -46,6 +48,7 @@ extension SeriesReader {
                     else {
                         return
                     }
+                    deltas.note(labels)
                     let renamed = rename(sample)
                     let key = renamed.setting(Self.firstLabel, to: renamed.name)
                         .setting(Self.secondLabel, to: sample.kindRank)
@@ -62,6 +65,7 @@ extension SeriesReader {
                 if let sample = samples.newest(in: range, of: labels) { try take(sample) }
             }
         }
+        return warnings + deltas.texts(advice: "federate a recorded rate instead")
     }
 
     /// Names before those of all other labels; series are sorted by their values first.

@@ -30,9 +30,20 @@ package struct SeriesReader: Sendable {
         newFile: @escaping @Sendable () throws -> any ScratchFile,
         _ take: @escaping @Sendable (Labels, SampleColumns) throws -> Void
     ) async throws -> [String] {
-        try await reading(.remoteRead, tenants, [matchers], in: range, newFile: newFile) { read in
-            try await self.run(read, matchers, take)
+        let deltas = DeltaWarning()
+        let warnings = try await reading(
+            .remoteRead,
+            tenants,
+            [matchers],
+            in: range,
+            newFile: newFile
+        ) { read in
+            try await self.run(read, matchers) { labels, samples in
+                deltas.note(labels)
+                try take(labels, samples)
+            }
         }
+        return warnings + deltas.texts(advice: "query them with sum_over_time instead of increase")
     }
 
     /// Begins a read, which ends as a query does.

@@ -120,12 +120,15 @@ struct FetchStage: Sendable {
             request.isForRule
             ? try await fetch() : try await limiter.run(for: query.read.scheduled.tenant, fetch)
         let sources = found.map(\.source)
-        let summary = FetchSummary(
+        var summary = FetchSummary(
             seriesCount: sources.reduce(0) { $0 + $1.seriesCount },
             sampleCount: sources.reduce(0) { $0 + $1.size },
             warnings: (options.notes?.all ?? []) + (options.partial?.warnings ?? []),
             lacksIngester: options.notes?.lacksIngester ?? false
         )
+        if request.isForRule, query.plan.passesOnDeltas(of: sources) {
+            summary.warnings.append(TenantQuerier.recordedDeltas)
+        }
         return Fetched(
             sources: sources,
             summary: summary,

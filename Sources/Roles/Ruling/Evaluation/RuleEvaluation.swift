@@ -35,6 +35,8 @@ struct RuleEvaluation {
             }
             let result = try await result(of: rule.expression, at: sampleTime)
             state.samplesRead = result.samplesRead ?? 0
+            state.warning =
+                result.warning ?? (rule.kind == .recording ? result.recordingWarning : nil)
             state.note(
                 missingSeries: result.elements.isEmpty && result.samplesRead == 0
                     && !rule.selectors.isEmpty,

@@ -18,6 +18,8 @@ public struct RuleState: Sendable, Equatable, Codable {
     public internal(set) var health = Health.unknown
     /// Empty unless the last evaluation failed.
     public internal(set) var lastError = ""
+    /// Why the last result may mislead, although the evaluation has succeeded.
+    package internal(set) var warning: String?
     /// The clock when the last evaluation began, in milliseconds since the Unix epoch; nil before the first one.
     public internal(set) var evaluatedAt: Int64?
     public internal(set) var evaluationSeconds = 0.0

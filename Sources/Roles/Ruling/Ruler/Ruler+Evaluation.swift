@@ -164,8 +164,15 @@ extension Ruler {
         if state != marked { _ = await save(state, of: due.key, due.partition) }
     }
 
-    /// Logs rules that fail and did not fail with the same error before.
+    /// Logs the errors and warnings that rules did not have before.
     private func noteFailures(_ due: DueGroup, _ state: GroupState, before: GroupState) {
+        for (index, rule) in due.group.rules.enumerated() {
+            guard let warning = state.rules[index].warning, before.rules[index].warning == nil
+            else { continue }
+            var metadata = due.key.metadata(warning)
+            metadata["rule"] = "\(rule.name)"
+            logger.warning("the result of a rule may mislead", metadata: metadata)
+        }
         for (index, rule) in due.group.rules.enumerated()
         where !state.rules[index].lastError.isEmpty {
             metrics.failures.increment()

@@ -1,9 +1,15 @@
+import ClusterInterface
 import Foundation
 import HTTPTypes
 import Ingestion
+import MetricsModel
 import NIOCore
+import PromQL
+import Querying
 import TestSupport
 import Testing
+
+@testable import NetworkFixtures
 
 /// Processes that count by themselves and send by OTLP, compared with what queries say.
 @Suite struct SenderModelTests {
@@ -81,6 +87,36 @@ import Testing
                 let body = try await client.post("/api/v1/query", "query=" + query).body
                 let values = body.matches(of: /"value":\[\d+,"(.*?)"/).map { Int($0.1) }
                 #expect(values == [expected] && !body.contains("__sender__"), "\(query): \(body)")
+            }
+        }
+    }
+
+    @Test func `federation and rules warn of deltas`() async throws {
+        let node = TestNode()
+        try await node.serve { client async throws in
+            _ = try await Report(process: 1, birth: 1, time: TestNode.now, delta: 1, total: 1).send(
+                by: client
+            )
+            let querier = Querier(
+                settings: QueryingSettings(),
+                directory: node,
+                store: node.store,
+                workers: InlineWorkers()
+            )
+            func result(_ text: String) async throws -> ExpressionResult {
+                try await TenantQuerier(querier: querier, limits: node.limits).result(
+                    of: text,
+                    of: .anonymous,
+                    reading: [],
+                    at: TestNode.now
+                )
+            }
+            for (name, warns) in [("d_total", true), ("c_total", false)] {
+                let headers = try await client.get("/federate?match%5B%5D=\(name)").headers
+                #expect(headers.contains { $0.value.contains("recorded rate") } == warns)
+                #expect((try await result("sum(\(name))").recordingWarning != nil) == warns)
+                #expect((try await result("delta(\(name)[5m])").warning != nil) == warns)
+                #expect(try await result("sum(rate(\(name)[5m]))").recordingWarning == nil)
             }
         }
     }

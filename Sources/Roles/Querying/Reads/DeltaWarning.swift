@@ -1,0 +1,17 @@
+internal import MetricsModel
+internal import PromQL
+internal import Synchronization
+
+/// Notices deltas among series that leave for another store, which would take them for totals.
+final class DeltaWarning: Sendable {
+    private let hasDeltas = Atomic(false)
+
+    func note(_ labels: Labels) {
+        if labels.areOfDeltas { hasDeltas.store(true, ordering: .relaxed) }
+    }
+
+    func texts(advice: String) -> [String] {
+        hasDeltas.load(ordering: .relaxed)
+            ? ["in some series, \(QueryPlan.deltasAsTotals); \(advice)"] : []
+    }
+}
