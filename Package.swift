@@ -469,7 +469,10 @@ let tools = layer("Tools") {
     )
     fast(
         "Exporting",
-        ["ChunkCoding", "MetricsModel", "PrometheusBlocks", "RemoteReading", "TextFormats"]
+        [
+            "ChunkCoding", "MetricsModel", "PromQL", "PrometheusBlocks", "RemoteReading",
+            "TextFormats",
+        ]
     )
     plain("CapacityPlanning", ["HashRing"])
     plain(

@@ -19,6 +19,8 @@ package struct Export {
     private let server: ReadServer
     private let selectors: [[LabelMatcher]]
     private let range: TimeRange
+    /// Whether deltas are written as counters.
+    package var writesRunningTotals = false
 
     /// - Parameter selectors: A series is exported if it matches one of them, or if there are none.
     package init(from server: ReadServer, selectors: [[LabelMatcher]], range: TimeRange) {
@@ -78,6 +80,7 @@ package struct Export {
         var done = 0.0
         var metadata = MetadataQueue()
         var hasDeltas = false
+        var totals = RunningTotals()
         for day in plan.days {
             func report(_ share: Double) {
                 progress(day.range.start, (done + share * Double(day.work)) / total)
@@ -94,6 +97,13 @@ package struct Export {
                 }
             }
             try await reader.read(day.range, progress: report) { series in
+                var series = series
+                if writesRunningTotals, series.labels.areOfDeltas {
+                    totals.convert(
+                        &series,
+                        earliest: day.range.start - day.range.start % 86_400_000
+                    )
+                }
                 for times in [series.samples.timestamps, series.samples.histograms.timestamps] {
                     guard let first = times.first, let last = times.last else { continue }
                     summary.range = summary.range.union(TimeRange(start: first, end: last + 1))
@@ -105,9 +115,14 @@ package struct Export {
             try output.endDay()
             done += Double(day.work)
         }
+        if totals.omittedCount > 0 {
+            summary.warnings.append(
+                "the running totals lack \(totals.omittedCount) of the deltas, which are not finite"
+            )
+        }
         if hasDeltas {
             summary.notes.append(
-                "some series are deltas; in other stores, query them with sum_over_time instead of increase"
+                "some series are deltas; for another store, give --running-totals, or query them with sum_over_time"
             )
         }
         if let failure = reader.exemplarFailure {

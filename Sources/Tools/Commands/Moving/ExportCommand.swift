@@ -73,6 +73,9 @@ struct ExportCommand: ServerCommand {
     )
     var startTimestamps = false
 
+    @Flag(help: "Write deltas of OTLP as counters, so that rate works in other stores.")
+    var runningTotals = false
+
     private static let incomplete = ArgumentParser.ExitCode(3)
 
     func validate() throws {
@@ -98,10 +101,13 @@ struct ExportCommand: ServerCommand {
             let range = TimeRange(start: start ?? .min, end: end.map { $0 + 1 } ?? .max)
             var line = ProgressLine()
             defer { line.clear() }
-            let summary = try await Export(from: source, selectors: match, range: range)
-                .run(into: try openOutput(), now: SystemClock.now()) { day, done in
-                    line.show(done, "day \(UTCTime.text(day).prefix(10))")
-                }
+            var export = Export(from: source, selectors: match, range: range)
+            export.writesRunningTotals = runningTotals
+            let summary = try await export.run(into: try openOutput(), now: SystemClock.now()) {
+                day,
+                done in
+                line.show(done, "day \(UTCTime.text(day).prefix(10))")
+            }
             line.clear()
             show(summary)
             guard summary.warnings.isEmpty else { throw Self.incomplete }

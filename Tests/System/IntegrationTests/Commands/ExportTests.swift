@@ -139,11 +139,26 @@ extension IntegrationTests.ExportTests {
         )
     }
 
+    @Test func `deltas are named, or become running totals over all days`() throws {
+        let engram = try EngramProcess.single(["--limits-late-window", "20d"])
+        var writer = SymbolWriter()
+        writer.series(
+            [("__name__", "d"), ("__temporality__", "delta")],
+            [(Self.now - 30 * Self.hour, 2, 0), (Self.now, 3, 0)]
+        )
+        #expect(try engram.send(.push(writer)).status == 204)
+        #expect(try Self.export(engram, "json", to: "-").text.contains("give --running-totals"))
+        let run = try Self.export(engram, "json", to: "-", ["--running-totals"])
+        for text in [#""values":[0,2]"#, #""values":[5]"#, #""__temporality__":"cumulative""#] {
+            #expect(run.status == 0 && run.text.contains(text), "\(run.text)")
+        }
+    }
+
     @Test func `promtool makes blocks of exported OpenMetrics`() throws {
         let engram = try Self.filled()
         let folder = try ScratchFolder("export")
         let run = try Self.export(engram, "openmetrics", to: folder.file("text"))
-        #expect(run.status == 0, "\(run.text)")
+        #expect(run.status == 3 && run.text.contains("cannot hold 3 of the samples"), "\(run.text)")
         let prometheus = try PrometheusProcess(targets: [])
         _ = try Command.run([
             "promtool", "tsdb", "create-blocks-from", "openmetrics", "--max-block-duration=54h",

@@ -1,0 +1,65 @@
+internal import MetricsModel
+internal import PromQL
+internal import RemoteReading
+
+/// Turns series of deltas into counters, for stores that know no deltas.
+struct RunningTotals {
+    private var totals: [Labels: SampleValue] = [:]
+    /// Deltas that are NaN or infinite; they are left out, because they would spoil all later totals.
+    private(set) var omittedCount = 0
+
+    /// Converts the next samples of a series; a counter begins with a zero at the start of its first delta.
+    ///
+    /// - Parameter earliest: The zero is not before this time; a first delta at this very time moves by a millisecond.
+    mutating func convert(_ series: inout HistoryReader.Series, earliest: Int64) {
+        let (floats, histograms) = (series.samples, series.samples.histograms)
+        var deltas = zip(floats.timestamps, floats.values).map {
+            (time: $0, value: SampleValue.float($1))
+        }
+        deltas += zip(histograms.timestamps, histograms.values).map {
+            (time: $0, value: SampleValue.histogram($1))
+        }
+        let start = floats.startTimestamps.first ?? histograms.startTimestamps.first ?? 0
+        var (total, next) = (totals[series.labels], earliest)
+        series.samples.removeAll()
+        func append(_ value: SampleValue, at time: Int64) {
+            let time = max(time, next)
+            next = time + 1
+            switch value {
+            case .float(let value): series.samples.append(timestamp: time, value: value)
+            case .histogram(var value):
+                value.resetHint = .unknown
+                series.samples.histograms.append(timestamp: time, value: value)
+            }
+        }
+        for (time, delta) in deltas.sorted(by: { $0.time < $1.time }) where !delta.endsSeries {
+            if case .float(let value) = delta, !value.isFinite {
+                omittedCount += 1
+                continue
+            }
+            let sum = total?.adding(delta: delta)
+            if sum == nil {
+                append(
+                    Self.zero(like: delta),
+                    at: total == nil && start != 0 ? min(start, time - 1) : time - 1
+                )
+            }
+            total = sum ?? delta
+            append(sum ?? delta, at: time)
+        }
+        totals[series.labels] = total
+        // Without any mark, it could collide with a counter of the same labels.
+        series.labels = series.labels.setting(Labels.temporality, to: "cumulative")
+    }
+
+    private static func zero(like value: SampleValue) -> SampleValue {
+        guard case .histogram(let model) = value else { return .float(0) }
+        return .histogram(
+            Histogram(
+                schema: model.schema,
+                zeroThreshold: model.zeroThreshold,
+                customBounds: model.customBounds
+            )
+        )
+    }
+}
