@@ -1,3 +1,5 @@
+package import RemoteWrite
+
 /// The size of a request in data points, which OTLP counts, and in samples, which the distributor counts.
 package struct OTLPCounts: Sendable, Equatable {
     /// All data points of the request.
@@ -8,6 +10,8 @@ package struct OTLPCounts: Sendable, Equatable {
     package internal(set) var samples = 0
     /// The first thing that was left out although no data point is lost with it, such as an exemplar.
     package internal(set) var warning: String?
+    /// A point of each of the first resources; none of them is a delta.
+    package internal(set) var senders: [SenderSample] = []
 
     /// The number for `rejected_data_points`.
     ///

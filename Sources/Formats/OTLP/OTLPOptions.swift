@@ -20,7 +20,7 @@ package struct OTLPOptions: Sendable {
     package var addsTypeAndUnitLabels = false
     /// Whether series of deltas get the label `__temporality__="delta"`, which Prometheus does not have.
     package var marksDeltas = true
-    /// Whether these series also get the label `__sender__` with a hash of their resource.
+    /// Whether these series also get the label `__sender__` with a hash of their resource, and ``OTLPCounts/senders`` are chosen.
     package var marksSenders = false
     /// Whether a cumulative count that is at most five minutes old also gets a sample of zero at its start.
     package var addsZeroAtStart = false

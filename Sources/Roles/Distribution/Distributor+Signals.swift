@@ -1,5 +1,7 @@
 public import ClusterInterface
 public import HashRing
+package import MetricsModel
+package import RemoteWrite
 
 /// What operators want to know of a distributor.
 extension Distributor {
@@ -26,6 +28,20 @@ extension Distributor {
         var samples = samples
         if case .rateLimited(let refusal) = error { samples = refusal.sampleCount }
         refusals.note(error.metricLabel, of: tenant, samples: samples) { error.description }
+    }
+
+    /// Looks for series with several senders, and lists them among the tenant's refusals.
+    ///
+    /// - Returns: A warning for the client, if there is such a series.
+    package func check(_ senders: [SenderSample], of tenant: TenantID, at now: Int64) -> String? {
+        let found = senders.compactMap { sharedSeries.note($0, of: tenant, at: now) }
+        discarded.note(found.map(DiscardedSeries.init), of: tenant.name)
+        return found.first.map { "\($0.series): \($0.fault)" }
+    }
+
+    /// A series with several senders for each tenant that has had one lately.
+    package func recentSharedSeries(at now: Int64) -> [SharedSeries] {
+        sharedSeries.recent(at: now)
     }
 
     /// Why most writes would fail now; nil if they would succeed.

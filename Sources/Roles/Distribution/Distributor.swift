@@ -31,6 +31,7 @@ public final class Distributor: Sendable {
     let unreached = Mutex<Set<ByteString>>([])
     let rates = IngestionRates()
     let discarded: DiscardLog
+    let sharedSeries: SharedSeriesWatch
     let refusals = RefusalReports()
 
     public convenience init(
@@ -90,6 +91,10 @@ public final class Distributor: Sendable {
         background = BackgroundWrites(limit: settings.maximumBackgroundWrites)
         pool = WriteScratchPool(maximumSize: settings.maximumInFlightBytes / 2)
         discarded = DiscardLog(maximumSize: max(1 << 20, settings.maximumInFlightBytes / 16))
+        sharedSeries = SharedSeriesWatch(
+            maximumSize: settings.maximumInFlightBytes / 16,
+            in: ledger
+        )
         ledger.setLimit(settings.maximumInFlightBytes, for: .writes)
     }
 

@@ -18,7 +18,8 @@ struct ProcessChecks {
     var problems: [Problem] {
         [state, hiddenMetrics, store, flushes ?? unstored, memory, clock, limits, retention]
             .compactMap(\.self)
-            + certificates + RuleChecks(report, now: now).problems + BucketChecks.problems(report)
+            + certificates + sharedSeries + RuleChecks(report, now: now).problems
+            + BucketChecks.problems(report)
     }
 
     // MARK: State
@@ -261,5 +262,24 @@ struct ProcessChecks {
                 page: "docs/operations.md#upgrade"
             )
         ]
+    }
+
+    private var sharedSeries: [Problem] {
+        metrics.series("engram_distributor_shared_series").map { series in
+            // A tenant has chosen the name, and a terminal shows it.
+            let attribute = String(
+                decoding: (series.labels["attribute"] ?? "").utf8.filter { 0x20..<0x7f ~= $0 },
+                as: UTF8.self
+            )
+            return Problem(
+                .warning,
+                "Several senders write to one series of the tenant \(series.labels["tenant"] ?? ""), so its rates are wrong; "
+                    + "/api/v1/discarded of \(name) names it.",
+                remedy: attribute.isEmpty
+                    ? "Give each process its own service.instance.id."
+                    : "Add \(attribute) to limits.otelPromoteResourceAttributes.",
+                page: "docs/otlp.md#names-and-labels"
+            )
+        }
     }
 }

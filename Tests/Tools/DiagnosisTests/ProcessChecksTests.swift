@@ -22,6 +22,13 @@ import Testing
         return ProcessChecks(report, now: Self.now).problems
     }
 
+    @Test func `a shared series is a problem that names the attribute`() {
+        let found = problems(
+            #"engram_distributor_shared_series{attribute="process.pid",tenant="a"} 1"#
+        )
+        #expect(found.map(\.remedy) == ["Add process.pid to limits.otelPromoteResourceAttributes."])
+    }
+
     @Test func `an ingester with good figures has no problem`() {
         let page = """
             # HELP engram_store_up 1 while the store answers.

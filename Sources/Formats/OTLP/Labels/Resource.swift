@@ -143,6 +143,18 @@ struct Resource: ~Copyable {
         return text
     }
 
+    /// The first attributes, shortened, for a `SenderSample`.
+    mutating func attributeBytes() -> [UInt8] {
+        joined.removeAll()
+        for attribute in attributes.items.prefix(64) {
+            joined.appendLabel(
+                Bytes(rebasing: attribute.key.prefix(100)),
+                Bytes(rebasing: attribute.value.suffix(100))
+            )
+        }
+        return Array(joined.bytes)
+    }
+
     private mutating func identify() {
         instance = attributes.value(of: "service.instance.id") ?? .empty
         let name = attributes.value(of: "service.name")

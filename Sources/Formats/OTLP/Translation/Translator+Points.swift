@@ -14,6 +14,13 @@ extension Translator {
         try keys.build(point.attributes.items, metricLabels.labels)
         if !exemplars.isEmpty { exemplars.removeAll(keepingCapacity: true) }
         if !point.exemplars.isEmpty { try readExemplars(of: metric) }
+        if !metric.isDelta {
+            choice?.offer(
+                keys.key.bytes,
+                time: point.time,
+                start: metric.type == .gauge ? 0 : point.start
+            )
+        }
         var timing = Timing(time: point.time, start: point.start, isDelta: metric.isDelta)
         timing.addsZero = options.addsZeroAtStart && hasJustBegunCounting(metric)
         switch metric.kind {

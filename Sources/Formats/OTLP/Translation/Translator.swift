@@ -24,6 +24,8 @@ struct Translator: ~Copyable {
     var targetInfo: TargetInfo
     /// The earliest and the latest point of the current resource.
     var span: ClosedRange<Int64>?
+    /// nil if no point of the current resource is wanted.
+    var choice: SampleChoice?
 
     var metricNamer: MetricNamer
     var families: [Family] = []
@@ -79,6 +81,9 @@ struct Translator: ~Copyable {
             refusal = try error.refusal()
         }
         span = nil
+        choice =
+            options.marksSenders && counts.senders.count < SampleChoice.maximumResources
+            ? SampleChoice() : nil
         // Clients from before version 0.15 of the protocol have their scopes in field 1000.
         for scopeField: UInt32 in [2, 1000] {
             var (fields, hasScopes) = (resourceMetrics, false)
@@ -91,6 +96,10 @@ struct Translator: ~Copyable {
                 try translate(scopeMetrics: fields.message(), refusal: refusal)
             }
             if hasScopes { break }
+        }
+        if var sample = choice?.chosen {
+            sample.attributes = resource.attributeBytes()
+            counts.senders.append(sample)
         }
         if refusal == nil, let span { try addTargetInfo(during: span) }
     }

@@ -30,7 +30,10 @@ public struct DiscardsAPI: Sendable {
 
     private static func reason(_ parameters: FormParameters) throws -> String? {
         guard let name = parameters.first("reason") else { return nil }
-        guard DiscardReason(rawValue: name) != nil || name == RateLimited.blockedLabel else {
+        guard
+            DiscardReason(rawValue: name) != nil
+                || [RateLimited.blockedLabel, SharedSeries.label].contains(name)
+        else {
             throw APIError.badParameter("reason", "\"\(name)\" is not a reason for a refusal")
         }
         return name

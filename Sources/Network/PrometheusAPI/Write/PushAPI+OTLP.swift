@@ -98,9 +98,15 @@ extension PushAPI {
         let format = OTLPFormat(encoding: encoding, options: options)
         let outcome = try await endpoint.store(request, of: tenant, with: reader(format))
         guard !outcome.isDeduplicated else { return encoding.response() }
+        let shared = endpoint.distributor.check(
+            format.counts.senders,
+            of: tenant,
+            at: endpoint.now()
+        )
+        let messages = [outcome.message ?? outcome.note ?? format.counts.warning, shared]
         return encoding.response(
             rejectedPoints: format.counts.rejectedPoints(refusedSamples: outcome.faultyCount),
-            message: outcome.message ?? outcome.note ?? format.counts.warning ?? ""
+            message: messages.compactMap(\.self).joined(separator: "; ")
         )
     }
 }

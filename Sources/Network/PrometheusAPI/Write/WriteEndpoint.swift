@@ -12,7 +12,7 @@ internal import Telemetry
 ///
 /// A process has one, so that all its routes share the limit on the bytes that are being received.
 public struct WriteEndpoint: Sendable {
-    private let distributor: Distributor
+    let distributor: Distributor
     let limits: LimitsTable
     /// Milliseconds since the Unix epoch.
     let now: @Sendable () -> Int64

@@ -1,4 +1,5 @@
 package import Distribution
+internal import MetricsModel
 package import Telemetry
 
 extension Distributor {
@@ -21,6 +22,20 @@ extension Distributor {
                 help:
                     "Samples that a tenant sends in a second, as a share of what this distributor accepts; 1 is the limit.",
                 limitUsage(now: now).map(\.series)
+            ),
+            .gauge(
+                "engram_distributor_shared_series",
+                help:
+                    "1 if several senders of OTLP have written to one series of a tenant in the last 15 minutes.",
+                recentSharedSeries(at: now).map {
+                    MetricFamily.Series(
+                        labels: [
+                            MetricLabel("attribute", $0.attribute ?? ""),
+                            MetricLabel("tenant", $0.tenant.name),
+                        ],
+                        value: .double(1)
+                    )
+                }
             ),
         ]
         return gauges.compactMap(\.self)

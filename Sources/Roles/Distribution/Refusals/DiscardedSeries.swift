@@ -28,9 +28,13 @@ public struct DiscardedSeries: Sendable, Equatable {
     public var lastTime: Int64
     /// Whether the tenant may not write at all; the reason is then ``DiscardReason/rateLimited``.
     public var isBlocked = false
+    /// The ``label`` of an entry that ``DiscardReason`` has no case for.
+    var otherLabel: String?
 
     /// The `reason` label of metrics.
-    public var label: String { isBlocked ? RateLimited.blockedLabel : reason.rawValue }
+    public var label: String {
+        otherLabel ?? (isBlocked ? RateLimited.blockedLabel : reason.rawValue)
+    }
 
     /// Bytes of memory, about.
     var size: Int { series.utf8.count + fault.utf8.count + Self.fixedSize }
@@ -41,6 +45,19 @@ public struct DiscardedSeries: Sendable, Equatable {
 extension DiscardedSeries {
     /// Bytes that are kept of a fault's text.
     private static let faultLength = 500
+
+    init(_ shared: SharedSeries) {
+        self.init(
+            kind: .sample,
+            reason: .newValueForTimestamp,
+            series: shared.series,
+            fault: shared.fault,
+            count: 1,
+            firstTime: shared.time,
+            lastTime: shared.time,
+            otherLabel: SharedSeries.label
+        )
+    }
 
     init(
         _ example: RefusalTally.Example,

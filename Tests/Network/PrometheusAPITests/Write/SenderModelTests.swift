@@ -120,4 +120,31 @@ import Testing
             }
         }
     }
+
+    @Test(arguments: [([1, 2, 1], true), ([1, 2, 3, 1], true), ([1, 1, 2, 2], false)])
+    func `senders that take turns are named, and a restart is not`(
+        processes: [Int],
+        isNamed: Bool
+    ) async throws {
+        try await TestNode().serve { client async throws in
+            var answer = ""
+            for (turn, process) in processes.enumerated() {
+                let report = Report(
+                    process: process,
+                    birth: Int64(process),
+                    time: TestNode.now + Int64(turn),
+                    delta: 1,
+                    total: 1
+                )
+                answer = try await report.send(by: client, isShared: true)
+            }
+            let refusals = try await client.get("/api/v1/discarded?reason=shared_series").body
+            for text in [answer, refusals] {
+                #expect(
+                    (text.contains("add process.pid") && text.contains("c_total")) == isNamed,
+                    "\(text)"
+                )
+            }
+        }
+    }
 }

@@ -1,0 +1,16 @@
+package import MetricsModel
+
+/// One sample of a request with what identifies its sender, by which series with several senders are found.
+package struct SenderSample: Sendable, Equatable {
+    package var labels: Labels
+    /// Milliseconds since the Unix epoch.
+    package var time: Int64
+    /// When counting began; 0 if the series does not count.
+    package var start: Int64
+    /// The attributes of the resource in the form of a series key, but in the order sent.
+    package var attributes: [UInt8] = []
+
+    package init(labels: Labels, time: Int64, start: Int64) {
+        (self.labels, self.time, self.start) = (labels, time, start)
+    }
+}
