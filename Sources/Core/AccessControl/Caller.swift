@@ -38,6 +38,11 @@ public struct Caller: Sendable, Equatable {
         self.visible = visible
     }
 
+    /// nil if the caller may use all tenants.
+    package var listedTenants: [TenantID]? {
+        if case .only(let own) = tenants { own } else { nil }
+    }
+
     public func require(_ scope: Scope) throws(AccessRefusal) {
         guard scopes.contains(scope) else { throw .missingScope(scope) }
     }

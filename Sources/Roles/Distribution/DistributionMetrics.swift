@@ -18,6 +18,10 @@ public final class DistributionMetrics: Sendable {
     ///
     /// All others share one, so that invented tenant names cost no memory.
     private static let maximumTenants = 20_000
+    private static let samplesDiscarded = (
+        label: "engram_distributor_samples_discarded_total",
+        help: "Samples that were refused and that no retry can store, by reason."
+    )
     /// No tenant can have this name.
     static let otherTenants = "other tenants"
 
@@ -177,7 +181,11 @@ public final class DistributionMetrics: Sendable {
         metadata: Int
     ) {
         count(tenant, samples: samples, exemplars: exemplars, metadata: metadata)
-        self.tenant(tenant).samplesDiscarded[reason]?.increment(by: samples)
+        if let counter = self.tenant(tenant).samplesDiscarded[reason] {
+            counter.increment(by: samples)
+        } else {
+            count(samples, reason, of: tenant, Self.samplesDiscarded)
+        }
         if exemplars > 0 { count(exemplars, reason, of: tenant, Self.exemplarsDiscarded) }
         if metadata > 0 { count(metadata, reason, of: tenant, Self.metadataDiscarded) }
     }
@@ -243,8 +251,8 @@ public final class DistributionMetrics: Sendable {
         let reasons = DiscardReason.allCases.filter(\.isOfSamples).map(\.rawValue)
         for reason in reasons + [RateLimited.blockedLabel] {
             discarded[reason] = Counter(
-                label: "engram_distributor_samples_discarded_total",
-                help: "Samples that were refused and that no retry can store, by reason.",
+                label: Self.samplesDiscarded.label,
+                help: Self.samplesDiscarded.help,
                 dimensions: [("tenant", name), ("reason", reason)],
                 factory: factory
             )

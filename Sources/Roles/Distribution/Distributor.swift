@@ -170,7 +170,12 @@ public final class Distributor: Sendable {
         limits: WriteLimits
     ) throws(PushError) -> PreparedWrite {
         try counted(tenant) { () throws(PushError) in
-            let request = try receive(body, by: reader, of: tenant, limits: limits)
+            let request = try receive(
+                body,
+                by: reader,
+                of: tenant,
+                bounds: requestLimits(of: tenant, limits)
+            )
             return try prepare(request, tenant: tenant, now: now, limits: limits)
         }
     }
@@ -210,10 +215,10 @@ public final class Distributor: Sendable {
     public func waitForBackgroundWrites() async { await background.waitUntilNone() }
 
     /// Runs a preparation, and counts the error if it fails.
-    func counted(
+    func counted<Value>(
         _ tenant: TenantID,
-        _ prepare: () throws(PushError) -> PreparedWrite
-    ) throws(PushError) -> PreparedWrite {
+        _ prepare: () throws(PushError) -> Value
+    ) throws(PushError) -> Value {
         do throws(PushError) {
             return try prepare()
         } catch {
@@ -225,13 +230,12 @@ public final class Distributor: Sendable {
     /// Decodes a body.
     ///
     /// Its size is checked and counted before any memory is allocated.
-    private func receive(
+    func receive(
         _ body: UnsafeRawBufferPointer,
         by reader: some WriteRequestReader,
         of tenant: TenantID,
-        limits: WriteLimits
+        bounds: WriteRequestLimits
     ) throws(PushError) -> ReceivedRequest {
-        let bounds = requestLimits(of: tenant, limits)
         let size: Int
         do throws(WriteRequestError) {
             size = try reader.decompressedSize(of: body, limits: bounds)
@@ -267,6 +271,21 @@ public final class Distributor: Sendable {
         let request = ReceivedRequest(DecodedRequest(pool.take(), from: pool), reservation)
         kept.read(into: &request.scratch.series)
         return request
+    }
+
+    /// Copies a part of a request, at the cost of its sender.
+    func receive(
+        _ part: RequestPart,
+        of whole: ReceivedRequest,
+        from sender: TenantID
+    ) -> ReceivedRequest {
+        // A refusal could come again at every retry, because the request itself may hold all that the limit allows.
+        let claim = ledger.claim(of: sender, for: .writes)
+        claim.add(part.size)
+        return ReceivedRequest(
+            DecodedRequest(WriteScratch(whole.scratch.series.copy(part)), from: pool),
+            claim
+        )
     }
 
     /// Counts bytes against the in-flight limit.

@@ -1,3 +1,4 @@
+package import MetricsModel
 public import RemoteWrite
 
 /// Settings of the write path.
@@ -14,6 +15,10 @@ public struct DistributorSettings: Sendable, Equatable {
     public var maximumInFlightBytes = 512 << 20
     /// Requests that are received and processed at the same time.
     public var maximumInFlightRequests = 2000
+    /// For some tenants, the label whose value is the tenant of each series that they send.
+    package var tenantLabels: [TenantID: String] = [:]
+    /// The most tenants that the series of one of them go to.
+    package var maximumLabelTenants = 1000
     /// Replica writes that may continue after their request was answered.
     ///
     /// Beyond that, requests wait for all replicas.

@@ -36,7 +36,7 @@ struct DecodedMessages: Sendable {
         )
     }
 
-    private mutating func append(_ decoded: DecodedHistogram) {
+    mutating func append(_ decoded: DecodedHistogram) {
         histograms.append(decoded)
         histogramSize += 300 + 12 * ((try? decoded.content.get())?.elementCount ?? 0)
     }

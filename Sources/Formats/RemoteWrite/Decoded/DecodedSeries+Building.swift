@@ -101,7 +101,7 @@ extension DecodedSeries {
     package var unreadable: UnreadableSamples? { messages.unreadable }
 
     /// Ends the row whose samples were appended last.
-    private mutating func appendRow(key: UnsafeRawBufferPointer, histogramCount: Int) {
+    mutating func appendRow(key: UnsafeRawBufferPointer, histogramCount: Int) {
         let offset = columns.bodySize + columns.sideSize
         columns.sideBuffer.append(contentsOf: key)
         columns.rows.append(

@@ -70,7 +70,7 @@ extension PushAPI {
         )
         let compression = try WriteContent.compression(named: request.headers[.contentEncoding])
         let reader = BodyReader(format, compression)
-        let outcome = try await endpoint.store(request, of: try context.tenant, with: reader)
+        let outcome = try await endpoint.store(request, context, with: reader)
         // After these two words Telegraf does not send the batch again. For success it takes only 204.
         var response =
             outcome.message.map {

@@ -96,7 +96,7 @@ extension PushAPI {
         let tenant = try context.tenant
         let options = OTLPOptions(endpoint.limits.limits(for: tenant), now: endpoint.now())
         let format = OTLPFormat(encoding: encoding, options: options)
-        let outcome = try await endpoint.store(request, of: tenant, with: reader(format))
+        let outcome = try await endpoint.store(request, context, with: reader(format))
         guard !outcome.isDeduplicated else { return encoding.response() }
         let shared = endpoint.distributor.check(
             format.counts.senders,

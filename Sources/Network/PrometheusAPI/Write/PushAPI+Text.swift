@@ -108,7 +108,7 @@ extension PushAPI {
         let compression = try WriteContent.compression(named: request.headers[.contentEncoding])
         let reader = BodyReader(format, compression)
         var response = WriteResponse.response(
-            to: try await endpoint.store(request, of: try context.tenant, with: reader)
+            to: try await endpoint.store(request, context, with: reader)
         )
         // A Pushgateway answers 200, and some of its clients take 204 for a failure.
         if !groupingKey.isEmpty, response.status == .noContent { response.status = .ok }

@@ -28,13 +28,12 @@ public struct PushAPI: Sendable {
 
     @Sendable private func push(_ request: Request, _ context: APIContext) async throws -> Response
     {
-        let tenant = try context.tenant
         let version = try WriteContent.version(request.headers)
         let reader = BodyReader(version, try WriteContent.compression(request.headers))
         do {
             let outcome = try await endpoint.store(
                 request,
-                of: tenant,
+                context,
                 with: reader,
                 mayExpand: false
             )

@@ -1,3 +1,4 @@
+internal import AccessControl
 public import ClusterInterface
 public import Distribution
 internal import HTTPTypes
@@ -13,6 +14,7 @@ internal import Telemetry
 /// A process has one, so that all its routes share the limit on the bytes that are being received.
 public struct WriteEndpoint: Sendable {
     let distributor: Distributor
+    private let router: TenantRouter
     let limits: LimitsTable
     /// Milliseconds since the Unix epoch.
     let now: @Sendable () -> Int64
@@ -24,6 +26,7 @@ public struct WriteEndpoint: Sendable {
     {
         self.distributor = distributor
         self.limits = limits
+        router = TenantRouter(distributor: distributor, limits: limits)
         let settings = distributor.settings
         let limit = max(settings.maximumInFlightBytes / 4, settings.maximumRequestSize)
         distributor.ledger.setLimit(limit, for: .incomingWrites)
@@ -35,10 +38,11 @@ public struct WriteEndpoint: Sendable {
     /// - Parameter mayExpand: Whether a small body can be much work, as with gzip, or with labels that many series share.
     func store(
         _ request: Request,
-        of tenant: TenantID,
+        _ context: APIContext,
         with reader: some WriteRequestReader,
         mayExpand: Bool = true
     ) async throws -> PushOutcome {
+        let tenant = try context.tenant
         let began = ContinuousClock.now
         defer { distributor.countRequest(lasting: .now - began) }
         let limits = limits.limits(for: tenant)
@@ -55,6 +59,19 @@ public struct WriteEndpoint: Sendable {
         return try await distributor.inTurn(of: tenant, size: mayExpand ? .max : body.readableBytes)
         {
             () async throws(PushError) in
+            if let label = distributor.settings.tenantLabels[tenant], !limits.blockWrites {
+                let divided = try body.withUnsafeReadableBytes { bytes throws(PushError) in
+                    try router.divide(
+                        bytes,
+                        by: reader,
+                        label: label,
+                        from: tenant,
+                        allowed: context.caller?.listedTenants,
+                        now: now()
+                    )
+                }
+                return try await router.send(divided)
+            }
             let write = try tracedSync(.step("decode and check")) { _ throws(PushError) in
                 try body.withUnsafeReadableBytes { bytes throws(PushError) in
                     try distributor.prepare(

@@ -155,6 +155,9 @@ enum Contradictions {
                 return nil
             }
             return "expected another label than limits.haClusterLabel"
+        case "distributor.tenantFromLabel":
+            return settings.auth.mode == .none && !settings.roles.distributor.tenantLabels.isEmpty
+                ? "it needs auth.mode header or token" : nil
         case "querier.diskCacheSize":
             let size = settings.roles.querier.diskCacheSize
             return size == 0 || size >= 16_777_216 ? nil : "expected 0 or at least 16777216"

@@ -1,6 +1,7 @@
 internal import Assembly
 internal import ConfigurationText
 internal import Distribution
+internal import MetricsModel
 internal import RemoteWrite
 
 extension DistributorSettings {
@@ -16,6 +17,26 @@ extension DistributorSettings {
             for: writers,
             "Largest body of a write request as it arrives, which is compressed."
                 + " The default is lower if `process.memory` is small."
+        ),
+        ConfigurationKey(
+            "distributor.tenantFromLabel",
+            \.roles.distributor.tenantLabels,
+            .labelsOfTenants,
+            for: writers,
+            """
+            With `mesh=namespace`, each series that is sent to the tenant `mesh` goes to the tenant that its label \
+            `namespace` names. Give all distributors the same value.
+            """
+        ),
+        ConfigurationKey(
+            "distributor.maxTenantsFromLabel",
+            \.roles.distributor.maximumLabelTenants,
+            .integer(1...100_000),
+            for: writers,
+            """
+            The most tenants that the label of one sender may name in a distributor within 24 hours; series of further \
+            ones are refused. Tenants that its token lists do not count.
+            """
         ),
         ConfigurationKey(
             "distributor.maxDecodedSize",

@@ -123,15 +123,19 @@ public struct RateLimited: Sendable, Equatable, CustomStringConvertible {
     var label: String { isBlocked ? Self.blockedLabel : DiscardReason.rateLimited.rawValue }
 
     public var description: String {
+        cause + "; nothing was stored" + (isBlocked ? "" : ", try again in \(retryAfterSeconds) s")
+    }
+
+    var cause: String {
         guard !isBlocked else {
             return "\(label): writes of this tenant are blocked "
-                + "(limits.blockWrites); nothing was stored"
+                + "(limits.blockWrites)"
         }
         let share =
             distributorCount > 1 ? ", shared by \(distributorCount) distributors" : ""
         return
             "\(label): \(sampleCount) samples exceed the tenant's limit of "
             + "\(limit) a second\(share) and \(burst) at once (limits.ingestionRate, "
-            + "limits.ingestionBurstSize); nothing was stored, try again in \(retryAfterSeconds) s"
+            + "limits.ingestionBurstSize)"
     }
 }

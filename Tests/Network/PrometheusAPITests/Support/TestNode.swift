@@ -25,6 +25,7 @@ struct TestNode: RingView, IngesterDirectory {
     let ingester: Ingester
     let store: MemoryStore
     let limits: LimitsTable
+    var distribution = DistributorSettings()
     private let targets: WriteTargets
     private let tracker: HATracker
 
@@ -85,7 +86,7 @@ struct TestNode: RingView, IngesterDirectory {
         maximumBodySize: Int = 1 << 20,
         change: (inout QueryingSettings) -> Void = { _ in }
     ) -> HTTPServer.Parts {
-        var settings = DistributorSettings()
+        var settings = distribution
         settings.replicationFactor = 1
         settings.maximumRequestSize = maximumBodySize
         var querying = QueryingSettings()

@@ -1,0 +1,130 @@
+package import MetricsModel
+
+/// Some rows of a request, with the numbers of what belongs to them.
+package struct RequestPart: Sendable {
+    fileprivate var rows: [(number: Int, firstHistogram: Int)] = []
+    fileprivate var exemplars: [(number: Int, row: Int)] = []
+    fileprivate var metadata: [Int] = []
+    /// Whether it also has what belongs to no row.
+    fileprivate var isFirst = false
+    /// Floats and native histograms.
+    package fileprivate(set) var sampleCount = 0
+    /// The approximate number of bytes of a copy.
+    package fileprivate(set) var size = 0
+}
+
+/// Dividing a request by the value of a label.
+extension DecodedSeries {
+    /// Assigns each row to a part; part 0 gets the rows without the label, and metadata that no row has the name of.
+    ///
+    /// - Parameter choose: Returns the part for a value, at most one more than before; it is called once for each value.
+    package mutating func divide(
+        by label: String,
+        seed: TenantSeed,
+        maximumLabels: Int,
+        choose: (String) -> Int
+    ) -> [RequestPart] {
+        let names = LabelNameSet([label])
+        var (parts, chosen) = ([RequestPart(isFirst: true)], [Fingerprint: Int]())
+        var owners = MetadataOwners(metadata, seed: seed)
+        var (histogram, exemplar) = (0, 0)
+        for row in rows.indices {
+            // Invalid labels are refused later, with a reason.
+            _ = try? canonicalise(row: row, maximumLabels: maximumLabels)
+            let part = withKey(ofRow: row) { key in
+                var part = 0
+                if let value = Self.value(of: names, in: key) {
+                    let hash = Fingerprint(seed: seed, key: value)
+                    part = chosen[hash] ?? choose(String(decoding: value, as: UTF8.self))
+                    chosen[hash] = part
+                }
+                if let name = Self.value(of: .metricName, in: key) { owners.note(name, in: part) }
+                return part
+            }
+            if part == parts.count { parts.append(RequestPart()) }
+            while exemplar < exemplars.count, exemplars[exemplar].row == row {
+                parts[part].exemplars.append((exemplar, parts[part].rows.count))
+                exemplar += 1
+            }
+            let count = sampleRange(ofRow: row).count + Int(rows[row].histogramCount)
+            parts[part].rows.append((row, histogram))
+            parts[part].sampleCount += count
+            parts[part].size += Int(rows[row].keySize) + 24 * count
+            histogram += Int(rows[row].histogramCount)
+        }
+        for (entry, found) in owners.parts.enumerated() {
+            for part in found.isEmpty ? [0] : found { parts[part].metadata.append(entry) }
+        }
+        return parts
+    }
+
+    /// Copies a part into a request of its own.
+    package func copy(_ part: RequestPart) -> DecodedSeries {
+        var result = DecodedSeries()
+        for (row, first) in part.rows {
+            let (samples, count) = (sampleRange(ofRow: row), Int(rows[row].histogramCount))
+            result.columns.timestamps += timestamps[samples]
+            result.columns.values += values[samples]
+            if !startTimestamps.isEmpty {
+                result.columns.startTimestamps += startTimestamps[samples]
+            }
+            for index in first..<first + count { result.messages.append(histograms[index]) }
+            withKey(ofRow: row) { result.appendRow(key: $0, histogramCount: count) }
+        }
+        for (number, row) in part.exemplars {
+            result.messages.exemplars.append(
+                DecodedExemplar(row: row, content: exemplars[number].content)
+            )
+        }
+        for number in part.metadata { result.messages.metadata.append(metadata[number]) }
+        result.messages.exemplarCount = part.exemplars.count
+        result.messages.metadataCount = part.metadata.count
+        result.messages.forbidsMixedSeries = forbidsMixedSeries
+        guard part.isFirst else { return result }
+        result.messages.exemplarCount += exemplarCount - exemplars.count
+        result.messages.metadataCount += droppedMetadataCount
+        result.messages.droppedMetadataCount = droppedMetadataCount
+        result.messages.unreadable = unreadable
+        return result
+    }
+
+    private static func value(
+        of names: LabelNameSet,
+        in key: UnsafeRawBufferPointer
+    ) -> UnsafeRawBufferPointer? {
+        var cursor = LabelCursor(key.assumingMemoryBound(to: UInt8.self))
+        while let (name, value) = cursor.next() {
+            if names.contains(name) { return UnsafeRawBufferPointer(value) }
+        }
+        return nil
+    }
+}
+
+/// Finds the parts that have series of the metric of each metadata entry.
+private struct MetadataOwners {
+    private(set) var parts: [Set<Int>]
+    /// The last entry of each name.
+    private var entries: [Fingerprint: Int] = [:]
+    private let seed: TenantSeed
+
+    init(_ metadata: [Result<MetricMetadata, MetadataFault>], seed: TenantSeed) {
+        (parts, self.seed) = (Array(repeating: [], count: metadata.count), seed)
+        for case (let number, .success(let entry)) in metadata.enumerated() {
+            let hash = Array(entry.name.utf8).withUnsafeBytes { Fingerprint(seed: seed, key: $0) }
+            entries[hash] = number
+        }
+    }
+
+    /// - Parameter name: That of a series, which may have a suffix such as `_bucket`.
+    mutating func note(_ name: UnsafeRawBufferPointer, in part: Int) {
+        guard !entries.isEmpty else { return }
+        let stem = UnsafeRawBufferPointer(
+            rebasing: name[..<(name.lastIndex(of: UInt8(ascii: "_")) ?? 0)]
+        )
+        guard
+            let entry = entries[Fingerprint(seed: seed, key: name)]
+                ?? entries[Fingerprint(seed: seed, key: stem)]
+        else { return }
+        parts[entry].insert(part)
+    }
+}

@@ -1,0 +1,199 @@
+package import ClusterInterface
+package import MetricsModel
+package import RemoteWrite
+internal import Scheduling
+internal import Synchronization
+
+/// Stores the series of one request in the tenants that a label names; see `docs/remote-write.md`.
+package final class TenantRouter: Sendable {
+    /// A request that is decoded and divided.
+    package struct Divided: Sendable {
+        fileprivate let request: ReceivedRequest
+        fileprivate let sender: TenantID
+        /// The tenant is nil for the series of all tenants beyond the limit.
+        fileprivate let parts: [(tenant: TenantID?, part: RequestPart)]
+        fileprivate let firstBeyondLimit: String
+        fileprivate let now: Int64
+    }
+
+    /// Takes the place of a reason among the refusals.
+    package static let tooManyTenants = "too_many_tenants"
+    /// The parts of one request that are written at the same time.
+    private static let concurrentParts = 64
+
+    private let distributor: Distributor
+    private let limits: LimitsTable
+    private let tenants = Mutex<[TenantID: LabelTenants]>([:])
+
+    package init(distributor: Distributor, limits: LimitsTable) {
+        (self.distributor, self.limits) = (distributor, limits)
+    }
+
+    /// - Parameter allowed: The tenants that the sender may write to; nil for all.
+    package func divide(
+        _ body: UnsafeRawBufferPointer,
+        by reader: some WriteRequestReader,
+        label: String,
+        from sender: TenantID,
+        allowed: [TenantID]?,
+        now: Int64
+    ) throws(PushError) -> Divided {
+        let settings = distributor.settings
+        let request = try distributor.counted(sender) { () throws(PushError) in
+            try distributor.receive(body, by: reader, of: sender, bounds: settings.requestLimits)
+        }
+        let allowed = allowed.map { Set($0) }
+        var owners: [TenantID?] = [sender]
+        var beyond: (part: Int, name: String)?
+        let parts = request.scratch.series.divide(
+            by: label,
+            seed: TenantSeed(sender),
+            maximumLabels: settings.requestLimits.maximumLabels
+        ) { value in
+            guard let tenant = try? TenantID(value), tenant != sender,
+                allowed?.contains(tenant) != false
+            else { return 0 }
+            if allowed != nil || admit(tenant, of: sender, at: now) {
+                owners.append(tenant)
+            } else if let beyond {
+                return beyond.part
+            } else {
+                beyond = (owners.count, value)
+                owners.append(nil)
+            }
+            return owners.count - 1
+        }
+        return Divided(
+            request: request,
+            sender: sender,
+            parts: zip(owners, parts).map { ($0, $1) },
+            firstBeyondLimit: beyond?.name ?? "",
+            now: now
+        )
+    }
+
+    /// Writes all parts, even if one fails.
+    ///
+    /// - Throws: Only errors after which the sender has to repeat the request.
+    package func send(_ divided: Divided) async throws(PushError) -> PushOutcome {
+        typealias Answer = (index: Int, result: Result<PushOutcome, PushError>)
+        let answers = await withTaskGroup(of: Answer.self) { group in
+            var answers: [Answer] = []
+            for index in divided.parts.indices {
+                if index >= Self.concurrentParts, let answer = await group.next() {
+                    answers.append(answer)
+                }
+                group.addTask {
+                    let result = await self.send(index, of: divided)
+                    return (index, result)
+                }
+            }
+            for await answer in group { answers.append(answer) }
+            return answers
+        }
+        var outcome = PushOutcome()
+        for (index, result) in answers.sorted(by: { $0.index < $1.index }) {
+            outcome.add(try result.get(), of: divided.parts[index].tenant ?? divided.sender)
+        }
+        let refusing = answers.count { (try? $0.result.get())?.message != nil }
+        if refusing > 1, let first = outcome.message {
+            outcome.message =
+                first + "; with those of other tenants, \(outcome.faultyCount) samples are refused"
+        }
+        return outcome
+    }
+
+    private func admit(_ tenant: TenantID, of sender: TenantID, at now: Int64) -> Bool {
+        let limit = distributor.settings.maximumLabelTenants
+        return tenants.withLock {
+            $0[sender, default: LabelTenants()].admit(tenant, limit: limit, at: now)
+        }
+    }
+
+    private func send(_ index: Int, of divided: Divided) async -> Result<PushOutcome, PushError> {
+        let (tenant, part) = divided.parts[index]
+        guard let tenant else { return .success(refuseBeyondLimit(part, of: divided)) }
+        do throws(PushError) {
+            return .success(try await distributor.send(try prepare(part, for: tenant, divided)))
+        } catch {
+            switch error {
+            case .overloaded, .unavailable, .electionFailed: return .failure(error)
+            // A sender that waits for one tenant would hold up all others.
+            case .rateLimited(let refusal):
+                return .success(PushOutcome(refusing: part.sampleCount, refusal.cause))
+            default: return .success(PushOutcome(refusing: part.sampleCount, error.description))
+            }
+        }
+    }
+
+    private func prepare(
+        _ part: RequestPart,
+        for tenant: TenantID,
+        _ divided: Divided
+    ) throws(PushError) -> PreparedWrite {
+        var own = limits.limits(for: tenant)
+        if case let sender = limits.limits(for: divided.sender), sender.acceptHASamples {
+            own.acceptHASamples = true
+            (own.haClusterLabel, own.haReplicaLabel) = (
+                sender.haClusterLabel, sender.haReplicaLabel
+            )
+        }
+        return try distributor.counted(tenant) { () throws(PushError) in
+            let request = distributor.receive(part, of: divided.request, from: divided.sender)
+            return try distributor.prepare(request, tenant: tenant, now: divided.now, limits: own)
+        }
+    }
+
+    private func refuseBeyondLimit(_ part: RequestPart, of divided: Divided) -> PushOutcome {
+        let (sender, count) = (divided.sender, part.sampleCount)
+        let fault =
+            "\"\(divided.firstBeyondLimit)\" would exceed the limit of "
+            + "\(distributor.settings.maximumLabelTenants) tenants (distributor.maxTenantsFromLabel)"
+        distributor.metrics.countRefused(
+            Self.tooManyTenants,
+            of: sender,
+            samples: count,
+            exemplars: 0,
+            metadata: 0
+        )
+        distributor.refusals.note(Self.tooManyTenants, of: sender.name, samples: count) { fault }
+        let entry = DiscardedSeries(
+            kind: .sample,
+            reason: .rateLimited,
+            series: "",
+            fault: fault,
+            count: count,
+            firstTime: divided.now,
+            lastTime: divided.now,
+            otherLabel: Self.tooManyTenants
+        )
+        distributor.discarded.note([entry], of: sender.name)
+        return PushOutcome(refusing: count, fault)
+    }
+}
+
+extension PushOutcome {
+    fileprivate init(refusing count: Int, _ fault: String) {
+        self.init()
+        refused = [.rateLimited: count]
+        message = "dropped \(count) of the samples: \(fault)"
+    }
+
+    fileprivate mutating func add(_ other: PushOutcome, of tenant: TenantID) {
+        func named(_ text: String) -> String {
+            ShortText.prefix(of: "tenant \(tenant): \(text)", bytes: 900)
+        }
+        samplesWritten += other.samplesWritten
+        histogramsWritten += other.histogramsWritten
+        exemplarsWritten += other.exemplarsWritten
+        metadataWritten += other.metadataWritten
+        dropped.samples += other.dropped.samples
+        dropped.histograms += other.dropped.histograms
+        dropped.exemplars += other.dropped.exemplars
+        refused.merge(other.refused, uniquingKeysWith: +)
+        exemplarsRefused.merge(other.exemplarsRefused, uniquingKeysWith: +)
+        metadataRefused.merge(other.metadataRefused, uniquingKeysWith: +)
+        message = message ?? other.message.map(named)
+        note = note ?? other.note.map(named)
+    }
+}
