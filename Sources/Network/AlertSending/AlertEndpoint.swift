@@ -5,6 +5,8 @@ struct AlertEndpoint: Sendable {
     var server: FoundServer?
     /// Otherwise it is an Alertmanager.
     var isWebhook = false
+    /// Whether requests have the token of the common Alertmanagers, which a tenant must not learn.
+    var getsToken = false
 
     /// What follows the path of the URL.
     private var path: String { isWebhook ? "" : "/api/v2/alerts" }

@@ -9,6 +9,7 @@ internal import ServiceLifecycle
 /// Sends alerts to Alertmanagers and webhooks over HTTP; no receiver and no tenant waits for another.
 package final class AlertSender: Service {
     private let alertmanagers: [AlertmanagerSet]
+    private let choice: AlertmanagerChoice
     private let webhooks:
         [(url: AlertReceiverURL, receiver: AlertReceiver, metrics: DeliveryMetrics)]
     private let transport: AlertTransport
@@ -30,9 +31,26 @@ package final class AlertSender: Service {
             externalURL: externalURL
         )
         self.lookupInterval = lookupInterval
-        alertmanagers = settings.alertmanagers.map { url in
-            AlertmanagerSet(url, requests: requests, lookup: lookup, ledger: ledger, logger: logger)
+        // Tenants with the same URL share its connections and metrics.
+        var sets: [AlertmanagerSet] = []
+        func set(at url: AlertReceiverURL) -> any AlertSink {
+            if let known = sets.first(where: { $0.url == url }) { return known }
+            let new = AlertmanagerSet(
+                url,
+                getsToken: settings.alertmanagers.contains(url),
+                requests: requests,
+                lookup: lookup,
+                ledger: ledger,
+                logger: logger
+            )
+            sets.append(new)
+            return new
         }
+        choice = AlertmanagerChoice(
+            common: settings.alertmanagers.map(set),
+            own: settings.tenantAlertmanagers.mapValues { $0.map(set) }
+        )
+        alertmanagers = sets
         // Webhooks of one server have the same metrics.
         var shared: [ByteString: DeliveryMetrics] = [:]
         webhooks = zip(settings.webhooks, settings.webhookIDs).map { url, id in
@@ -55,7 +73,7 @@ package final class AlertSender: Service {
     }
 
     /// Takes the alerts for all receivers.
-    package var sink: any AlertSink { alertmanagers + webhooks.map(\.receiver) as [any AlertSink] }
+    package var sink: any AlertSink { [choice] + webhooks.map(\.receiver) as [any AlertSink] }
 
     /// Since when any receiver takes no alerts, in milliseconds since the Unix epoch; nil if all do.
     var failingSince: Int64? {

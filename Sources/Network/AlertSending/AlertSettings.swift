@@ -1,10 +1,13 @@
 internal import CHashing
+package import MetricsModel
 
 /// Where alerts go.
 package struct AlertSettings: Sendable, Equatable {
     /// URLs without the path of their API.
     package var alertmanagers: [AlertReceiverURL] = []
-    /// The file with the token for Alertmanagers; empty if there is none.
+    /// Those of single tenants, which take the place of the common ones.
+    package var tenantAlertmanagers: [TenantID: [AlertReceiverURL]] = [:]
+    /// The file with the token for the common Alertmanagers; empty if there is none.
     package var alertmanagerTokenFile = ""
     package var webhooks: [AlertReceiverURL] = []
     /// Authorities beside those of the system.

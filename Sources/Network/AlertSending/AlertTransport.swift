@@ -43,7 +43,7 @@ struct AlertTransport: Sendable {
         if let user = url.user {
             request.setBasicAuth(username: user, password: url.password ?? "")
         }
-        if !endpoint.isWebhook, let token = credentials.token {
+        if endpoint.getsToken, let token = credentials.token {
             request.headers.replaceOrAdd(name: "authorization", value: "Bearer \(token)")
         }
         request.tlsConfiguration = url.scheme == "https" ? credentials.tls : nil

@@ -20,7 +20,8 @@ final class AlertmanagerSet: AlertSink {
         var isNameUnknown = false
     }
 
-    private let url: AlertReceiverURL
+    let url: AlertReceiverURL
+    private let getsToken: Bool
     private let requests: OutgoingRequests
     private let lookup: ServerLookup
     private let ledger: MemoryLedger
@@ -31,12 +32,14 @@ final class AlertmanagerSet: AlertSink {
 
     init(
         _ url: AlertReceiverURL,
+        getsToken: Bool,
         requests: OutgoingRequests,
         lookup: ServerLookup,
         ledger: MemoryLedger,
         logger: Logger
     ) {
         self.url = url
+        self.getsToken = getsToken
         self.requests = requests
         self.lookup = lookup
         self.ledger = ledger
@@ -75,7 +78,7 @@ final class AlertmanagerSet: AlertSink {
             repeat {
                 do {
                     for (server, receiver) in try await newMembers() {
-                        let endpoint = AlertEndpoint(url: url, server: server)
+                        let endpoint = AlertEndpoint(url: url, server: server, getsToken: getsToken)
                         tasks.addTask { await transport.serve(receiver, at: endpoint) }
                     }
                 } catch  where isFirst {

@@ -1,5 +1,6 @@
 internal import AlertSending
 internal import ConfigurationText
+internal import MetricsModel
 internal import Ruling
 
 extension RulesSettings {
@@ -39,11 +40,22 @@ extension RulesSettings {
             """
         ),
         ConfigurationKey(
+            "rules.tenantAlertmanagers",
+            \.alerts.tenantAlertmanagers,
+            .alertmanagersOfTenants,
+            for: rulers,
+            holdsSecret: true,
+            """
+            Alertmanagers that get the alerts of one tenant instead of `rules.alertmanagers`, with URLs as there. A \
+            tenant may have several entries.
+            """
+        ),
+        ConfigurationKey(
             "rules.alertmanagerTokenFile",
             \.alerts.alertmanagerTokenFile,
             .optionalPath,
             for: rulers,
-            "File with the bearer token for all Alertmanagers. It is read again when it changes."
+            "File with the bearer token for `rules.alertmanagers`. It is read again when it changes."
         ),
         ConfigurationKey(
             "rules.webhooks",

@@ -1,5 +1,6 @@
 internal import AlertSending
 internal import ConfigurationText
+internal import MetricsModel
 
 extension ValueType where Value == [AlertReceiverURL] {
     /// A comma-separated list of URLs of Alertmanagers.
@@ -31,6 +32,19 @@ extension ValueType where Value == [AlertReceiverURL] {
             return urls.count == words.count ? urls : nil
         } format: {
             $0.map(format).joined(separator: ",")
+        }
+    }
+}
+
+extension ValueType where Value == [TenantID: [AlertReceiverURL]] {
+    static var alertmanagersOfTenants: Self {
+        Self("LIST", "entries such as team-a=http://127.0.0.1:9093, separated by commas", .list) {
+            text in
+            TenantID.values(in: text) { AlertReceiverURL($0) }
+        } format: {
+            $0.flatMap { tenant, urls in urls.map { "\(tenant)=\($0)" } }.sorted().joined(
+                separator: ","
+            )
         }
     }
 }

@@ -115,7 +115,7 @@ struct UnusedLimit: Sendable {
         max_cost_attribution_cardinality cost_attribution_cooldown separate_metrics_group_label
         active_series_custom_trackers_config
         """,
-        "`rules.queryOffset`, `rules.externalURL` and `rules.alertmanagers` are for all tenants":
+        "`rules.queryOffset` and `rules.externalURL` are for all tenants; see also `rules.tenantAlertmanagers`":
             """
         ruler_query_offset ruler_evaluation_delay_duration ruler_external_url
         ruler_alert_generator_url_template ruler_alertmanager_client_config

@@ -117,6 +117,29 @@ import Testing
         }
     }
 
+    @Test func `a tenant's own Alertmanager gets its alerts and no others`() async throws {
+        let (common, own) = (try DocumentServer(""), try DocumentServer(""))
+        var settings = try settings(alertmanagers: "http://127.0.0.1:\(common.port)")
+        let team = try TenantID("team-with-its-own")
+        settings.tenantAlertmanagers[team] = [
+            try #require(AlertReceiverURL("http://127.0.0.1:\(own.port)"))
+        ]
+        var rule = try FiringRule()
+        let alerts = try await rule.evaluate(at: Self.start)
+        try await withSender(settings) { sender in
+            sender.sink.send(alerts, of: RuleGroupKey(tenant: team, namespace: "n", name: "g"))
+            try await Self.wait { own.requests > 0 }
+            sender.sink.send(alerts, of: .example)
+            try await Self.wait { common.requests > 0 }
+            #expect([own, common].map(\.requests) == [1, 1])
+            #expect(
+                [own, common].map { $0.lastHeaders["x-scope-orgid"] } == [
+                    team.name, RuleGroupKey.example.tenant.name,
+                ]
+            )
+        }
+    }
+
     @Test func `all servers behind a name get every alert, also when it is gone`() async throws {
         let servers = try (0..<3).map { _ in try DocumentServer("") }
         let names = try NameServer(servers: [servers[0].port, servers[1].port])
