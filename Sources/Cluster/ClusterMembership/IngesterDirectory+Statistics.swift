@@ -30,6 +30,10 @@ extension IngesterDirectory {
             one.seriesCount != other.seriesCount
                 ? one.seriesCount > other.seriesCount : one.tenant < other.tenant
         }
-        return ClusterStatistics(tenants: tenants, missing: missing.sorted())
+        var result = ClusterStatistics(tenants: tenants, missing: missing.sorted())
+        let silent = readers.members.filter { missing.contains($0.instance) }.map(\.domain)
+        result.hasAllTenants =
+            Set(silent + readers.missing.map(\.domain)).count <= readers.tolerated
+        return result
     }
 }

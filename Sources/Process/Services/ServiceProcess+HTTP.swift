@@ -106,6 +106,9 @@ extension ServiceProcess {
         let scheme = settings.http.scheme
         var parts = parts
         parts.connectionLimit = connectionLimit
+        parts.knownTenants = parts.statistics.map {
+            KnownTenants(catalog: store.kind, statistics: $0)
+        }
         let server = HTTPServer(
             parts: parts,
             authentication: authentication,

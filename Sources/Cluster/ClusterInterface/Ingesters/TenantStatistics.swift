@@ -43,6 +43,8 @@ public struct ClusterStatistics: Sendable, Equatable {
     public var tenants: [TenantStatistics]
     /// The names of ingesters that did not answer, sorted; their numbers are missing.
     public var missing: [String]
+    /// Whether the ingesters that have answered hold a copy of every series.
+    package var hasAllTenants = true
 
     public init(tenants: [TenantStatistics], missing: [String] = []) {
         self.tenants = tenants

@@ -40,6 +40,15 @@ public enum Authentication: Sendable {
         return Request(head: head, body: request.body)
     }
 
+    /// nil unless the header has a pattern, and the route takes several tenants.
+    func pattern(of request: Request, for access: Route.Access) throws -> TenantPattern? {
+        if case .none = self { return nil }
+        guard access == .tenants || access == .optionalTenants,
+            let value = Self.field.flatMap({ request.headers[$0] })
+        else { return nil }
+        return try TenantPattern(value)
+    }
+
     /// The tenants that the header names; nil without the header.
     static func namedTenants(
         _ request: Request,

@@ -1,4 +1,6 @@
+internal import AccessControl
 internal import Hummingbird
+internal import MetricsModel
 internal import Querying
 
 /// Finds out who calls and for which tenants, and puts both into the context of the request.
@@ -10,6 +12,7 @@ struct CallerMiddleware: RouterMiddleware {
     let allowsFederation: Bool
     /// Whether connections have TLS.
     let hasTLS: Bool
+    let knownTenants: KnownTenants?
     let route: Route
 
     func handle(
@@ -19,19 +22,22 @@ struct CallerMiddleware: RouterMiddleware {
     ) async throws -> Response {
         var context = context
         let request = try authentication.naming(request, context)
+        let pattern = try authentication.pattern(of: request, for: route.access)
         if case .token(let tokens) = authentication {
             let admitted = try await tokens.admit(
                 request,
                 to: route,
                 from: context.peer,
                 hasTLS: hasTLS,
-                allowsFederation: allowsFederation
+                allowsFederation: allowsFederation,
+                hasPattern: pattern != nil
             )
             context.caller = admitted?.caller
             context.requestedTenants = admitted?.tenants
-        } else {
+        } else if pattern == nil {
             context.requestedTenants = try authentication.tenants(of: request, for: route.access)
         }
+        if let pattern { context.requestedTenants = try await tenants(of: pattern, context.caller) }
         let count = context.requestedTenants?.tenants.count ?? 0
         guard allowsFederation || count <= 1 else {
             throw APIError(
@@ -40,5 +46,17 @@ struct CallerMiddleware: RouterMiddleware {
             )
         }
         return try await next(request, context)
+    }
+
+    private func tenants(of pattern: TenantPattern, _ caller: Caller?) async throws -> TenantSet {
+        guard allowsFederation else {
+            throw APIError(.badData, "a pattern of tenants needs querier.tenantFederation")
+        }
+        let visible = caller?.visible ?? []
+        if let own = caller?.listedTenants {
+            return try pattern.tenants(among: own, visible: visible)
+        }
+        return try await knownTenants?.tenants(of: pattern, visible: visible)
+            ?? pattern.tenants(among: [], visible: visible)
     }
 }

@@ -31,13 +31,15 @@ public final class TokenAuthentication: Sendable {
     /// - Parameters:
     ///   - hasTLS: Whether the connection has TLS.
     ///   - allowsFederation: Whether a request may read the data of several tenants.
+    ///   - hasPattern: Whether a pattern will choose among the tenants of the caller, so that none are returned.
     /// - Returns: nil if the route is for anyone.
     func admit(
         _ request: Request,
         to route: Route,
         from peer: String,
         hasTLS: Bool,
-        allowsFederation: Bool
+        allowsFederation: Bool,
+        hasPattern: Bool
     ) async throws -> (caller: Caller, tenants: TenantSet?)? {
         guard let scope = route.scope else { return nil }
         let token = AuthorizationHeader.token(request.headers[.authorization] ?? "")
@@ -54,6 +56,7 @@ public final class TokenAuthentication: Sendable {
             guard caller.visible.isEmpty || route.showsOnlyVisible else {
                 throw AccessRefusal.partialView
             }
+            if hasPattern { return (caller, nil) }
             let limit = allowsFederation ? TenantSet.maximumCount : 1
             return (caller, try Self.tenants(of: request, for: route.access, caller, limit: limit))
         } catch let refusal as AccessRefusal {

@@ -7,7 +7,7 @@ public import MetricsModel
 /// How many series each tenant has in memory and how much it sends, under the paths and names of Cortex.
 public struct TenantStatisticsAPI: Sendable {
     private let replicationFactor: Int
-    private let statistics: @Sendable (TenantID?) async -> ClusterStatistics
+    let statistics: @Sendable (TenantID?) async -> ClusterStatistics
 
     /// - Parameters:
     ///   - replicationFactor: Copies of each series in the numbers.

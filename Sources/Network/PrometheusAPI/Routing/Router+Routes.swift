@@ -26,6 +26,7 @@ extension Router where Context == APIContext {
         hasTLS: Bool = false,
         tracer: ProcessTracer? = nil,
         resources: TenantResources = TenantResources(),
+        knownTenants: KnownTenants? = nil,
         spoolDirectories: [String] = AnswerSpool.directories(nil),
         logger: Logger
     ) {
@@ -50,6 +51,7 @@ extension Router where Context == APIContext {
                         authentication: authentication,
                         allowsFederation: allowsFederation,
                         hasTLS: hasTLS,
+                        knownTenants: knownTenants,
                         route: route
                     )
                 )

@@ -33,6 +33,8 @@ public final class HTTPServer: Service {
         /// Further clients wait until a connection closes; nil for no limit.
         package var connectionLimit: ConnectionLimit?
         package var resources = TenantResources()
+        /// What patterns of tenants are matched against.
+        package var knownTenants: KnownTenants?
 
         public init(operations: OperationsAPI) { self.operations = operations }
     }
@@ -128,6 +130,7 @@ public final class HTTPServer: Service {
                 hasTLS: protect != nil,
                 tracer: parts.tracer,
                 resources: parts.resources,
+                knownTenants: parts.knownTenants,
                 spoolDirectories: parts.query?.spoolDirectories ?? parts.catalog?.spoolDirectories
                     ?? AnswerSpool.directories(nil),
                 logger: logger

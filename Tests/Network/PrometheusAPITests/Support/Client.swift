@@ -32,6 +32,7 @@ struct Client: Sendable {
         ignoredTenants: IgnoredTenants? = nil,
         allowsFederation: Bool = true,
         resources: TenantResources = TenantResources(),
+        knownTenants: KnownTenants? = nil,
         logger: Logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() },
         _ body: @Sendable @escaping (Client) async throws -> Void
     ) async throws {
@@ -42,6 +43,7 @@ struct Client: Sendable {
             ignoredTenants: ignoredTenants,
             allowsFederation: allowsFederation,
             resources: resources,
+            knownTenants: knownTenants,
             logger: logger
         )
         guard !isLive else { return try await serve(router, body) }

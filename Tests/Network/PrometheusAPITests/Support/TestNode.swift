@@ -78,7 +78,13 @@ struct TestNode: RingView, IngesterDirectory {
         _ body: @Sendable @escaping (Client) async throws -> Void
     ) async throws {
         let parts = parts(maximumBodySize: maximumBodySize, change: change)
-        try await Client.serve(parts.routes, authentication: authentication, body)
+        let known = parts.statistics.map { KnownTenants(catalog: store, statistics: $0) }
+        try await Client.serve(
+            parts.routes,
+            authentication: authentication,
+            knownTenants: known,
+            body
+        )
     }
 
     /// What the node serves.

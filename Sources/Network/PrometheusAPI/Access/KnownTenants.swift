@@ -1,0 +1,53 @@
+package import ClusterInterface
+internal import MetricsModel
+internal import Querying
+
+/// The tenants that have samples in ingesters or in blocks; all requests share one list, which is a few seconds old.
+package actor KnownTenants {
+    private static let maximumAge = Duration.seconds(10)
+    private static let pageSize = 1000
+
+    private let catalog: any BlockCatalog
+    private let statistics: TenantStatisticsAPI
+    private var listing: Task<[TenantID], any Error>?
+    /// nil while the list is being made.
+    private var listedAt: ContinuousClock.Instant?
+
+    package init(catalog: any BlockCatalog, statistics: TenantStatisticsAPI) {
+        (self.catalog, self.statistics) = (catalog, statistics)
+    }
+
+    func tenants(of pattern: TenantPattern, visible: [LabelMatcher]) async throws -> TenantSet {
+        if let listedAt, .now - listedAt > Self.maximumAge { (listing, self.listedAt) = (nil, nil) }
+        // It is not structured, because other requests wait for it when the first one has gone.
+        let task = listing ?? Task { try await list() }
+        listing = task
+        return try pattern.tenants(among: try await task.value, visible: visible)
+    }
+
+    private func list() async throws -> [TenantID] {
+        defer { listedAt = .now }
+        // Ingesters come first, so that a tenant that is flushed meanwhile is found.
+        let recent = await statistics.statistics(nil)
+        guard recent.hasAllTenants else {
+            throw APIError(
+                .unavailable,
+                "the tenants of a pattern are not known, because these ingesters do not answer: "
+                    + recent.missing.joined(separator: ", ")
+            )
+        }
+        var (found, page) = (Set(recent.tenants.map(\.tenant)), [TenantID]())
+        repeat {
+            do {
+                page = try await catalog.tenantsWithBlocks(after: page.last, limit: Self.pageSize)
+            } catch {
+                throw APIError(
+                    .unavailable,
+                    "the tenants of a pattern are not known while the store does not answer; name them as a|b"
+                )
+            }
+            found.formUnion(page)
+        } while page.count == Self.pageSize
+        return Array(found)
+    }
+}
