@@ -64,6 +64,7 @@ package final class InfluxFormat: WriteFormat {
         var (cursor, number) = (TextCursor(text), 1)
         var (name, key): ([UInt8], [UInt8]) = ([], [])
         var strings: SkippedStrings?
+        var clashes = MillisecondClashes()
         while !cursor.isAtEnd {
             defer {
                 cursor.position = cursor.lineEnd + 1
@@ -76,6 +77,15 @@ package final class InfluxFormat: WriteFormat {
                 series.refuse(
                     samples: 1,
                     because: error.message(line: line, in: text) + TextBody.advice(for: text)
+                )
+                continue
+            }
+            guard !clashes.note(parser) else {
+                series.refuse(
+                    samples: parser.fields.count { $0.value != nil },
+                    because:
+                        "line \(number): its series has another sample in this millisecond, and keeps only one; "
+                        + "send sums instead of single events, for example by OTLP"
                 )
                 continue
             }

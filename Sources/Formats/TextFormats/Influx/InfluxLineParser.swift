@@ -12,6 +12,8 @@ struct InfluxLineParser: ~Copyable {
     private(set) var key = TextBytes.empty
     /// Milliseconds since the Unix epoch.
     private(set) var timestamp: Int64?
+    /// The timestamp as it was written.
+    private(set) var timestampText = TextBytes.empty
     /// The line feeds in the strings of the last line, up to the position.
     private(set) var innerLineFeeds = 0
 
@@ -43,7 +45,9 @@ struct InfluxLineParser: ~Copyable {
         guard cursor.next != .lineFeed else { throw cursor.fault("the line has no field") }
         repeat { try takeField(&cursor) } while cursor.take(",")
         cursor.skipBlanks()
+        let timeStart = cursor.position
         if cursor.next != .lineFeed { timestamp = try precision.takeTimestamp(&cursor) }
+        timestampText = cursor.bytes(from: timeStart)
         cursor.skipBlanks()
         guard cursor.next == .lineFeed else { throw cursor.fault("expected the end of the line") }
         guard fields.contains(where: { $0.value != nil }) else { return }

@@ -48,4 +48,16 @@ import Testing
     @Test func `the scheme Token counts like Bearer`() {
         #expect(AuthorizationHeader.token("Token secret") == "secret")
     }
+
+    @Test(arguments: [("000001", 204), ("000002", 400)])
+    func `an event in the same millisecond is no repetition`(
+        nanoseconds: String,
+        status: Int
+    ) async throws {
+        try await TestNode().serve { client async throws in
+            let text = ["000001", nanoseconds].map { "hits value=1 \(TestNode.now)\($0)\n" }
+                .joined()
+            #expect(try await client.post("/write", text).status == status)
+        }
+    }
 }

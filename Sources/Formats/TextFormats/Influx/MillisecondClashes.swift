@@ -1,0 +1,30 @@
+internal import MetricsModel
+
+/// Finds lines whose times differ from those of earlier lines of their series by less than the millisecond that is stored.
+///
+/// With equal values, ingesters would take them for repetitions.
+struct MillisecondClashes {
+    /// The digits of a time in milliseconds.
+    private static let storedDigits = 13
+
+    private let seed = TenantSeed(.anonymous)
+    /// The hash of the written time, by the hash of series and millisecond.
+    private var times: [UInt64: UInt64] = [:]
+
+    /// Notes the last line of a parser, and returns whether it clashes.
+    mutating func note(_ parser: borrowing InfluxLineParser) -> Bool {
+        guard let time = parser.timestamp, parser.timestampText.count > Self.storedDigits,
+            parser.fields.contains(where: { $0.value != nil })
+        else { return false }
+        var key = hash(parser.key) ^ UInt64(bitPattern: time)
+        for field in parser.fields where field.value != nil { key &+= hash(field.name) }
+        let written = hash(parser.timestampText)
+        if let known = times[key] { return known != written }
+        times[key] = written
+        return false
+    }
+
+    private func hash(_ text: TextBytes) -> UInt64 {
+        Fingerprint(seed: seed, key: UnsafeRawBufferPointer(text)).low
+    }
+}
