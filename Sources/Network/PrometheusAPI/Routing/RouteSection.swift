@@ -45,7 +45,9 @@ extension HTTPServer.Parts {
             RouteSection(
                 "OTLP, text and Influx",
                 on: [.distributor],
-                push.map { $0.otlpRoutes + $0.textRoutes + $0.influxRoutes }
+                push.map {
+                    $0.otlpRoutes + $0.textRoutes + $0.influxRoutes + InfluxFirstCalls.routes
+                }
             ),
             RouteSection(
                 "Queries",

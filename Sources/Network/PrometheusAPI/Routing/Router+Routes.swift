@@ -33,6 +33,7 @@ extension Router where Context == APIContext {
         self.init(context: APIContext.self, options: .autoGenerateHeadEndpoints)
         if let hosts, !hosts.allowsAll { add(middleware: HostMiddleware(policy: hosts)) }
         if !corsOrigins.isEmpty { add(middleware: CrossOriginReads(origins: corsOrigins)) }
+        if routes.contains(where: \.isWrite) { add(middleware: InfluxFirstCalls()) }
         for route in routes {
             let group = group()
             if route.isGRPC { group.add(middleware: GRPCStatusMiddleware()) }

@@ -19,6 +19,8 @@ import Testing
         write  POST   /api/v1/import/prometheus
         write  POST   /api/v2/write
         -      GET    /ping
+        -      GET    /influx/query
+        -      GET    /influx/health
 
         read   GET    /prometheus/api/v1/query
         read   GET    /prometheus/api/v1/query_range

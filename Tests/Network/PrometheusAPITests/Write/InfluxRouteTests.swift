@@ -60,4 +60,18 @@ import Testing
             #expect(try await client.post("/write", text).status == status)
         }
     }
+
+    @Test func `a client can create and list databases, but not query`() async throws {
+        try await TestNode().serve { client async throws in
+            for answer in [
+                try await client.post("/query?q=CREATE+DATABASE+a"),
+                try await client.get("/query?q=show+databases"),
+                try await client.post("/influx/query", "q=CREATE+DATABASE+a"),
+            ] {
+                #expect(answer.body == #"{"results":[{"statement_id":0}]}"#)
+            }
+            #expect(try await client.get("/influx/query?q=SELECT+1").status == 400)
+            #expect(try await client.get("/health").body == "live\n")
+        }
+    }
 }

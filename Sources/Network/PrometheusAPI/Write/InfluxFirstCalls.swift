@@ -1,0 +1,72 @@
+internal import HTTPTypes
+internal import Hummingbird
+internal import JSONCoding
+
+/// Answers what clients of InfluxDB ask before they write; the answers are constant, and need no tenant.
+///
+/// The paths `/query` and `/health` belong to other routes, so a middleware picks these requests out.
+struct InfluxFirstCalls: RouterMiddleware {
+    private static let maximumSize = 4096
+
+    static var routes: [Route] {
+        [
+            Route(
+                [.get, .post],
+                ["/influx/query"],
+                for: .anyone,
+                "Lets a client of InfluxDB create and list databases, which Engram ignores.",
+                parameters: [
+                    .init("q", "`CREATE DATABASE …` or `SHOW DATABASES`", example: "SHOW+DATABASES")
+                ],
+                answers: [200: "the result is empty", 400: "other statements are not supported"]
+            ) { request, context in
+                // Anyone may send it, and it is parsed on the thread of its connection.
+                guard request.uri.string.utf8.count <= maximumSize,
+                    let body = try await context.memory.body(of: request, limit: maximumSize)
+                else {
+                    throw APIError(.badData, "the statement has more than \(maximumSize) bytes")
+                }
+                let short = Request(head: request.head, body: RequestBody(buffer: body))
+                let text = try await QueryParameterReader(short, context, now: 0).text("q")
+                guard let response = response(to: text ?? "") else {
+                    throw APIError(.badData, "InfluxQL is not supported; query with PromQL")
+                }
+                return response
+            },
+            Route(
+                [.get],
+                ["/influx/health"],
+                for: .anyone,
+                "Tells a client of InfluxDB 2 that the server runs.",
+                answers: [200: "JSON with the `status` `pass`"]
+            ) { _, _ in health },
+        ]
+    }
+
+    func handle(
+        _ request: Request,
+        context: APIContext,
+        next: (Request, APIContext) async throws -> Response
+    ) async throws -> Response {
+        switch request.uri.path {
+        case "/health" where request.headers[.userAgent]?.hasPrefix("influx") == true:
+            return Self.health
+        case "/query" where request.uri.string.utf8.count <= Self.maximumSize:
+            let text = FormParameters(urlOf: request, context).first("q")
+            if let response = Self.response(to: text ?? "") { return response }
+        default: break
+        }
+        return try await next(request, context)
+    }
+
+    private static var health: Response { .json(JSONBuffer(["name": "engram", "status": "pass"])) }
+
+    private static func response(to statement: String) -> Response? {
+        let start = statement.prefix(20).uppercased()
+        guard start.hasPrefix("CREATE DATABASE") || start.hasPrefix("SHOW DATABASES") else {
+            return nil
+        }
+        let result: JSON = ["statement_id": 0]
+        return .json(JSONBuffer(["results": JSON.array([result])]))
+    }
+}
