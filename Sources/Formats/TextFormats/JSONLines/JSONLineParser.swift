@@ -20,7 +20,7 @@ package struct JSONLineParser: ~Copyable {
     }
 
     /// Bytes of memory, about, that the histograms and exemplars of a line may take.
-    static let maximumOthersSize = 64 << 20
+    private let maximumOthersSize: Int
 
     /// The canonical series key; valid until the next line is read.
     package private(set) var key = TextBytes.empty
@@ -37,7 +37,8 @@ package struct JSONLineParser: ~Copyable {
     private var othersSize = 0
 
     /// - Parameter pieceSize: Most floats that are in memory at once.
-    package init(maximumLabels: Int, pieceSize: Int = 1 << 16) {
+    package init(maximumLabels: Int, pieceSize: Int = 1 << 16, maximumOthersSize: Int = 64 << 20) {
+        self.maximumOthersSize = maximumOthersSize
         self.pieceSize = pieceSize
         labels = LabelList(maximumCount: maximumLabels)
         otherLabels = LabelList(maximumCount: maximumLabels)
@@ -166,7 +167,7 @@ package struct JSONLineParser: ~Copyable {
 
     private mutating func reserve(_ size: Int, at cursor: TextCursor) throws(LineFault) {
         othersSize += size
-        guard othersSize > Self.maximumOthersSize else { return }
+        guard othersSize > maximumOthersSize else { return }
         throw cursor.fault("the histograms and exemplars of the line take more than 64 MiB")
     }
 

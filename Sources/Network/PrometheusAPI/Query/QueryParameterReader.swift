@@ -33,6 +33,8 @@ struct QueryParameterReader {
     /// All values of a name, in order.
     func all(_ name: String) -> [String] { form.all(name) }
 
+    var firstUndeclared: String? { form.firstUndeclared }
+
     /// True for `1` and `true`; false for `0`, `false` and a missing parameter.
     func flag(_ name: String) throws -> Bool {
         switch form.first(name) {

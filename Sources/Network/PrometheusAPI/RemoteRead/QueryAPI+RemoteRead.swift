@@ -29,7 +29,7 @@ extension QueryAPI {
                 failure: { error, _ in .text(failure: error) },
                 handler: remoteRead
             ),
-            daysRoute,
+            daysRoute, exportRoute,
         ]
     }
 

@@ -6,7 +6,7 @@ internal import MetricsModel
 internal import RemoteWrite
 internal import TextFormats
 
-/// Prometheus' text format and OpenMetrics.
+/// Prometheus' text format, OpenMetrics and JSON lines.
 extension PushAPI {
     var textRoutes: [Route] {
         [
@@ -22,7 +22,18 @@ extension PushAPI {
                 answers: WriteResponse.answers,
                 failure: WriteResponse.response(to:of:),
                 handler: pushText
-            )
+            ),
+            Route(
+                [.post],
+                QueryAPI.paths("import").reversed(),
+                for: .tenant,
+                scope: .write,
+                "Stores samples in the JSON lines of VictoriaMetrics.",
+                parameters: [Self.extraLabel],
+                answers: WriteResponse.answers,
+                failure: WriteResponse.response(to:of:),
+                handler: pushJSONLines
+            ),
         ]
     }
 
@@ -113,5 +124,15 @@ extension PushAPI {
         // A Pushgateway answers 200, and some of its clients take 204 for a failure.
         if !groupingKey.isEmpty, response.status == .noContent { response.status = .ok }
         return response
+    }
+
+    @Sendable private func pushJSONLines(
+        _ request: Request,
+        _ context: APIContext
+    ) async throws -> Response {
+        let labels = try Self.extraLabels(in: FormParameters(urlOf: request, context))
+        let compression = try WriteContent.compression(named: request.headers[.contentEncoding])
+        let reader = BodyReader(JSONLinesFormat(extraLabels: labels), compression)
+        return WriteResponse.response(to: try await endpoint.store(request, context, with: reader))
     }
 }

@@ -17,6 +17,7 @@ import Testing
         write  POST   /otlp/v1/metrics
         write  POST   /opentelemetry.proto.collector.metrics.v1.MetricsService/Export
         write  POST   /api/v1/import/prometheus
+        write  POST   /api/v1/import
         write  POST   /api/v2/write
         -      GET    /ping
         -      GET    /influx/query
@@ -30,6 +31,7 @@ import Testing
         read   GET    /prometheus/api/v1/label/{name}/values
         read   GET    /prometheus/api/v1/metadata
         read   GET    /prometheus/federate
+        read   GET    /prometheus/api/v1/export
         read   POST   /prometheus/api/v1/read
         read   GET    /prometheus/api/v1/status/days
         read   GET    /prometheus/api/v1/format_query

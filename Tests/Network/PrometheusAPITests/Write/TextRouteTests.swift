@@ -47,6 +47,22 @@ import Testing
         }
     }
 
+    @Test func `JSON lines come out as they went in`() async throws {
+        try await TestNode().serve { client async throws in
+            let line =
+                #"{"metric":{"__name__":"a"},"values":[1,2.5],"timestamps":[\#(TestNode.now - 9),\#(TestNode.now)]}"#
+            for other in ["extra_label=b=c", "start=\(TestNode.now)"] {
+                #expect(try await client.post("/api/v1/export", "match[]=a&" + other).status == 400)
+            }
+            let answer = try await client.post("/api/v1/import", line + "\r\n\n{")
+            #expect(answer.status == 400 && answer.body.hasPrefix("line 3"), "\(answer)")
+            #expect(
+                try await client.post("/api/v1/export", "match[]=a&match[]=a{b=''}").body == line
+                    + "\n"
+            )
+        }
+    }
+
     @Test func `a broken line is named, and the next request does not inherit it`() async throws {
         try await TestNode().serve { client async throws in
             let answer = try await Self.send("\u{FEFF}a 7\r\nb\r\nc x", by: client)
