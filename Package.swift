@@ -464,7 +464,8 @@ let tools = layer("Tools") {
         "Importing",
         [
             "BlockFormat", "BlockInspection", "ChunkCoding", "ClusterInterface", "Compaction",
-            "MetricsModel", "PrometheusBlocks", "RemoteReading", "RemoteWrite", "TextFormats",
+            "MetricsModel", "OTLP", "PrometheusBlocks", "RemoteReading", "RemoteWrite",
+            "TextFormats",
         ]
     )
     fast(
@@ -490,7 +491,7 @@ let tools = layer("Tools") {
             "ClusterInterface", "Compaction", "ConfigurationText", "Credentials", "Diagnosis",
             "Distribution", "EmbeddedStorage", "Exporting", "HashRing", "Importing", "Ingestion",
             "JSONCoding", "Limits", "LocalFiles", "Machine", "MetricsModel", "PostgresStorage",
-            "ObjectStorage", "RemoteReading", "TextFormats",
+            "OTLP", "ObjectStorage", "PrometheusAPI", "RemoteReading", "TextFormats",
             "PromQL", "QueryClient", "QueryScripts", "Querying", "RemoteWrite", "RuleScripts",
             "Ruling", "Services", "Settings", "StorageSchema", argumentParser, logging,
         ]

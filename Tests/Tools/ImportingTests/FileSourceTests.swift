@@ -77,6 +77,22 @@ import TextFormats
     }
 
     @Test(arguments: [
+        "# DDL\nCREATE DATABASE d\na value=1 1700000000000000000\na value=5\r\na value=2i 1700090000\n",
+        [(1_700_000_000, 1), (0, 5), (1_700_090_000, 2)].map { (time: Int, value: Int) in
+            """
+            {"resourceMetrics":[{"scopeMetrics":[{"metrics":[{"name":"a","gauge":{"dataPoints":\
+            [{"timeUnixNano":\(time * 1_000_000_000),"asInt":\(value)}]}}]}]}]}\r\n\n\n
+            """
+        }.joined(),
+    ])
+    func `Influx lines and OTLP are read, and a sample without a time is named`(text: String) throws
+    {
+        let content = try read(text.utf8)
+        #expect(content.samples == ["a 1 @0", "a 2 @90000"])
+        #expect(content.failures.map { $0.contains("line 4") } == [true], "\(content.failures)")
+    }
+
+    @Test(arguments: [
         "a 1 1700090000\na 2 1700000000\nb 3 1700000000\na 4 1700000001\n# EOF",
         "\u{feff}# by hand\r\n\r\na 1 1700090000000\r\na 2 1700000000000\r\nb 3 1700000000000\r\n"
             + #"{__name__="a"} 4 1700000001000"#,

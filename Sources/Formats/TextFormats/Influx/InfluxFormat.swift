@@ -21,18 +21,37 @@ package final class InfluxFormat: WriteFormat {
     }
 
     private let precision: InfluxPrecision
-    private let now: Int64
+    private let now: Int64?
+    private let firstLine: Int
     private let extraLabels: Labels
     private let skipped = Mutex<SkippedStrings?>(nil)
 
     /// - Parameters:
     ///   - precision: nil is ``InfluxPrecision/automatic``.
-    ///   - now: The time of lines that have none, in milliseconds since the Unix epoch.
+    ///   - now: The time of lines that have none, in milliseconds since the Unix epoch; nil refuses them.
     ///   - extraLabels: Added to each series; they replace tags of the same names.
-    package init(precision: InfluxPrecision?, now: Int64, extraLabels: Labels = .empty) {
+    package init(
+        precision: InfluxPrecision?,
+        now: Int64?,
+        extraLabels: Labels = .empty,
+        firstLine: Int = 1
+    ) {
+        self.firstLine = firstLine
         self.precision = precision ?? .automatic
         self.now = now
         self.extraLabels = extraLabels
+    }
+
+    /// Whether a line is valid, and is no comment.
+    package static func isPoint(_ line: TextBytes) -> Bool {
+        var parser = InfluxLineParser(
+            precision: .automatic,
+            extraLabels: .empty,
+            maximumLabels: WriteRequestLimits().maximumLabels
+        )
+        var cursor = TextCursor(line)
+        do { try parser.read(&cursor) } catch { return false }
+        return !parser.fields.isEmpty
     }
 
     /// Of the body that was read; nil if it had none.
@@ -61,7 +80,7 @@ package final class InfluxFormat: WriteFormat {
             extraLabels: extraLabels,
             maximumLabels: limits.maximumLabels
         )
-        var (cursor, number) = (TextCursor(text), 1)
+        var (cursor, number) = (TextCursor(text), firstLine)
         var (name, key): ([UInt8], [UInt8]) = ([], [])
         var strings: SkippedStrings?
         var clashes = MillisecondClashes()
@@ -97,6 +116,10 @@ package final class InfluxFormat: WriteFormat {
                     )
                     continue
                 }
+                guard let time = parser.timestamp ?? now else {
+                    series.refuse(samples: 1, because: "line \(number) has no timestamp")
+                    continue
+                }
                 name.removeAll(keepingCapacity: true)
                 name.append(contentsOf: parser.measurement)
                 if !field.name.equals("value") {
@@ -111,7 +134,7 @@ package final class InfluxFormat: WriteFormat {
                 try key.withUnsafeBufferPointer { key throws(WriteRequestError) in
                     try series.append(
                         key: UnsafeRawBufferPointer(key),
-                        timestamp: parser.timestamp ?? now,
+                        timestamp: time,
                         value: value,
                         start: 0,
                         limits: limits

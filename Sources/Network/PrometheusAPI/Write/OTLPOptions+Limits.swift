@@ -1,11 +1,11 @@
-internal import ClusterInterface
-internal import OTLP
+package import ClusterInterface
+package import OTLP
 
 extension OTLPOptions {
     /// The options that a tenant's limits ask for.
     ///
     /// - Parameter now: Milliseconds since the Unix epoch.
-    init(_ tenant: TenantLimits, now: Int64) {
+    package init(_ tenant: TenantLimits, now: Int64) {
         self.init()
         let (latest, isBeyond) = now.addingReportingOverflow(tenant.creationGracePeriodMilliseconds)
         if !isBeyond { latestTime = latest }

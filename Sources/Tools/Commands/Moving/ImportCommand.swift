@@ -6,7 +6,9 @@ internal import Foundation
 internal import Importing
 internal import Machine
 internal import MetricsModel
+internal import OTLP
 internal import PromQL
+internal import PrometheusAPI
 
 /// `engram import`.
 struct ImportCommand: AsyncParsableCommand {
@@ -26,9 +28,9 @@ struct ImportCommand: AsyncParsableCommand {
 
     static let sources = """
         A source is the data directory or a snapshot of Prometheus; a folder with blocks
-        of Thanos, Cortex or Mimir; a file of OpenMetrics or of VictoriaMetrics' JSON
-        lines; or the http:// or https:// URL of a server with remote read. Unpack
-        archives first.
+        of Thanos, Cortex or Mimir; a file of OpenMetrics, of Influx lines, or of JSON
+        lines of VictoriaMetrics or OTLP; or the http:// or https:// URL of a server with
+        remote read. Unpack archives first.
         """
 
     @Argument(help: "A folder, a file or a URL.", completion: .file())
@@ -152,6 +154,10 @@ struct ImportCommand: AsyncParsableCommand {
     }
 
     private func run(_ source: any ImportSource, into target: ImportTarget) async throws {
+        (source as? FileSource)?.otlpOptions = OTLPOptions(
+            target.limits.limits(for: tenant ?? .anonymous),
+            now: SystemClock.now()
+        )
         let display = ImportDisplay(isDryRun: dryRun)
         let importer = Importer(
             source: source,

@@ -6,12 +6,25 @@ enum FileFormat {
     case text
     /// The export of VictoriaMetrics, or our own.
     case jsonLines
+    case influx
+    /// A request of OTLP in JSON on each line.
+    case otlp
+
+    var name: String {
+        switch self {
+        case .text: "OpenMetrics or Prometheus' text format"
+        case .jsonLines: "JSON lines"
+        case .influx: "Influx lines"
+        case .otlp: "OTLP in JSON"
+        }
+    }
 
     /// Lines at the beginning of which one must be valid.
     private static let searchedLines = 100
     private static let jsonMembers = ["metric", "values", "timestamps", "metadata"]
+    private static let otlpMembers = ["resourceMetrics", "resource_metrics"]
 
-    /// Recognises a file by its first bytes, after decompression; nil if it is neither.
+    /// Recognises a file by its first bytes, after decompression; nil if it has none of these formats.
     ///
     /// - Throws: ``FileError`` if the file is known to be something that needs converting.
     init?(beginning bytes: TextBytes) throws(FileError) {
@@ -33,14 +46,24 @@ enum FileFormat {
                 self = .jsonLines
                 return
             }
-            guard !(previous == [UInt8(ascii: "{")] && marks.starts(with: "\"metric\":".utf8))
-            else {
+            if Self.otlpMembers.contains(where: { marks.starts(with: "{\"\($0)\":".utf8) }) {
+                self = .otlp
+                return
+            }
+            if previous == [UInt8(ascii: "{")],
+                (["metric"] + Self.otlpMembers).contains(where: {
+                    marks.starts(with: "\"\($0)\":".utf8)
+                })
+            {
                 throw .indentedJSON
             }
             previous = marks
             switch try? parser.read(TextBytes(rebasing: line)) {
             case .sample, .description, .end:
                 self = .text
+                return
+            case nil where InfluxFormat.isPoint(TextBytes(rebasing: line)):
+                self = .influx
                 return
             case .nothing, nil: continue
             }

@@ -1,13 +1,16 @@
+package import OTLP
 internal import RemoteWrite
 internal import TextFormats
 
-/// A file of OpenMetrics, of Prometheus' text format with timestamps, or of JSON lines; plain, gzip or zstd.
+/// A file in a ``FileFormat``; plain, gzip or zstd.
 ///
 /// It is read once from front to end, so it may be a pipe. Its samples may be in any order.
 package final class FileSource: ImportSource {
     /// Most labels of a series that are read; the limits of tenants are far lower.
     static let maximumLabels = WriteRequestLimits().maximumLabels
 
+    /// How metrics of OTLP become series.
+    package var otlpOptions = OTLPOptions()
     private let lines: FileLines
     private let format: FileFormat
     private var spill: SampleSpill?
@@ -26,14 +29,16 @@ package final class FileSource: ImportSource {
     }
 
     package var description: String {
-        (format == .text
-            ? "a file of OpenMetrics or Prometheus' text format" : "a file of JSON lines")
+        "a file of \(format.name)"
             + (lines.content.compression.map { ", compressed with \($0.rawValue)" } ?? "")
     }
 
     package func days(for context: ImportContext) throws -> [SourceDay] {
         let spill = try SampleSpill(directory: context.temporaryDirectory)
+        var requests = RequestFileReader(into: spill, for: context)
         switch format {
+        case .influx: try requests.readInflux(lines)
+        case .otlp: try requests.readOTLP(lines, options: otlpOptions)
         case .text: try TextFileReader.read(lines, into: spill, for: context)
         case .jsonLines: try JSONFileReader.read(lines, into: spill, for: context)
         }

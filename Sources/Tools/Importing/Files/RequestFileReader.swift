@@ -1,0 +1,123 @@
+internal import MetricsModel
+internal import OTLP
+internal import RemoteWrite
+internal import TextFormats
+
+/// Reads a file in a format of write requests, so that its series are those that a server would make of it.
+struct RequestFileReader: ~Copyable {
+    /// Bytes of Influx lines that are read together.
+    private static let batchSize = 256 << 10
+
+    private let spill: SampleSpill
+    private let context: ImportContext
+    private var decoded = DecodedSeries()
+
+    init(into spill: SampleSpill, for context: ImportContext) {
+        self.spill = spill
+        self.context = context
+    }
+
+    /// Each line is one request, as a collector's file exporter writes them.
+    mutating func readOTLP(_ lines: FileLines, options: OTLPOptions) throws {
+        try lines.read(for: context) { line, _ in
+            guard line.bytes.contains(where: { $0 > 0x20 }) else { return }
+            let format = OTLPFormat(encoding: .json, options: options)
+            try read(UnsafeRawBufferPointer(line.bytes), as: format, place: "line \(line.number)")
+            if let warning = format.counts.warning { context.note(warning) }
+        }
+    }
+
+    mutating func readInflux(_ lines: FileLines) throws {
+        var (batch, first): ([UInt8], Int) = ([], 1)
+        try lines.read(for: context) { line, _ in
+            if line.bytes.count > TextFileReader.maximumLineSize {
+                context.fail(
+                    "line \(line.number) has more than \(TextFileReader.maximumLineSize) bytes"
+                )
+            } else if !line.hasEnd {
+                context.fail(
+                    "line \(line.number) may be cut off in its timestamp; if it is whole, add a line end"
+                )
+            } else if !line.bytes.starts(with: "CREATE DATABASE ".utf8) {
+                // An export of InfluxDB 1 begins with such statements.
+                batch += line.bytes
+            }
+            batch.append(0x0a)
+            guard batch.count >= Self.batchSize else { return }
+            try readInflux(batch, from: first)
+            (batch, first) = ([], line.number + 1)
+        }
+        try readInflux(batch, from: first)
+    }
+
+    private mutating func readInflux(_ batch: [UInt8], from first: Int) throws {
+        let format = InfluxFormat(precision: nil, now: nil, firstLine: first)
+        try batch.withUnsafeBytes { try read($0, as: format, place: "the part from line \(first)") }
+        if format.skippedStrings != nil { context.note("string fields are left out") }
+    }
+
+    private mutating func read(
+        _ bytes: UnsafeRawBufferPointer,
+        as format: some WriteFormat,
+        place: String
+    ) throws {
+        do throws(WriteRequestError) {
+            try BodyReader(format, .unnamed).read(
+                bytes,
+                limits: WriteRequestLimits(),
+                into: &decoded
+            )
+        } catch {
+            switch error {
+            case .malformed(let text), .tooLarge(let text):
+                return context.fail("\(place) is left out: \(text)")
+            }
+        }
+        if let unreadable = decoded.unreadable {
+            context.fail(
+                "\(place) has unreadable samples (\(unreadable.count)): \(unreadable.firstReason)"
+            )
+        }
+        for entry in decoded.metadata {
+            if let entry = valid(entry, place) { context.add(entry) }
+        }
+        try spillRows(place)
+    }
+
+    private func spillRows(_ place: String) throws {
+        var (histograms, exemplars) = (decoded.histograms[...], decoded.exemplars[...])
+        let (starts, spill) = (decoded.startTimestamps, spill)
+        for row in decoded.rows.indices {
+            let series = try decoded.withKey(ofRow: row) { key in
+                Result { try spill.series(key: key.assumingMemoryBound(to: UInt8.self)) }
+            }.get()
+            for index in decoded.sampleRange(ofRow: row) {
+                try spill.append(
+                    to: series,
+                    timestamp: decoded.timestamps[index],
+                    value: decoded.values[index],
+                    start: starts.isEmpty ? 0 : starts[index]
+                )
+            }
+            for _ in 0..<decoded.rows[row].histogramCount {
+                let sample = histograms.removeFirst()
+                guard let histogram = valid(sample.content, place) else { continue }
+                try spill.append(
+                    to: series,
+                    timestamp: sample.timestamp,
+                    histogram: histogram,
+                    start: sample.startTimestamp
+                )
+            }
+            while exemplars.first?.row == row {
+                guard let exemplar = valid(exemplars.removeFirst().content, place) else { continue }
+                try spill.append(to: series, exemplar: exemplar)
+            }
+        }
+    }
+
+    private func valid<Value>(_ result: Result<Value, some Error>, _ place: String) -> Value? {
+        if case .failure(let fault) = result { context.fail("\(place): \(fault)") }
+        return try? result.get()
+    }
+}
