@@ -40,7 +40,8 @@ import Testing
 
     private func expectPass(_ path: String, _ runner: ScriptRunner) async throws {
         let name = ScriptFiles.name(path)
-        let report = await runner.run(try ScriptFiles.text(path), name: name)
+        let text = SupersededResults.updated(try ScriptFiles.text(path), name: name)
+        let report = await runner.run(text, name: name)
         print("\(name): \(report.passed) passed, \(report.failed) failed")
         #expect(report.passed > 0)
         #expect(

@@ -4,12 +4,14 @@ enum StartTimestamp {
     ///
     /// If the start timestamp equals the time of the previous sample, this is a reset only if the previous
     /// sample's start is known. Otherwise it means that the start of the counter is unknown.
+    /// An unchanged start timestamp is never a reset, even if it is later than the previous sample.
     static func isReset(
         start: Int64,
         at time: Int64,
         previousStart: Int64,
         previousTime: Int64
     ) -> Bool {
+        guard start != previousStart else { return false }
         guard start != 0, start < time, start >= previousTime else { return false }
         guard start == previousTime else { return true }
         return previousStart != 0 && previousStart < previousTime

@@ -94,6 +94,7 @@ import Testing
         arguments: [
             (0, 10, 0, 5, false), (10, 10, 1, 5, false), (7, 10, 1, 5, true), (5, 10, 0, 5, false),
             (5, 10, 5, 5, false), (5, 10, 6, 5, false), (5, 10, 1, 5, true), (4, 10, 1, 5, false),
+            (7, 10, 7, 5, false), (8, 10, 7, 5, true),
         ] as [(Int64, Int64, Int64, Int64, Bool)]
     )
     func `Start timestamps tell resets`(
