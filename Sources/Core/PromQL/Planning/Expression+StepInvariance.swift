@@ -27,6 +27,8 @@ extension Expression {
 extension Call {
     fileprivate var isStepInvariant: Bool {
         guard arguments.allSatisfy(\.isStepInvariant) else { return false }
+        // Without a shared time, the info series are read at each step.
+        if function == .info { return arguments[0].sharedShift() != nil }
         // If a selector has `@`, the times of its samples do not change.
         if function == .timestamp, case .vectorSelector = arguments[0].withoutParentheses {
             return true

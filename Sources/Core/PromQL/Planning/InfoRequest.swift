@@ -9,7 +9,7 @@ struct InfoRequest {
     let nameMatchers: [LabelMatcher]
     /// The matchers on all other labels.
     let dataMatchers: [LabelMatcher]
-    /// `@` and `offset` of the first selector in the first argument.
+    /// `@` and `offset` that all elements of the first argument share; without them, the time of each step is used.
     let shift: TimeShift
 
     init(_ call: Call) throws(EvaluationError) {
@@ -30,7 +30,7 @@ struct InfoRequest {
         if names.isEmpty { names = [LabelMatcher(name: Labels.metricName, equals: "target_info")] }
         nameMatchers = names
         dataMatchers = data
-        shift = call.arguments[0].firstShift ?? TimeShift()
+        shift = call.arguments[0].sharedShift() ?? TimeShift()
     }
 
     /// What to fetch: only the matchers on the name, because series without the requested labels are needed,
@@ -53,31 +53,5 @@ struct InfoRequest {
 
     static func isPositive(_ matcher: LabelMatcher) -> Bool {
         matcher.operation == .equal || matcher.operation == .matches
-    }
-}
-
-extension Expression {
-    /// The time shift of the first selector or subquery that has one.
-    fileprivate var firstShift: TimeShift? {
-        switch self {
-        case .number, .string: nil
-        case .vectorSelector(let node): node.shift
-        case .matrixSelector(let node): node.selector.shift
-        case .subquery(let node): node.combinedShift
-        case .parenthesized(let node): node.expression.firstShift
-        case .unary(let node): node.operand.firstShift
-        case .binary(let node): node.left.firstShift ?? node.right.firstShift
-        case .aggregation(let node): node.expression.firstShift
-        case .call(let node): node.arguments.lazy.compactMap(\.firstShift).first
-        }
-    }
-}
-
-extension Subquery {
-    /// The time shift of the subquery, combined with that of the first selector in it.
-    fileprivate var combinedShift: TimeShift {
-        guard let inner = expression.firstShift else { return shift }
-        if inner.at != nil { return inner }
-        return TimeShift(offset: shift.offset.saturatingAdd(inner.offset), at: shift.at)
     }
 }

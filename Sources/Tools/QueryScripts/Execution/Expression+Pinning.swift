@@ -12,6 +12,10 @@ extension Expression {
         case .aggregation(let node):
             return node.expression.allowsPinning && (node.parameter?.allowsPinning ?? true)
         case .call(let node):
+            // Over vectors of different times, `info` reads its series at the evaluation time.
+            if node.function == .info {
+                guard case .vectorSelector = node.arguments[0] else { return false }
+            }
             return !node.function.changesWithTime && node.arguments.allSatisfy(\.allowsPinning)
         }
     }
