@@ -21,7 +21,9 @@ extension Evaluation {
         let identity = LabelNameSet(InfoRequest.identifyingLabels)
         var byIdentity: [Labels: [SeriesColumn]] = [:]
         for source in infoSeries {
-            byIdentity[source.labels.keeping(identity), default: []].append(source)
+            let key = source.labels.keeping(identity)
+            // An info series without any identifying label describes no target.
+            if !key.isEmpty { byIdentity[key, default: []].append(source) }
         }
         var result: [SeriesColumn] = []
         for element in base {
