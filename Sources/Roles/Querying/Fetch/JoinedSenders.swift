@@ -4,7 +4,7 @@ internal import PromQL
 /// The series of another source, in which the deltas of all senders of a series are one series.
 ///
 /// `docs/decisions/deltas.md` says why they are stored apart.
-struct JoinedSenders: SizedSource {
+struct JoinedSenders: SizedSource, SenderSource {
     private struct Group {
         let fingerprint: Fingerprint
         let labels: Labels
@@ -54,11 +54,18 @@ struct JoinedSenders: SizedSource {
 
     var seriesCount: Int { source.seriesCount }
 
-    func labels(at index: Int) -> Labels { groups[index].labels }
+    func labels(at index: Int) -> Labels {
+        index < count ? groups[index].labels : source.labels(at: index - count)
+    }
+
+    func senders(of index: Int) -> [Int] {
+        groups[index].members.count > 1 ? groups[index].members.map { count + $0 } : []
+    }
 
     func place(at index: Int) -> UInt64 { groups[index].fingerprint.high }
 
     func read(_ index: Int, into columns: inout SampleColumns) throws {
+        guard index < count else { return try source.read(index - count, into: &columns) }
         let group = groups[index]
         guard group.members.count > 1 else {
             return try source.read(group.members[0], into: &columns)

@@ -3,7 +3,7 @@ internal import PromQL
 internal import Synchronization
 
 /// The series of one selector; records what is read of them.
-final class TracedSeries: SizedSource {
+final class TracedSeries: SizedSource, SenderSource {
     private let base: any SizedSource
     private let readCount = Atomic(0)
 
@@ -16,7 +16,11 @@ final class TracedSeries: SizedSource {
 
     var size: Int { base.size }
 
+    var seriesCount: Int { base.seriesCount }
+
     func labels(at index: Int) -> Labels { base.labels(at: index) }
+
+    func senders(of index: Int) -> [Int] { (base as? any SenderSource)?.senders(of: index) ?? [] }
 
     func place(at index: Int) -> UInt64 { base.place(at: index) }
 

@@ -147,4 +147,36 @@ import Testing
             }
         }
     }
+
+    @Test(arguments: [
+        "irate(d_total[5m])", "rate(d_total[135s])", "histogram_count(rate(h[135s]))",
+    ])
+    func `the rate of steady senders is steady, also after another has stopped`(
+        query: String
+    ) async throws {
+        try await TestNode().serve { client async throws in
+            for process in 0..<4 {
+                for minute in process == 3 ? 4...8 : 0...8 {
+                    let time = TestNode.now - Int64(minute * 60_000 + process * 13_000)
+                    _ = try await Report(
+                        process: process,
+                        birth: 1,
+                        time: time,
+                        delta: 60,
+                        total: 1
+                    ).send(by: client)
+                }
+            }
+            let end = TestNode.now / 1000
+            let body = try await client.post(
+                "/api/v1/query_range",
+                "query=\(query)&start=\(end - 63)&end=\(end)&step=7"
+            ).body
+            #expect(
+                body.matches(of: /\[\d+,"(.*?)"/).map { Double($0.1) }
+                    == Array(repeating: 3, count: 10),
+                "\(body)"
+            )
+        }
+    }
 }

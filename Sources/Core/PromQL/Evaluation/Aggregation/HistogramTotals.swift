@@ -3,7 +3,7 @@ internal import MetricsModel
 /// The series of another source, with histograms that have only count, sum, schema and reset hint.
 ///
 /// Resets are found before the buckets are removed.
-struct HistogramTotals: SeriesSource {
+struct HistogramTotals: SenderSource {
     let source: any SeriesSource
     /// The range of samples that are compared with their predecessor in the same range.
     let range: TimeRange
@@ -11,6 +11,8 @@ struct HistogramTotals: SeriesSource {
     var count: Int { source.count }
 
     func labels(at index: Int) -> Labels { source.labels(at: index) }
+
+    func senders(of index: Int) -> [Int] { (source as? any SenderSource)?.senders(of: index) ?? [] }
 
     func place(at index: Int) -> UInt64 { source.place(at: index) }
 

@@ -12,32 +12,43 @@ struct DeltaGrowth {
     func run(_ memory: EvaluationMemory) throws(EvaluationError) {
         memory.column.removeAll()
         for step in 0..<windows.grid.count {
-            let floats = window(samples.timestamps, samples.startTimestamps, at: step)
-            let histograms = window(
-                samples.histograms.timestamps,
-                samples.histograms.startTimestamps,
-                at: step
-            )
-            let (floatIndexes, histogramIndexes) = (floats?.indexes, histograms?.indexes ?? 0..<0)
-            try memory.stopCheck.count(
-                (floatIndexes?.count ?? 0) + histogramIndexes.count * StopCheck.histogramWeight
-            )
-            memory.samplesProcessed += floatIndexes?.count ?? 0
-            for index in histogramIndexes {
-                memory.samplesProcessed += samples.histograms.values[index].budget
-            }
-            switch (floats, histograms) {
-            case (nil, nil): continue
-            case (let window?, nil):
-                if let value = float(over: window) { memory.column.append(.float(value), at: step) }
-            case (nil, let window?):
-                let outcome = histogram(over: window)
-                memory.annotations.add(outcome.notes, metricName: name, at: function.place)
-                if let value = outcome.value { memory.column.append(.histogram(value), at: step) }
-            case (_?, _?):
-                let annotation = Annotation(.mixedKinds, metricName: name)
-                memory.annotations.add(annotation, at: function.place)
-            }
+            if let value = try value(at: step, memory) { memory.column.append(value, at: step) }
+        }
+    }
+
+    /// The floats in the window of a step, or else its histograms.
+    func window(at step: Int) -> DeltaWindow? {
+        window(samples.timestamps, samples.startTimestamps, at: step)
+            ?? window(samples.histograms.timestamps, samples.histograms.startTimestamps, at: step)
+    }
+
+    func value(at step: Int, _ memory: EvaluationMemory) throws(EvaluationError) -> SampleValue? {
+        let floats = window(samples.timestamps, samples.startTimestamps, at: step)
+        let histograms = window(
+            samples.histograms.timestamps,
+            samples.histograms.startTimestamps,
+            at: step
+        )
+        let (floatIndexes, histogramIndexes) = (floats?.indexes, histograms?.indexes ?? 0..<0)
+        try memory.stopCheck.count(
+            (floatIndexes?.count ?? 0) + histogramIndexes.count * StopCheck.histogramWeight
+        )
+        memory.samplesProcessed += floatIndexes?.count ?? 0
+        for index in histogramIndexes {
+            memory.samplesProcessed += samples.histograms.values[index].budget
+        }
+        switch (floats, histograms) {
+        case (nil, nil): return nil
+        case (let window?, nil):
+            return float(over: window).map { .float($0) }
+        case (nil, let window?):
+            let outcome = histogram(over: window)
+            memory.annotations.add(outcome.notes, metricName: name, at: function.place)
+            return outcome.value.map { .histogram($0) }
+        case (_?, _?):
+            let annotation = Annotation(.mixedKinds, metricName: name)
+            memory.annotations.add(annotation, at: function.place)
+            return nil
         }
     }
 

@@ -32,6 +32,14 @@ struct DeltaWindow {
 
     var seconds: Double { HistogramWindow.seconds(from: start, to: end) }
 
+    var lastTime: Int64 { timestamps[indexes.upperBound - 1] }
+
+    /// Whether the sample after the last one is overdue at a time.
+    func hasEnded(before time: Int64) -> Bool {
+        HistogramWindow.seconds(from: lastTime, to: time) > (1 + Self.jitter)
+            * (lastInterval?.seconds ?? .infinity)
+    }
+
     /// The time that the sum of the samples is the growth of.
     ///
     /// That is the window, unless several samples follow each other from one of its edges to the other. Then it is the time

@@ -105,9 +105,15 @@ final class RangeFunctionStream: ElementStream {
     }
 
     private func addUpDeltas(_ index: Int, _ memory: EvaluationMemory) throws(EvaluationError) {
+        let name = input.source.labels(at: index).name
+        if let senders = (input.source as? any SenderSource)?.senders(of: index), !senders.isEmpty {
+            return try SenderGrowth(function: function, input: input, name: name).run(
+                senders,
+                memory
+            )
+        }
         try memory.read(index, of: input.source, .all, in: nil)
         memory.samples.removeMarkers()
-        let name = input.source.labels(at: index).name
         try DeltaGrowth(
             function: function,
             windows: input.windows,

@@ -1,0 +1,71 @@
+internal import MetricsModel
+
+/// A source in which a series of deltas may be joined from those of several senders.
+package protocol SenderSource: SeriesSource {
+    /// The indexes, beyond `count`, at which the senders of a series can be read one by one; empty if it has only one.
+    func senders(of index: Int) -> [Int]
+}
+
+/// The growth of a series with several senders: the sum of theirs, because each has its own intervals.
+struct SenderGrowth {
+    let function: RangeFunction
+    let input: RangeInput
+    let name: String
+
+    func run(_ senders: [Int], _ memory: EvaluationMemory) throws(EvaluationError) {
+        let steps = 0..<input.windows.grid.count
+        let newest = try newestTimes(of: senders, memory)
+        var sums = [SampleValue?](repeating: nil, count: steps.count)
+        var mixed: Set<Int> = []
+        for sender in senders {
+            let growth = try read(sender, memory)
+            for step in steps {
+                if let newest, growth.window(at: step)?.hasEnded(before: newest[step]) == true {
+                    continue
+                }
+                guard let value = try growth.value(at: step, memory) else { continue }
+                sums[step] = if let sum = sums[step] { sum.adding(delta: value) } else { value }
+                if sums[step] == nil { mixed.insert(step) }
+            }
+            memory.countSteps(in: input.windows)
+        }
+        if !mixed.isEmpty {
+            memory.annotations.add(Annotation(.mixedKinds, metricName: name), at: function.place)
+        }
+        memory.column.removeAll()
+        for step in steps where !mixed.contains(step) {
+            if let sum = sums[step] { memory.column.append(sum, at: step) }
+        }
+    }
+
+    /// The last time in each window, for `irate`, in which senders that have stopped do not count; otherwise nil.
+    private func newestTimes(
+        of senders: [Int],
+        _ memory: EvaluationMemory
+    ) throws(EvaluationError) -> [Int64]? {
+        if case .growth = function.computation { return nil }
+        var newest = [Int64](repeating: .min, count: input.windows.grid.count)
+        for sender in senders {
+            let growth = try read(sender, memory)
+            for step in newest.indices {
+                newest[step] = max(newest[step], growth.window(at: step)?.lastTime ?? .min)
+            }
+        }
+        return newest
+    }
+
+    private func read(
+        _ sender: Int,
+        _ memory: EvaluationMemory
+    ) throws(EvaluationError) -> DeltaGrowth {
+        try memory.stopCheck.count(input.windows.grid.count)
+        try memory.read(sender, of: input.source, .all, in: nil)
+        memory.samples.removeMarkers()
+        return DeltaGrowth(
+            function: function,
+            windows: input.windows,
+            samples: memory.samples,
+            name: name
+        )
+    }
+}
