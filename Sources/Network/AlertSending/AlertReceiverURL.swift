@@ -56,6 +56,14 @@ package struct AlertReceiverURL: Sendable, Equatable, CustomStringConvertible {
     /// As it was written, without the password.
     package var description: String { StoreURL.masked(text) }
 
+    /// A list of URLs without passwords, even if it is invalid; each may have `TENANT=` before it.
+    package static func masked(list: String) -> String {
+        let items = list.split(separator: ",").map(String.init)
+        // Without a scheme, or with a comma in it, a password has no known beginning.
+        guard items.allSatisfy({ $0.contains("://") || !$0.contains("@") }) else { return "***" }
+        return items.map(StoreURL.masked).joined(separator: ",")
+    }
+
     /// Only scheme, host and port: paths of webhooks are often secret.
     package var origin: String {
         let host = host.contains(":") ? "[\(host)]" : host

@@ -31,7 +31,7 @@ extension RulesSettings {
             \.alerts.alertmanagers,
             .alertmanagers,
             for: rulers,
-            holdsSecret: true,
+            masking: { AlertReceiverURL.masked(list: $0) },
             """
             URLs of Alertmanagers, such as `http://alertmanager:9093`, perhaps with a path, a user and a password. \
             Each gets all alerts, also each address behind a name. `dns+HOST:PORT` is the same; \
@@ -44,7 +44,7 @@ extension RulesSettings {
             \.alerts.tenantAlertmanagers,
             .alertmanagersOfTenants,
             for: rulers,
-            holdsSecret: true,
+            masking: { AlertReceiverURL.masked(list: $0) },
             """
             Alertmanagers that get the alerts of one tenant instead of `rules.alertmanagers`, with URLs as there. A \
             tenant may have several entries.

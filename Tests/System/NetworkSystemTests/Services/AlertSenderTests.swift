@@ -140,6 +140,13 @@ import Testing
         }
     }
 
+    @Test(arguments: [
+        ("a=http://u:s@x,b=http://u:s@y", "a=http://u:***@x,b=http://u:***@y"), ("a=u:s@x", "***"),
+    ])
+    func `each URL of a list loses its password`(list: String, expected: String) {
+        #expect(AlertReceiverURL.masked(list: list) == expected)
+    }
+
     @Test func `all servers behind a name get every alert, also when it is gone`() async throws {
         let servers = try (0..<3).map { _ in try DocumentServer("") }
         let names = try NameServer(servers: [servers[0].port, servers[1].port])
