@@ -288,6 +288,18 @@ struct ImporterTests {
         }
     }
 
+    @Test func `a source with other values for the same times does not continue a series`()
+        async throws
+    {
+        try await ImportRig.with { rig throws in
+            try await rig.run([ImportRig.hourly(up, 0..<12)])
+            var other = ImportRig.hourly(up, 0..<14)
+            other.samples.values = other.samples.values.map { -$0 - 1 }
+            let counts = try await rig.run([other]).counts
+            #expect(counts.samples == 0 && counts.conflicting == 2)
+        }
+    }
+
     @Test func `a tenant that no query can name is pointed out`() async throws {
         try await ImportRig.with { rig throws in
             (rig.settings.tenant, rig.settings.defaultTenant) = (try TenantID("a"), .anonymous)

@@ -107,6 +107,11 @@ struct ImportCommand: AsyncParsableCommand {
                 "--interleave contradicts --fill-gaps and --drop-label, which only fill gaps"
             )
         }
+        if dropLabel.contains(Labels.sender) {
+            throw ValidationError(
+                "--drop-label \(Labels.sender) would lose deltas; queries add up the senders by themselves"
+            )
+        }
         let names = try addedLabels.map(\.0)
         guard names.distinctByBytes().count == names.count else {
             throw ValidationError("--add-label has the same name twice")

@@ -128,7 +128,7 @@ struct DayWriter {
         return samples
     }
 
-    /// Whether more samples lie between stored ones, outside of gaps, than at the times of stored ones.
+    /// Whether more samples lie between stored ones, outside of gaps, than at the times of stored ones, or these differ.
     private func isOfOtherSource(
         _ series: SortedSeries.Series,
         _ unknown: SampleColumns,
@@ -139,6 +139,7 @@ struct DayWriter {
         else { return false }
         let span = TimeRange(start: first, end: last)
         let shared = series.replicas[0].count - unknown.count
+        if Self.contradicts(series.replicas[0], known) { return true }
         guard unknown.count(in: span) > shared else { return false }
         let filling = ReplicaMerge(series.labels, range: day.taken).additions(
             to: known,
@@ -146,6 +147,21 @@ struct DayWriter {
         )
         // The samples at both edges of a gap may be near stored ones.
         return unknown.count(in: span) - filling.count(in: span) > shared + 2
+    }
+
+    /// Whether at least ten floats of equal times, and most of them, differ by more than a store's rounding.
+    private static func contradicts(_ samples: SampleColumns, _ known: SampleColumns) -> Bool {
+        var (index, equal, different) = (0, 0, 0)
+        for (time, value) in zip(samples.timestamps, samples.values) {
+            while index < known.timestamps.count, known.timestamps[index] < time { index += 1 }
+            guard index < known.timestamps.count, known.timestamps[index] == time else { continue }
+            if abs(value - known.values[index]) > 1e-6 * abs(value) {
+                different += 1
+            } else {
+                equal += 1
+            }
+        }
+        return different >= max(10, equal)
     }
 
     /// A block holds an exemplar only near samples.
