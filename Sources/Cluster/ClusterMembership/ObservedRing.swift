@@ -134,6 +134,9 @@ public struct ObservedRing: Sendable {
     package var failureMargin: FailureMargin {
         FailureMargin(
             shownMembers,
+            unreachable: Set(
+                allReaders.members.filter { $0.client.unreachableCause != nil }.map(\.instance)
+            ),
             replicationFactor: quorum.replicationFactor,
             readsByZone: countsByZone
         )

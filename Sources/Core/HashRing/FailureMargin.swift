@@ -7,18 +7,28 @@ package struct FailureMargin: Sendable, Equatable {
     /// Whether new samples get as many independent copies as the replication factor says.
     let hasAllCopies: Bool
 
-    /// - Parameter readsByZone: See ``ZoneHistory/countsByZone``; nil if the earlier rings are not known.
-    package init(_ members: [ShownMember], replicationFactor: Int, readsByZone: Bool? = nil) {
+    /// - Parameters:
+    ///   - unreachable: The names of members to which no connection can be made, whatever their heartbeats say.
+    ///   - readsByZone: See ``ZoneHistory/countsByZone``; nil if the earlier rings are not known.
+    package init(
+        _ members: [ShownMember],
+        unreachable: Set<String> = [],
+        replicationFactor: Int,
+        readsByZone: Bool? = nil
+    ) {
         func domainCount(byZone: Bool, where fits: (ShownMember) -> Bool) -> Int {
             members.filter(fits).map(\.member).domainCount(byZone: byZone)
         }
         let quorum = Quorum(replicationFactor: replicationFactor)
         let hasZones = domainCount(byZone: true) { !$0.member.tokens.isEmpty } >= replicationFactor
         let byZone = readsByZone ?? hasZones
-        let writing = domainCount(byZone: hasZones, where: \.takesWrites)
+        let writing = domainCount(byZone: hasZones) {
+            $0.takesWrites && !unreachable.contains($0.member.instance)
+        }
         let missing = domainCount(byZone: byZone) {
             $0.member.mayHoldSamples
-                && ($0.isSilent || !$0.member.state.takesReads || $0.member.gap != nil)
+                && ($0.isSilent || !$0.member.state.takesReads || $0.member.gap != nil
+                    || unreachable.contains($0.member.instance))
         }
         // A failed member gets its share of the writes until its heartbeat is too old.
         count = min(

@@ -18,6 +18,7 @@ extension ServiceProcess {
         var parts = parts(title: "Engram distributor")
         addWrites(to: &parts, node.distributor)
         parts.ring = ringAPI(node.watch)
+        reportConnections(of: node.watch)
         parts.statistics = statisticsAPI(node.watch)
 
         let services = shared + assembly.storeServices() + [clients] + node.services

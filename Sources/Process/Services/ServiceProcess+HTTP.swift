@@ -4,6 +4,7 @@ internal import ClusterMembership
 internal import ClusterTransport
 internal import ConfigurationText
 internal import Distribution
+internal import HashRing
 internal import Limits
 internal import Logging
 internal import Machine
@@ -89,6 +90,23 @@ extension ServiceProcess {
             },
             now: SystemClock.now
         )
+    }
+
+    /// Shows in the metrics which ingesters a distributor or querier cannot connect to.
+    func reportConnections(of watch: RingWatch) {
+        telemetry.registry.addCollector {
+            let series = watch.members.filter { $0.unreachableCause != nil }.map {
+                MetricFamily.Series(
+                    labels: [MetricLabel("ingester", $0.member.instance)],
+                    value: .double(1)
+                )
+            }
+            let help =
+                "1 for an ingester that sends heartbeats, but that this process cannot connect to."
+            return [MetricFamily.gauge("engram_ring_unreachable", help: help, series)].compactMap(
+                \.self
+            )
+        }
     }
 
     func statisticsAPI(_ watch: RingWatch) -> TenantStatisticsAPI {

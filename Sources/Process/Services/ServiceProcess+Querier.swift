@@ -28,6 +28,7 @@ extension ServiceProcess {
         var services = shared + assembly.storeServices() + [clients] + node.services
         var parts = parts(title: "Engram querier")
         parts.ring = ringAPI(node.watch)
+        reportConnections(of: node.watch)
         if answers, let querier = node.querier {
             if let peers { services += try sharing(querier, with: peers) }
             addQueries(to: &parts, querier, sources, node.ruler)

@@ -124,6 +124,7 @@ public struct Examination: Sendable {
         let ring = RingChecks(
             members,
             answering: answering,
+            reports: reports,
             heartbeatTimeout: heartbeatTimeout,
             replicationFactor: factor
         )

@@ -9,6 +9,9 @@ struct RingChecks {
     private let dead: [RingMember]
     /// Members that run although their heartbeats do not arrive.
     private let unheard: [RingMember]
+    /// For the name of each member that some process cannot connect to, one such process.
+    private var unreachable: [String: String] = [:]
+    private let answering: [String]
     private let quorum: Quorum
     /// Ends the remedies that rest on a guess of the replication factor; empty if it is known.
     private let assumption: String
@@ -20,10 +23,17 @@ struct RingChecks {
     init(
         _ members: [RingMember],
         answering: [String] = [],
+        reports: [ProcessReport] = [],
         heartbeatTimeout: Int64,
         replicationFactor: Int?
     ) {
         self.members = members
+        self.answering = answering
+        for report in reports {
+            for series in report.metrics.series("engram_ring_unreachable") {
+                unreachable[series.labels["ingester"] ?? ""] = report.name
+            }
+        }
         let replicationFactor = replicationFactor ?? SharedSettings.replicationFactor(of: members)
         let silent = members.filter { $0.heartbeatAge > heartbeatTimeout }
         dead = silent.filter { !answering.contains($0.instance) }
@@ -38,7 +48,7 @@ struct RingChecks {
     }
 
     var problems: [Problem] {
-        heartbeats + availability + sharedAddresses + sharedTokens + size + zones
+        heartbeats + availability + connections + sharedAddresses + sharedTokens + size + zones
     }
 
     /// Says how many further failures the cluster can take; nil if it refuses requests already.
@@ -46,7 +56,11 @@ struct RingChecks {
         let shown = members.map {
             ShownMember($0, isSilent: dead.contains($0) || unheard.contains($0))
         }
-        let margin = FailureMargin(shown, replicationFactor: quorum.replicationFactor)
+        let margin = FailureMargin(
+            shown,
+            unreachable: Set(unreachable.keys),
+            replicationFactor: quorum.replicationFactor
+        )
         guard margin.count >= 0 else { return nil }
         let failures = Words.count(margin.count, margin.isByZone ? "zone" : "ingester")
         return "The cluster can take "
@@ -97,6 +111,21 @@ struct RingChecks {
                 page: page
             )
         return (distributors == 0 ? [noDistributor] : []) + (queriers == 0 ? [noQuerier] : [])
+    }
+
+    /// Members that run, and are cut off from another process.
+    private var connections: [Problem] {
+        members.compactMap { member in
+            guard answering.contains(member.instance), let process = unreachable[member.instance]
+            else { return nil }
+            return Problem(
+                .warning,
+                "\(process) cannot connect to \(member.instance) at \(member.address), although it runs.",
+                remedy:
+                    "Check the network and the certificates; /ring of that process has the cause.",
+                page: "docs/operations.md#start-a-cluster"
+            )
+        }
     }
 
     /// Failure domains of the members that fit: zones, or members if there are too few zones.

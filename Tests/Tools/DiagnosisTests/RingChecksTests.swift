@@ -45,6 +45,28 @@ import Testing
         #expect(problems(zones).map { $0.remedy.contains("assumed") } == [false])
     }
 
+    @Test func `an ingester that a process cannot connect to counts as failed`() {
+        let members = zip(["a", "b", "c"], [1, 2, 3]).map {
+            RingMember(instance: $0, address: $0, state: .active, tokens: [$1])
+        }
+        let report = ProcessReport(
+            name: "d",
+            kind: .single,
+            failure: nil,
+            reasons: [],
+            metrics: MetricsPage(#"engram_ring_unreachable{ingester="c"} 1"#)
+        )
+        let checks = RingChecks(
+            members,
+            answering: ["a", "b", "c"],
+            reports: [report],
+            heartbeatTimeout: 60_000,
+            replicationFactor: 3
+        )
+        #expect(checks.margin == "The cluster can take no further failure now.")
+        #expect(checks.problems.map { $0.remedy.contains("network") } == [true])
+    }
+
     @Test func `an ingester with the tokens of another one is named`() {
         let members = zip(["a", "b", "c"], [1, 2, 2]).map {
             RingMember(instance: $0, address: $0, state: .active, tokens: [$1])
