@@ -75,5 +75,6 @@ public struct ServerAPI: Sendable {
     /// How the API of Prometheus wraps its answers.
     public struct Envelope<Content: Decodable>: Decodable {
         public let data: Content
+        package let warnings: [String]?
     }
 }

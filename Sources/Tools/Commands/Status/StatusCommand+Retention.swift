@@ -96,7 +96,13 @@ extension StatusCommand {
                 try await api.text(isDry ? "retention/dry_run" : "retention", parameters)
             }
             if options.json { return print(answer) }
-            if isDry { return show((try api.decode(answer) as ServerAPI.Envelope<Preview>).data) }
+            if isDry {
+                let preview: ServerAPI.Envelope<Preview> = try api.decode(answer)
+                for warning in preview.warnings ?? [] {
+                    printError("Warning: \(TerminalText.field(warning))\n")
+                }
+                return show(preview.data)
+            }
             show((try api.decode(answer) as ServerAPI.Envelope<RetentionStatus>).data)
         }
 
