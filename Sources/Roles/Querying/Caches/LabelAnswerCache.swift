@@ -13,12 +13,15 @@ struct LabelAnswerCache: Sendable {
         fileprivate let key: Key
         fileprivate let matchers: [LabelMatcher]
 
-        /// - Parameter expired: The digest of the series that are left out; 0 if none are.
+        /// - Parameters:
+        ///   - expired: The digest of the series that are left out; 0 if none are.
+        ///   - range: Only series with samples in it count.
         init(
             _ kind: BlockLabelQuery.Question,
             _ request: SelectRequest,
             of block: BlockID,
-            expired: Int64 = 0
+            expired: Int64 = 0,
+            range: TimeRange = .all
         ) {
             matchers = request.matchers
             key = Key(
@@ -26,7 +29,8 @@ struct LabelAnswerCache: Sendable {
                 block: block,
                 kind: kind,
                 matchers: matchers.map(MatcherText.init),
-                expired: expired
+                expired: expired,
+                range: range
             )
         }
     }
@@ -37,6 +41,7 @@ struct LabelAnswerCache: Sendable {
         let kind: BlockLabelQuery.Question
         let matchers: [MatcherText]
         let expired: Int64
+        let range: TimeRange
     }
 
     private let cache: ShardedCache<Key, [String]>

@@ -117,10 +117,20 @@ extension Fetcher {
             cut.append((block, atMost))
         }
         found += try await labels(name, request, in: blocks.only(whole))
-        // Timestamps are read only if they can change the answer; cutoffs and ranges move, so it is not cached.
-        for (block, atMost) in cut {
+        func addsTo(_ found: [[String]], _ texts: [String]) -> Bool {
             let known = SortedUnion.strings(found)
-            guard SortedUnion.strings([known, atMost]).count > known.count else { continue }
+            return SortedUnion.strings([known, texts]).count > known.count
+        }
+        // Timestamps are read only if they can change the answer. Ranges move, so only rounded ones are cached.
+        for (block, atMost) in cut where addsTo(found, atMost) {
+            if !rules.concern(.block(seen: block.record.deletionsSeen), within: block.record.range)
+            {
+                let (inner, outer) = block.record.range.rounded(part: request.range)
+                found.append(try await labels(name, request, of: block, inside: inner))
+                guard addsTo(found, atMost),
+                    addsTo(found, try await labels(name, request, of: block, inside: outer))
+                else { continue }
+            }
             found.append(try await visibleTexts(of: block))
         }
         return found
@@ -151,6 +161,31 @@ extension Fetcher {
         return answer
     }
 
+    private func labels(
+        _ name: String?,
+        _ request: SelectRequest,
+        of block: LocatedBlock,
+        inside range: TimeRange
+    ) async throws -> [String] {
+        let key = LabelAnswerCache.Question(
+            name.map { .labelValues($0) } ?? .labelNames,
+            request,
+            of: block.record.id,
+            range: range
+        )
+        if let known = blocks.answers[key] {
+            let answer = Array(known.prefix(request.limit ?? .max))
+            try lists.charge(answer.sizeInList)
+            return answer
+        }
+        let texts = try await texts(name, request, of: block) {
+            try await blocks.series($0, of: block, inside: range, lists.part())
+        }
+        let answer = texts.sorted
+        if !texts.isCutOff { blocks.answers.insert(answer, for: key) }
+        return answer
+    }
+
     /// - Parameter keep: Chooses among some of the matching series.
     private func texts(
         _ name: String?,
@@ -170,39 +205,18 @@ extension Fetcher {
     }
 }
 
-/// Collects the values of a label, or the names of all.
-private struct LabelTexts {
-    private let name: String?
-    private let memory: MemoryAccount
-    private var texts: Set<ByteString> = []
-    private let limit: Int
-    /// Whether texts beyond the limit were dropped.
-    private(set) var isCutOff = false
-
-    init(of name: String?, limit: Int?, in memory: MemoryAccount) {
-        self.limit = limit ?? .max
-        self.name = name
-        self.memory = memory
+extension TimeRange {
+    /// A range inside and one around the part that overlaps another; both stay the same while that moves a little.
+    fileprivate func rounded(part other: TimeRange) -> (inner: TimeRange, outer: TimeRange) {
+        let part = intersection(other)
+        guard !part.isEmpty, start > .min / 4, end < .max / 4 else { return (part, part) }
+        let mask = Int64(1) << max(0, 60 - (part.end - part.start).leadingZeroBitCount) - 1
+        return (
+            TimeRange(
+                start: part.start == start ? start : (part.start + mask) & ~mask,
+                end: part.end == end ? end : part.end & ~mask
+            ),
+            TimeRange(start: part.start & ~mask, end: (part.end + mask) & ~mask)
+        )
     }
-
-    mutating func add(_ labels: Labels) throws {
-        guard let name else {
-            for pair in labels.pairs { try add(text: pair.name) }
-            return
-        }
-        if let value = labels.value(of: name) { try add(text: value) }
-    }
-
-    private mutating func add(text: String) throws {
-        if texts.insert(ByteString(text)).inserted { try memory.charge(text.utf8.count + 64) }
-        // A short answer stays whole, so that it can be cached.
-        guard texts.count / 2 > max(limit, 256) else { return }
-        for dropped in texts.sorted().dropFirst(limit) {
-            texts.remove(dropped)
-            memory.release(dropped.string.utf8.count + 64)
-        }
-        isCutOff = true
-    }
-
-    var sorted: [String] { texts.sorted().map(\.string) }
 }

@@ -56,12 +56,13 @@ import Testing
         }
         let all = times.indices.map { series(100 + $0, times[$0]) }
         let fetcher = try fetcher([[], [], all], deletes ? [deletion(100, .all, .ordered)] : [])
-        for limit in [1, 3, nil] {
+        // Some ranges are near earlier ones, whose answers are cached.
+        for limit in repeatElement([1, 3, nil] as [Int?], count: 10).joined() {
             var request = request(limit)
             let (start, count) = (Int64.random(in: 50..<500, using: &random), limit ?? .max)
             request.range = TimeRange(
                 start: start,
-                end: start + .random(in: 1..<60, using: &random)
+                end: start + .random(in: 1..<150, using: &random)
             )
             let expected = times.indices.dropFirst(deletes ? 1 : 0)
                 .filter { times[$0].contains(where: request.range.contains) }.prefix(count)

@@ -1,0 +1,58 @@
+internal import MetricsModel
+internal import PromQL
+
+/// Collects the values of a label, or the names of all.
+struct LabelTexts {
+    private let name: String?
+    private let memory: MemoryAccount
+    private var texts: Set<ByteString> = []
+    private var previous = Labels.empty
+    private let limit: Int
+    /// Whether texts beyond the limit were dropped.
+    private(set) var isCutOff = false
+
+    init(of name: String?, limit: Int?, in memory: MemoryAccount) {
+        self.limit = limit ?? .max
+        self.name = name
+        self.memory = memory
+    }
+
+    mutating func add(_ labels: Labels) throws {
+        guard let name else {
+            // Most series have the names of the one before.
+            guard !labels.hasNames(of: exchange(&previous, with: labels)) else { return }
+            for pair in labels.pairs { try add(text: pair.name) }
+            return
+        }
+        if let value = labels.value(of: name) { try add(text: value) }
+    }
+
+    private mutating func add(text: String) throws {
+        if texts.insert(ByteString(text)).inserted { try memory.charge(text.utf8.count + 64) }
+        // A short answer stays whole, so that it can be cached.
+        guard texts.count / 2 > max(limit, 256) else { return }
+        for dropped in texts.sorted().dropFirst(limit) {
+            texts.remove(dropped)
+            memory.release(dropped.string.utf8.count + 64)
+        }
+        isCutOff = true
+    }
+
+    var sorted: [String] { texts.sorted().map(\.string) }
+}
+
+extension Labels {
+    fileprivate func hasNames(of other: Labels) -> Bool {
+        key.withUnsafeBufferPointer { key in
+            other.key.withUnsafeBufferPointer { otherKey in
+                var (own, others) = (LabelCursor(key), LabelCursor(otherKey))
+                while let (name, _) = own.next() {
+                    guard let next = others.next(), compareBytes(name, next.name) == 0 else {
+                        return false
+                    }
+                }
+                return others.next() == nil
+            }
+        }
+    }
+}
