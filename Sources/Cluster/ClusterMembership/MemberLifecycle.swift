@@ -213,7 +213,8 @@ public final class MemberLifecycle: Sendable {
                 gaps.resume(at: life.membership.member.address)
             {
                 life.knownAt = clock.uptime
-                events.append(.resumed)
+                life.membership.wantsResume = true
+                events.append(.ticked)
             }
             // Only after the replay: samples in the log must be stored before the ingester leaves.
             if control.wantsStop, life.takesReads { events.append(.stopRequested) }

@@ -46,8 +46,6 @@ public struct RingMembership: Sendable {
         case heartbeatStored
         /// The last registration, heartbeat or removal failed; a later one may succeed.
         case storeFailed
-        /// The store is away, and the last known ring has the row of this ingester.
-        case resumed
         /// Another process has registered under this name.
         case fenced
         /// The row is gone: another process took this ingester for dead.
@@ -100,6 +98,8 @@ public struct RingMembership: Sendable {
     private var isReplayed = false
     private var wantsReadOnly = false
     private var isResumed = false
+    /// Set if the store is away and the last known ring has the row of this ingester; the next tick resumes that row.
+    package var wantsResume = false
     private var wantsStop = false
     /// When the store is called next; nil while a call is pending.
     private var nextCall: Int64?
@@ -147,7 +147,8 @@ public struct RingMembership: Sendable {
             return ready.isEmpty ? [.serve(reads: true, writes: false)] : ready
         case (_, .logReplayed):
             preconditionFailure("log replayed while \(phase)")
-        case (_, .resumed):
+        case (_, .ticked) where wantsResume:
+            wantsResume = false
             guard phase == .starting, isReplayed, !isResumed else { return [] }
             isResumed = true
             return [.serve(reads: true, writes: !wantsReadOnly)]
