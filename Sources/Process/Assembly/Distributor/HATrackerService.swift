@@ -37,7 +37,7 @@ struct HATrackerService: Service {
                     nextPoll = begin + jittered(pollInterval)
                     // A transaction can commit rows that are older than the last poll.
                     let span = polls % Self.pollsForAll == 0 ? nil : lastRead.map { begin - $0 }
-                    let rows = try await distributor.readElections(
+                    let rows = try await distributor.readElectionRows(
                         changedWithin: span.map { $0 + .seconds(30) },
                         at: clock.wallClock
                     )

@@ -1,4 +1,4 @@
-public import ClusterInterface
+package import ClusterInterface
 internal import MetricsModel
 internal import RemoteWrite
 
@@ -43,10 +43,12 @@ extension Distributor {
     ///
     /// - Parameter span: How far back to look; nil for all. Must be longer than the time since the last call that
     ///   succeeded.
-    ///
-    /// - Returns: The rows that were read.
-    @discardableResult
-    public func readElections(
+    public func readElections(changedWithin span: Duration?, at now: Int64) async throws {
+        _ = try await readElectionRows(changedWithin: span, at: now)
+    }
+
+    /// Does the same, and returns the rows.
+    package func readElectionRows(
         changedWithin span: Duration?,
         at now: Int64
     ) async throws -> [HAElectionRow] {
