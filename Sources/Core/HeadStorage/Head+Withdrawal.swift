@@ -5,7 +5,7 @@ package import MetricsModel
 extension Head {
     /// Removes the samples of a series that have these timestamps and values.
     ///
-    /// - Returns: The timestamps of the removed samples; those of a cut cannot change any more, and stay.
+    /// - Returns: The timestamps of the removed samples; those of a sealed cut stay.
     @discardableResult
     package mutating func withdraw(_ withdrawn: WithdrawnSamples) -> Set<Int64> {
         guard let number = find(withdrawn.series) else { return [] }
@@ -13,16 +13,24 @@ extension Head {
         if records[number].pointee.sampleCount > 0 { closeOpenChunk(number) }
         closeSamples(of: number, before: .max)
         var removed: Set<Int64> = []
-        for (start, chunk) in uncutChunks(of: number, around: withdrawn.samples) {
+        for (mark, chunk) in unsealedChunks(of: number, around: withdrawn.samples) {
             var samples = SampleColumns()
             OwnChunks.decode(chunk, into: &samples)
             let times = samples.timestamps(sharedWith: withdrawn.samples)
             guard !times.isEmpty else { continue }
             samples.removeAll(where: times.contains)
             let record = records[number]
-            chunks.remove(from: &record.pointee.chunks) { $0.cut == 0 && $0.minTime == start }
-            if !samples.isEmpty { add(samples.wholeChunk, to: number) }
-            lookup.forget(lookupKey(number, start))
+            chunks.remove(from: &record.pointee.chunks) {
+                $0.cut == mark && $0.minTime == chunk.minTime
+            }
+            if !samples.isEmpty {
+                let rest = chunks.insert(samples.wholeChunk, into: &record.pointee.chunks)
+                chunks.header(rest).pointee.cut = mark
+            }
+            if let index = cuts.firstIndex(where: { $0.mark == mark }) {
+                cuts[index].sampleCount -= times.count
+            }
+            lookup.forget(lookupKey(number, chunk.minTime))
             removed.formUnion(times)
         }
         counts.samples -= removed.count
@@ -30,17 +38,19 @@ extension Head {
         return removed
     }
 
-    /// The closed chunks that may have some samples and belong to no cut, each with its first timestamp.
-    private func uncutChunks(
+    /// The closed chunks that may have some samples and belong to no sealed cut, each with the mark of its cut.
+    private func unsealedChunks(
         of number: UInt32,
         around samples: SampleColumns
-    ) -> [(Int64, EncodedChunk)] {
+    ) -> [(UInt32, EncodedChunk)] {
         let times = (samples.timestamps + samples.histograms.timestamps).sorted()
-        var (found, next) = ([(Int64, EncodedChunk)](), newestChunk(of: number))
+        var (found, next) = ([(UInt32, EncodedChunk)](), newestChunk(of: number))
         while let (one, header) = next {
             let index = times.position(of: header.minTime)
-            if header.cut == 0, index < times.count, times[index] <= header.maxTime {
-                found.append((header.minTime, chunks.encoded(one)))
+            if index < times.count, times[index] <= header.maxTime,
+                !cuts.contains(where: { $0.mark == header.cut && $0.isSealed })
+            {
+                found.append((header.cut, chunks.encoded(one)))
             }
             next = chunk(header.older)
         }

@@ -136,7 +136,10 @@ public final class Ingester: IngesterClient {
 
     public func write(_ batch: WriteBatch) async throws -> WriteAnswer {
         let life = life
-        guard life.takesWrites else { throw IngesterError.notAcceptingWrites(state: life.name) }
+        // The last writes before a stop can be withdrawn until they are flushed.
+        guard life.takesWrites || life.takesReads && batch.withdrawnReceipt != nil else {
+            throw IngesterError.notAcceptingWrites(state: life.name)
+        }
         guard batch.isConsistent else {
             throw IngesterError.invalidRequest("the columns of the batch do not match")
         }

@@ -26,6 +26,7 @@ import Testing
             if step == 300, head.startCut(id: 1, before: 70) {
                 cut = Set(values.keys.filter { $0 < 70 })
             }
+            if step == 340 { head.sealCut(1) }
             if Bool.random(using: &random) {
                 let outcome =
                     value == 3
@@ -65,11 +66,23 @@ import Testing
                 withdrawn.samples.append(timestamp: time, value: value, start: 0)
             }
             let (removed, goes) = (
-                head.withdraw(withdrawn), values[time] == value && !cut.contains(time)
+                head.withdraw(withdrawn),
+                values[time] == value && (step < 340 || !cut.contains(time))
             )
             try #require(removed == (goes ? [time] : []))
-            if goes { values[time] = nil }
+            if goes {
+                values[time] = nil
+                cut.remove(time)
+            }
         }
+        while head.continueCut(limit: .max) {}
+        var stored: [Int64] = []
+        for window in head.cutWindows(1) {
+            head.forEachCutSeries(1, window: window) {
+                stored += $2.timestamps + $2.histograms.timestamps
+            }
+        }
+        #expect(stored.sorted() == cut.sorted())
         var samples = SampleColumns()
         OwnChunks.merge(head.chunks(of: series.number, in: .all), into: &samples)
         let found = zip(
@@ -78,5 +91,8 @@ import Testing
         )
         let count = head.statistics.sampleCount
         #expect(Dictionary(uniqueKeysWithValues: found) == values && count == values.count)
+        head.finishCut(1)
+        let left = head.statistics.sampleCount
+        #expect(left == values.count - cut.count)
     }
 }

@@ -1,4 +1,5 @@
 import ClusterInterface
+import HashRing
 import MetricsModel
 import TestSupport
 import Testing
@@ -11,22 +12,19 @@ import Testing
     @Test(arguments: Other.allCases)
     func `a copy on which another request may rely stays`(other: Other) async throws {
         let ingester = Fixture().ingester
-        func batch(_ value: Double, at offset: Int64 = 0) -> WriteBatch {
-            WriteBatch(.anonymous, Fixture.labels(1), [(Fixture.start + offset, value)])
-        }
-        if other == .before { _ = try await ingester.write(batch(99)) }
-        var withdrawal = batch(99)
-        withdrawal.withdrawnReceipt = try await ingester.write(batch(99)).receipt
+        if other == .before { _ = try await ingester.write(Self.batch(99)) }
+        var withdrawal = Self.batch(99)
+        withdrawal.withdrawnReceipt = try await ingester.write(Self.batch(99)).receipt
         switch other {
         case .none, .before: break
-        case .after: _ = try await ingester.write(batch(99))
-        case .anotherSample: for _ in 0..<2 { _ = try await ingester.write(batch(99, at: 1)) }
+        case .after: _ = try await ingester.write(Self.batch(99))
+        case .anotherSample: for _ in 0..<2 { _ = try await ingester.write(Self.batch(99, at: 1)) }
         case .anotherProcess:
-            withdrawal.withdrawnReceipt = try await Fixture().ingester.write(batch(99)).receipt
+            withdrawal.withdrawnReceipt = try await Fixture().ingester.write(Self.batch(99)).receipt
         }
         let isGone = other == .none || other == .anotherSample
         #expect(try await ingester.write(withdrawal).refusals.isEmpty == isGone)
-        #expect(try await ingester.write(batch(50)).refusals.isEmpty == isGone)
+        #expect(try await ingester.write(Self.batch(50)).refusals.isEmpty == isGone)
     }
 
     @Test(arguments: 0..<20 as Range<UInt64>)
@@ -51,5 +49,54 @@ import Testing
             batch.withdrawnReceipt = answer.receipt
             if answer.refusals.isEmpty { relying.append(batch) }
         }
+    }
+
+    @Test(arguments: [MemberLife.active, .leaving])
+    func `a value that a flush has cut is withdrawn before it is in a block`(
+        life: MemberLife
+    ) async throws {
+        let (pauses, paused) = AsyncStream<CheckedContinuation<Void, Never>>.makeStream()
+        let fixture = Fixture(share: Self.share) {
+            $0.ingestion.uptime = { 0 }
+            $0.ingestion.pause = { _ in await withCheckedContinuation { paused.yield($0) } }
+        }
+        let ingester = fixture.ingester
+        _ = try await ingester.write(Self.batch(50, at: 1))
+        var withdrawal = Self.batch(99)
+        withdrawal.withdrawnReceipt = try await ingester.write(withdrawal).receipt
+        ingester.setLife(life)
+        let flush = Task {
+            defer { paused.finish() }
+            return await ingester.flushAll()
+        }
+        for await pause in pauses {
+            #expect(try await ingester.write(withdrawal).refusals.isEmpty)
+            pause.resume()
+        }
+        #expect(await flush.value.samples == 1)
+    }
+
+    @Test func `many tenants share the wait for withdrawals`() async throws {
+        let pauses = Counter()
+        let fixture = Fixture(share: Self.share) {
+            $0.ingestion.uptime = { Int64(1000 * pauses.count) }
+            $0.ingestion.pause = { _ in pauses.increment() }
+        }
+        for number in 0..<20 {
+            let batch = WriteBatch(
+                try TenantID("t\(number)"),
+                Fixture.labels(1),
+                [(Fixture.start, 1)]
+            )
+            _ = try await fixture.ingester.write(batch)
+        }
+        #expect(await fixture.ingester.flushAll().samples == 20)
+        #expect(pauses.count == 2)
+    }
+
+    private static let share = FlushShare(ring: HashRing(members: []), instance: "a")
+
+    private static func batch(_ value: Double, at offset: Int64 = 0) -> WriteBatch {
+        WriteBatch(.anonymous, Fixture.labels(1), [(Fixture.start + offset, value)])
     }
 }

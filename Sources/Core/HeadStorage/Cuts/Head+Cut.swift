@@ -75,6 +75,11 @@ extension Head {
         return false
     }
 
+    /// Ends the time in which samples of a cut can be withdrawn; call it before the cut is read.
+    package mutating func sealCut(_ id: UInt64) {
+        if let index = cuts.firstIndex(where: { $0.id == id }) { cuts[index].isSealed = true }
+    }
+
     /// The pending cuts, oldest first.
     public var pendingCuts: [(id: UInt64, before: Int64)] { cuts.map { ($0.id, $0.before) } }
 

@@ -1,6 +1,6 @@
 /// Samples that are being stored elsewhere.
 ///
-/// They are still read, but no longer changed.
+/// They are still read, and no sample is added to them.
 struct HeadCut {
     let id: UInt64
     /// The mark in the headers of the cut's chunks; never 0.
@@ -16,6 +16,8 @@ struct HeadCut {
     /// Start and end of the window of the last chunk that was added.
     var latestWindow: (start: Int64, end: Int64)?
     var sampleCount = 0
+    /// Whether some of it may be in a block, so that no sample can be withdrawn any more.
+    var isSealed = false
     /// The newest timestamp in the cut, ms; `Int64.min` if there is none.
     var newest = Int64.min
     /// For each of `series`, its newest chunk in the oldest window that was read and has one; none before the first.

@@ -244,6 +244,7 @@ struct IngesterNode: Sendable {
     ) -> IngestionSettings {
         var ingestion = settings.ingestion
         ingestion.uptime = { [start = clock.uptime] in clock.uptime - start }
+        ingestion.pause = { try? await clock.sleep($0) }
         ingestion.flushSpread = min(
             ingestion.flushSpread,
             ingestion.blockDuration / IngesterSettings.flushesPerBlockDuration

@@ -44,6 +44,19 @@ struct Flusher: Sendable {
 
     /// Consecutive failures after which the store counts as unavailable; each may have taken as long as its timeout.
     private static let patience = 3
+    /// The milliseconds after a write in which a distributor can still withdraw it; see `docs/decisions/merging.md`.
+    private static let withdrawalTime: Int64 = 1000
+
+    /// The flush of one tenant, between its cut and its blocks.
+    private struct Begun {
+        /// Milliseconds since the Unix epoch.
+        let time: Int64
+        var takesAll = false
+        /// The record of the cut, if there is a new one.
+        var ticket: LogTicket?
+        /// The uptime before which the cut is not stored; nil if it has no samples that may still be withdrawn.
+        var heldUntil: Int64?
+    }
 
     /// - Parameters:
     ///   - tenants: The tenants to flush; nil for all.
@@ -58,9 +71,23 @@ struct Flusher: Sendable {
             var report = FlushReport()
             var failuresInARow = 0
             metrics.tenants.record(heads.unordered.count)
-            for tenant in Self.smallestFirst(tenants ?? heads.all) {
+            let tenants = Self.smallestFirst(tenants ?? heads.all)
+            var begun: [Begun] = []
+            for (index, tenant) in tenants.enumerated() {
+                if index == begun.count { begun.append(await begin(tenant, before: end)) }
                 do {
-                    try await flush(tenant, isUrgent: isUrgent, before: end, report: &report)
+                    try await complete(
+                        begun[index],
+                        of: tenant,
+                        isUrgent: isUrgent,
+                        report: &report
+                    )
+                    // Now that the store is known to work, the other tenants are cut together and share one wait.
+                    if begun[index].heldUntil != nil {
+                        for other in tenants[begun.count...] {
+                            begun.append(await begin(other, before: end))
+                        }
+                    }
                     failuresInARow = 0
                     tenant.state.withLock { $0.backoff.noteSuccess() }
                 } catch {
@@ -87,17 +114,15 @@ struct Flusher: Sendable {
             .sorted { $0.1 < $1.1 }.map(\.0)
     }
 
-    private func flush(
+    private func begin(
         _ tenant: TenantHead,
-        isUrgent: Bool,
-        before end: @Sendable (borrowing TenantHead.State, Int64) -> Int64?,
-        report: inout FlushReport
-    ) async throws {
+        before end: @Sendable (borrowing TenantHead.State, Int64) -> Int64?
+    ) async -> Begun {
         // Differs from all numbers in the log that is being read, whatever the clock says.
-        let begun = journal.life.takesReads ? journal.nextCut() : journal.nextCut() | 1 << 63
+        let id = journal.life.takesReads ? journal.nextCut() : journal.nextCut() | 1 << 63
         let now = now()
         let isReplayed = journal.life.takesReads
-        var takesAll = false
+        var (begun, left) = (Begun(time: now), Int64(0))
         let ticket = tenant.state.withLock { state -> LogTicket? in
             metrics.setSeries(state.head.seriesCount, of: tenant.tenant)
             state.metadata.forget(notSeenSince: now - settings.metadataRetention)
@@ -107,20 +132,36 @@ struct Flusher: Sendable {
             if isReplayed { state.arrivals.look(windowEnd: state.head.newestWindowEnd, at: now) }
             guard let end = end(state, now) else { return nil }
             state.arrivals.cut(before: end)
-            takesAll = end == .max
+            begun.takesAll = end == .max
             // Also if nothing was stored, because finding that out takes a pass over all series.
             if end < .max { state.schedule.cut(before: end) }
-            guard state.head.startCut(id: begun, before: end) else {
+            guard state.head.startCut(id: id, before: end) else {
                 state.head.startRemovingSeries(idleSince: now - idleTime)
                 return nil
             }
-            state.pendingCuts.append(begun)
+            state.pendingCuts.append(id)
+            left = Self.withdrawalTime - max(0, now - state.recent.writtenAt)
             return journal.note(
-                LogRecordEncoder.cutBegun(tenant: tenant.tenant, id: begun, before: end)
+                LogRecordEncoder.cutBegun(tenant: tenant.tenant, id: id, before: end)
             )
         }
-        if let ticket { try await journal.wait(for: ticket) }
+        begun.ticket = ticket
+        if left > 0, share() != nil { begun.heldUntil = settings.uptime() + left }
         await inSlices { tenant.state.withLock { $0.head.continueCut(limit: Self.seriesPerSlice) } }
+        return begun
+    }
+
+    private func complete(
+        _ begun: Begun,
+        of tenant: TenantHead,
+        isUrgent: Bool,
+        report: inout FlushReport
+    ) async throws {
+        let now = begun.time
+        if let ticket = begun.ticket { try await journal.wait(for: ticket) }
+        if let end = begun.heldUntil, case let left = end - settings.uptime(), left > 0 {
+            await settings.pause(.milliseconds(left))
+        }
         for cut in tenant.state.withLock({ $0.pendingCuts }) {
             try await store(cut, of: tenant, isUrgent: isUrgent, report: &report)
         }
@@ -137,7 +178,7 @@ struct Flusher: Sendable {
                 before: BlockExemplars.times(around: over...over).lowerBound
             )
             metrics.exemplarsLost.increment(by: state.exemplars.takeLostCount())
-            let cutBefore = takesAll ? .max : state.schedule.cutBefore
+            let cutBefore = begun.takesAll ? .max : state.schedule.cutBefore
             let stored = storedThrough(cutBefore: cutBefore, at: now, of: tenant.tenant)
             state.storedThrough = max(
                 state.storedThrough,
@@ -176,6 +217,7 @@ struct Flusher: Sendable {
         isUrgent: Bool,
         report: inout FlushReport
     ) async throws {
+        tenant.state.withLock { $0.head.sealCut(cut) }
         let isReplayed = tenant.state.withLock { $0.replayedCuts.contains(cut) }
         guard !isReplayed, let share = share() else {
             try await publisher.publish(cut, of: tenant, .all, report: &report)

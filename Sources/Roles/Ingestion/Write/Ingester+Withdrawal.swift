@@ -52,7 +52,7 @@ extension Ingester {
     ) async throws -> Set<Int64> {
         let head = try await replayer.gate.heads(heads).head(of: tenant)
         return head.state.withLock { state in
-            guard !state.isForgotten, life.takesWrites, log.failureReason == nil else { return [] }
+            guard !state.isForgotten, log.failureReason == nil else { return [] }
             var released: Set<Int64> = []
             repeated.withLock { repeated in
                 for time in withdrawn.samples.timestamps + withdrawn.samples.histograms.timestamps {
@@ -67,6 +67,9 @@ extension Ingester {
             withdrawn.samples.removeAll { !released.contains($0) }
             guard !withdrawn.samples.isEmpty else { return [] }
             let removed = state.head.withdraw(withdrawn)
+            guard !removed.isEmpty else { return [] }
+            // A replay does not know which cuts were sealed.
+            withdrawn.samples.removeAll { !removed.contains($0) }
             let change = latestChange.add(1, ordering: .relaxed).newValue
             for time in removed.sorted() { _ = state.changes.note(time, number: change) }
             progress.ticket = journal.append(LogRecordEncoder.withdrawal(withdrawn, tenant: tenant))

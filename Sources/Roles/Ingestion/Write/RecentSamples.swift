@@ -8,6 +8,8 @@ struct RecentSamples {
     private(set) var newest = Int64.min
     /// See ``Ingester/newestSent(by:)``.
     private(set) var newestSent: Int64?
+    /// When a sample was last stored or found, in milliseconds since the Unix epoch.
+    private(set) var writtenAt: Int64 = 0
     /// When the current span began, in milliseconds since the Unix epoch.
     private var start: Int64 = 0
     private var count = 0
@@ -20,6 +22,7 @@ struct RecentSamples {
         at now: Int64
     ) {
         advance(to: now)
+        writtenAt = now
         count += stored
         noteNewest(time)
         if isFromClient { newestSent = min(now, max(newestSent ?? time, time)) }
