@@ -187,8 +187,6 @@ public final class Ingester: IngesterClient {
             await Task.yield()
             tenant = try await replayer.gate.heads(heads).head(of: batch.tenant)
         }
-        // The part of the log that is not replayed yet may have any of these samples.
-        if first.isAside { repeated.withLock { $0.forget() } }
         return append
     }
 

@@ -29,6 +29,10 @@ final class TenantHead: Sendable {
         /// Used while the old log is being read.
         var replayed = ReplayedReferences()
         var restored = RestoredSeries()
+        /// The ``RepeatedSamples/key(_:_:)`` of each sample that a replay has met twice, and that no withdrawal removes.
+        ///
+        /// The second write arrived during a replay, when the first was not known.
+        var loggedTwice: Set<UInt64> = []
         /// Cuts whose blocks are not all stored yet, oldest first.
         var pendingCuts: [UInt64] = []
         /// Cuts whose share of this ingester is stored, each with the time when this happened, in milliseconds since
@@ -56,7 +60,8 @@ final class TenantHead: Sendable {
 
         /// Bytes of memory, about.
         var approximateSize: Int {
-            head.statistics.approximateBytes + exemplars.size + metadata.size
+            head.statistics.approximateBytes + exemplars.size + metadata.size + 12
+                * loggedTwice.capacity
         }
 
         /// Whether the head may be removed without losing anything.

@@ -3,6 +3,7 @@ import HashRing
 import MetricsModel
 import TestSupport
 import Testing
+import WriteAheadLog
 
 @testable import Ingestion
 
@@ -94,7 +95,35 @@ import Testing
         #expect(pauses.count == 2)
     }
 
-    private static let share = FlushShare(ring: HashRing(members: []), instance: "a")
+    @Test(arguments: [false, true], [false, true])
+    func `a write during a replay takes back its own copy, and no older one`(
+        hadCopy: Bool,
+        isLate: Bool
+    ) async throws {
+        let old = Fixture()
+        _ = try await old.ingester.write(Self.batch(99, at: hadCopy ? 0 : 1))
+        let new = Fixture(
+            log: MemoryLog(firstSegment: old.log.currentSegment + 1),
+            life: .replaying
+        )
+        new.ingester.beginReplay()
+        var withdrawal = Self.batch(99)
+        withdrawal.withdrawnReceipt = try await new.ingester.write(withdrawal).receipt
+        if !isLate { _ = try await new.ingester.write(withdrawal) }
+        #expect(await new.ingester.endArrivals().isLast)
+        for (segment, bytes) in old.log.records + new.log.records {
+            new.ingester.replay(
+                try bytes.withUnsafeBytes { try LogRecord(decoding: $0) },
+                segment: segment
+            )
+        }
+        new.ingester.finishReplay(ReplayOutcome())
+        new.ingester.setLife(.active)
+        if isLate { _ = try await new.ingester.write(withdrawal) }
+        #expect(try await new.ingester.write(Self.batch(50)).refusals.isEmpty == !hadCopy)
+    }
+
+    private static let share = FlushShare(ring: HashRing(members: []) { _ in true }, instance: "a")
 
     private static func batch(_ value: Double, at offset: Int64 = 0) -> WriteBatch {
         WriteBatch(.anonymous, Fixture.labels(1), [(Fixture.start + offset, value)])

@@ -45,6 +45,7 @@ extension TenantHead.State {
         replayedCuts = Set(pendingCuts)
         replayed.forget()
         restored = RestoredSeries()
+        loggedTwice = []
     }
 
     /// Restores exemplars.
@@ -86,7 +87,7 @@ extension TenantHead.State {
         head.prefetch(references)
         for index in references.indices {
             guard let series = references[index] else { continue }
-            _ = head.append(
+            let outcome = head.append(
                 timestamp: samples.timestamps[index],
                 value: samples.values[index],
                 to: series,
@@ -94,21 +95,30 @@ extension TenantHead.State {
                 now: 0,
                 segment: segment
             )
+            if case .duplicate = outcome { noteLoggedTwice(series, at: samples.timestamps[index]) }
         }
         for sample in samples.others {
             guard let series = replayed[sample.reference, in: segment],
                 !included.contains(series.number)
             else { continue }
             recent.noteNewest(sample.timestamp)
-            head.replay(sample, to: series, segment: segment)
+            if case .duplicate = head.replay(sample, to: series, segment: segment) {
+                noteLoggedTwice(series, at: sample.timestamp)
+            }
         }
+    }
+
+    private mutating func noteLoggedTwice(_ series: SeriesReference, at timestamp: Int64) {
+        loggedTwice.insert(RepeatedSamples.key(head.fingerprint(of: series), timestamp))
     }
 
     private mutating func replay(_ withdrawn: WithdrawnSamples, at position: LogPosition) {
         guard let series = head.reference(of: withdrawn.series),
             !restored.series(including: position).contains(series.number)
         else { return }
-        head.withdraw(withdrawn)
+        var own = withdrawn
+        own.samples.removeAll { loggedTwice.contains(RepeatedSamples.key(withdrawn.series, $0)) }
+        head.withdraw(own)
     }
 
     /// Finds or creates the series that a record defines.
@@ -142,10 +152,10 @@ extension Head {
         _ sample: LoggedSample,
         to series: SeriesReference,
         segment: UInt64
-    ) {
+    ) -> AppendOutcome {
         switch sample.value {
         case .float(let value):
-            _ = append(
+            append(
                 timestamp: sample.timestamp,
                 value: value,
                 start: sample.start,
@@ -155,7 +165,7 @@ extension Head {
                 segment: segment
             )
         case .histogram(let histogram):
-            _ = append(
+            append(
                 timestamp: sample.timestamp,
                 histogram: histogram,
                 start: sample.start,

@@ -44,7 +44,7 @@ extension Ingester {
         return answer
     }
 
-    /// - Returns: The timestamps of the removed samples.
+    /// - Returns: The timestamps of the samples that are certainly gone.
     private func withdraw(
         _ withdrawn: WithdrawnSamples,
         of tenant: TenantID,
@@ -73,7 +73,8 @@ extension Ingester {
             let change = latestChange.add(1, ordering: .relaxed).newValue
             for time in removed.sorted() { _ = state.changes.note(time, number: change) }
             progress.ticket = journal.append(LogRecordEncoder.withdrawal(withdrawn, tenant: tenant))
-            return removed
+            // A replay that lacks memory may flush the samples before it reads this record.
+            return head.isAside ? [] : removed
         }
     }
 }
