@@ -38,6 +38,8 @@ enum IngesterMethod: String, CaseIterable {
     case logStamp = "LogStamp"
     /// Takes a ``SelectMessage`` whose label is the name of another ingester; returns an empty list.
     case missedWrites = "MissedWrites"
+    /// Takes a ``SelectMessage`` whose label has a line for each series; returns a list of such lines.
+    case senders = "Senders"
 
     private static let service = "/engram.Ingester/"
 
@@ -59,7 +61,7 @@ enum IngesterMethod: String, CaseIterable {
             .changes, .read:
             true
         case .write, .metadata, .storeSamples, .statistics, .wholeSince, .newestSent,
-            .ruleHeartbeats, .logStamp, .missedWrites:
+            .ruleHeartbeats, .logStamp, .missedWrites, .senders:
             false
         }
     }
@@ -151,6 +153,9 @@ extension IngesterService {
             try await send(time.map { [String($0)] } ?? [], call)
         case .ruleHeartbeats:
             try await send(try await ingester.ruleHeartbeats(adding: message.label), call)
+        case .senders:
+            let lines = message.label.split(separator: "\n").map(String.init)
+            try await send(try await ingester.exchangeSenders(lines, of: request.tenant), call)
         case .missedWrites: try await ingester.noteMissedWrites(of: message.label)
         case .logStamp:
             let stamp = try await ingester.logStamp(lastSeen: Int64(message.label) ?? 0)

@@ -39,6 +39,25 @@ extension Distributor {
         return found.first.map { "\($0.series): \($0.fault)" }
     }
 
+    /// Looks for series whose senders reach different distributors; all of them ask the same ingester of a tenant.
+    package func compareSenders(at now: Int64) async {
+        for (tenant, keys) in sharedSeries.takeQueued() {
+            let targets = ring.current(for: tenant)
+            let healthy = targets.clients.indices.filter { targets.ring.isHealthy[$0] }
+            guard !healthy.isEmpty else { continue }
+            let hash = Fingerprint(seed: TenantSeed(tenant), labels: .empty).token
+            let ingester = targets.clients[healthy[Int(hash) % healthy.count]]
+            // After a failure, the series are queued again with later samples.
+            let found = try? await sharedSeries.compare(
+                keys,
+                of: tenant,
+                through: ingester,
+                at: now
+            )
+            discarded.note((found ?? []).map(DiscardedSeries.init), of: tenant.name)
+        }
+    }
+
     /// A series with several senders for each tenant that has had one lately.
     package func recentSharedSeries(at now: Int64) -> [SharedSeries] {
         sharedSeries.recent(at: now)

@@ -25,6 +25,8 @@ public final class Ingester: IngesterClient {
     let ledger: MemoryLedger
     let marks: MemoryMarks
     let labelAnswers: LabelAnswers
+    /// See ``exchangeSenders(_:of:)``.
+    let senders: ShardedCache<Fingerprint, String>
     /// See ``setSeenRing(instances:departure:)``.
     let seenRing = Mutex((instances: Set<ByteString>(), departure: Int64.min))
     /// The number of the ingester's start as a change; see ``SampleChange/number``.
@@ -63,6 +65,7 @@ public final class Ingester: IngesterClient {
         ledger = settings.ledger ?? MemoryLedger(limits: limits)
         ledger.setLimit(marks.limit, key: "ingester.maxMemory", for: .samples)
         labelAnswers = LabelAnswers(size: max(marks.limit / 16, 1 << 20), in: ledger)
+        senders = ShardedCache(limit: marks.limit / 64, in: ledger)
         heads = HeadTable(settings: settings, limits: limits, ledger: ledger, now: now)
         journal = IngesterLog(log, now: now)
         replayer = Replayer(heads: heads, journal: journal, metrics: metrics)

@@ -106,6 +106,10 @@ extension ForwardingIngesterClient {
         try await forward(.other) { try await $0.noteMissedWrites(of: instance) }
     }
 
+    public func exchangeSenders(_ lines: [String], of tenant: TenantID) async throws -> [String] {
+        try await forward(.other) { try await $0.exchangeSenders(lines, of: tenant) }
+    }
+
     public func ruleHeartbeats(adding own: String) async throws -> [String] {
         try await forward(.other) { try await $0.ruleHeartbeats(adding: own) }
     }

@@ -104,6 +104,11 @@ public protocol IngesterClient: Sendable {
     /// Tells that writes have not reached another ingester, so that this one may hold samples with too few copies.
     func noteMissedWrites(of instance: String) async throws
 
+    /// Keeps a line about the sender of each of some series, and returns the lines that these replace.
+    ///
+    /// Each begins with a key of its series and a space. Distributors thus see the senders that reach other distributors.
+    func exchangeSenders(_ lines: [String], of tenant: TenantID) async throws -> [String]
+
     /// Takes the heartbeat of a process that evaluates rules, and returns the recent heartbeats of all of them.
     ///
     /// Each is a text that begins with the name of its process and a space.
@@ -192,6 +197,10 @@ extension IngesterClient {
 
     public func noteMissedWrites(of instance: String) async throws {
         throw IngesterError.invalidRequest("it does not make up for missed writes")
+    }
+
+    public func exchangeSenders(_ lines: [String], of tenant: TenantID) async throws -> [String] {
+        []
     }
 
     public func ruleHeartbeats(adding own: String) async throws -> [String] {

@@ -105,6 +105,14 @@ extension RemoteIngesterClient {
         let _: [String] = try await read(.missedWrites, SelectMessage(request, label: instance))
     }
 
+    public func exchangeSenders(_ lines: [String], of tenant: TenantID) async throws -> [String] {
+        let request = SelectRequest(tenant: tenant, matchers: [], range: .all)
+        return try await read(
+            .senders,
+            SelectMessage(request, label: lines.joined(separator: "\n"))
+        )
+    }
+
     public func ruleHeartbeats(adding own: String) async throws -> [String] {
         let request = SelectRequest(tenant: .anonymous, matchers: [], range: .all)
         return try await read(.ruleHeartbeats, SelectMessage(request, label: own))

@@ -98,11 +98,9 @@ extension PushAPI {
         let format = OTLPFormat(encoding: encoding, options: options)
         let outcome = try await endpoint.store(request, context, with: reader(format))
         guard !outcome.isDeduplicated else { return encoding.response() }
-        let shared = endpoint.distributor.check(
-            format.counts.senders,
-            of: tenant,
-            at: endpoint.now()
-        )
+        let shared = try await endpoint.distributor.inTurn(of: tenant, size: .max) {
+            endpoint.distributor.check(format.counts.senders, of: tenant, at: endpoint.now())
+        }
         let messages = [outcome.message ?? outcome.note ?? format.counts.warning, shared]
         return encoding.response(
             rejectedPoints: format.counts.rejectedPoints(refusedSamples: outcome.faultyCount),

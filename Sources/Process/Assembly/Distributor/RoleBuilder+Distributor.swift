@@ -18,6 +18,7 @@ extension RoleBuilder {
                 logger: logger
             ),
             RefusedWritesLog(distributor: distributor, clock: clock, logger: logger),
+            SenderComparison(distributor: distributor, clock: clock),
         ]
         return (distributor, services)
     }

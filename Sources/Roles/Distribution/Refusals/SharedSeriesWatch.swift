@@ -1,3 +1,4 @@
+internal import ClusterInterface
 package import MetricsModel
 internal import RemoteWrite
 internal import Scheduling
@@ -13,30 +14,50 @@ package struct SharedSeries: Sendable {
     package let series: String
     /// An attribute in which the resources differ; nil if only the start timestamps do.
     package let attribute: String?
+    /// Whether each sender has sent only one total, so that the series shows no growth.
+    let isOfJobs: Bool
     let time: Int64
 
     var fault: String {
-        "several senders write to this series, so its values and rates are wrong; "
+        guard !isOfJobs else {
+            return "each sample of this series comes from a new process, so its rates are wrong; "
+                + "let short jobs send deltas, or enable the feature use-start-timestamps"
+        }
+        return "several senders write to this series, so its values and rates are wrong; "
             + (attribute.map { "add \($0) to limits.otelPromoteResourceAttributes" }
                 ?? "give each process its own service.instance.id")
     }
 }
 
-/// Finds series whose senders take turns, or have samples of the same time; a sender that replaces another does neither.
+/// Finds series whose senders take turns, write in the same time, or send one total each.
+///
+/// A sender that replaces another does none of these.
 final class SharedSeriesWatch: Sendable {
     private struct History: Sendable {
         let last: SenderSample
+        let span: SenderSpan
         /// Hashes of the recent senders, the last one at the end.
         let senders: [UInt64]
+        /// How many samples in a row have begun to count after the sample before.
+        let restarts: Int
+        /// When the series was last queued for a comparison with other distributors.
+        let queuedAt: Int64
     }
 
     private static let maximumSenders = 32
     private static let maximumFindings = 100
+    /// So many restarts in a row are taken for short jobs.
+    private static let jobCount = 3
     /// How long a finding is shown, in milliseconds.
     private static let shownTime: Int64 = 900_000
+    /// The milliseconds between two comparisons of a series.
+    private static let comparisonInterval: Int64 = 20_000
+    /// A series that finds the queue full tries again with its next sample.
+    private static let maximumQueued = (tenants: 1000, series: 50)
 
     private let histories: ShardedCache<Fingerprint, History>
     private let findings = Mutex<[TenantID: SharedSeries]>([:])
+    private let queued = Mutex<[TenantID: [Fingerprint]]>([:])
 
     init(maximumSize: Int, in ledger: MemoryLedger) {
         histories = ShardedCache(limit: maximumSize, in: ledger)
@@ -48,30 +69,56 @@ final class SharedSeriesWatch: Sendable {
         let known = histories[key]
         // A retry may come from a sender that has been replaced.
         guard sample.time >= known?.last.time ?? .min else { return nil }
-        var sender = UInt64(bitPattern: sample.start)
-        Self.forEachAttribute(of: sample, seed) { _, hash in sender &+= hash }
-        let others = (known?.senders ?? []).filter { $0 != sender }.suffix(Self.maximumSenders)
-        let size = 600 + sample.labels.key.count + sample.attributes.count
+        var span = SenderSpan(sample, series: key, seed)
+        var (restarts, queuedAt) = (0, known?.queuedAt ?? 0)
+        if let known, known.span.sender == span.sender { span.first = known.span.first }
+        if let known, known.last.time < sample.start, sample.start < sample.time {
+            restarts = known.restarts + 1
+        }
+        if abs(now - queuedAt) >= Self.comparisonInterval, queue(key, of: tenant) { queuedAt = now }
+        let others = (known?.senders ?? []).filter { $0 != span.sender }.suffix(Self.maximumSenders)
         histories.insert(
-            History(last: sample, senders: Array(others) + [sender]),
-            size: size,
+            History(
+                last: sample,
+                span: span,
+                senders: Array(others) + [span.sender],
+                restarts: restarts,
+                queuedAt: queuedAt
+            ),
+            size: 700 + sample.labels.key.count + sample.attributes.count + 8
+                * span.attributes.count,
             for: key,
             of: tenant
         )
-        guard let known, known.senders.last != sender,
-            sample.time == known.last.time || known.senders.contains(sender)
+        guard let known, known.span.sender != span.sender,
+            span.overlaps(known.span) || known.senders.contains(span.sender)
+                || restarts >= Self.jobCount
         else { return nil }
-        let found = SharedSeries(
-            tenant: tenant,
-            series: sample.labels.key.withUnsafeBytes { ShortText.series($0, bytes: 300) },
-            attribute: Self.attribute(of: sample, notIn: known.last, seed)
-                ?? Self.attribute(of: known.last, notIn: sample, seed),
-            time: now
-        )
-        findings.withLock {
-            if $0[tenant] != nil || $0.count < Self.maximumFindings { $0[tenant] = found }
+        let attribute =
+            sample.attribute(notIn: known.span, seed) ?? known.last.attribute(notIn: span, seed)
+        return record(sample, attribute, isOfJobs: restarts > 0, of: tenant, at: now)
+    }
+
+    /// The series that are due for a comparison with other distributors.
+    func takeQueued() -> [TenantID: [Fingerprint]] { queued.withLock { exchange(&$0, with: [:]) } }
+
+    /// Compares the senders of some series with those that other distributors have seen.
+    func compare(
+        _ keys: [Fingerprint],
+        of tenant: TenantID,
+        through ingester: any IngesterClient,
+        at now: Int64
+    ) async throws -> [SharedSeries] {
+        let own = keys.compactMap { histories[$0] }
+        return try await ingester.exchangeSenders(own.map(\.span.line), of: tenant).compactMap {
+            line in
+            guard let other = SenderSpan(line: line),
+                let known = own.first(where: { $0.span.series == other.series }),
+                known.span.overlaps(other)
+            else { return nil }
+            let attribute = known.last.attribute(notIn: other, TenantSeed(tenant))
+            return record(known.last, attribute, isOfJobs: false, of: tenant, at: now)
         }
-        return found
     }
 
     /// The last finding of each tenant that has a recent one.
@@ -82,31 +129,34 @@ final class SharedSeriesWatch: Sendable {
         }
     }
 
-    private static func attribute(
-        of sample: SenderSample,
-        notIn other: SenderSample,
-        _ seed: TenantSeed
-    ) -> String? {
-        var (hashes, names): (Set<UInt64>, [String]) = ([], [])
-        forEachAttribute(of: other, seed) { _, hash in hashes.insert(hash) }
-        forEachAttribute(of: sample, seed) { name, hash in
-            if !hashes.contains(hash) { names.append(String(decoding: name, as: UTF8.self)) }
+    private func queue(_ key: Fingerprint, of tenant: TenantID) -> Bool {
+        queued.withLock { queued in
+            let count = queued[tenant]?.count ?? 0
+            guard count < Self.maximumQueued.series,
+                count > 0 || queued.count < Self.maximumQueued.tenants
+            else { return false }
+            queued[tenant, default: []].append(key)
+            return true
         }
-        return names.first { $0.hasSuffix(".name") } ?? names.first
     }
 
-    private static func forEachAttribute(
-        of sample: SenderSample,
-        _ seed: TenantSeed,
-        _ body: (_ name: UnsafeBufferPointer<UInt8>, _ hash: UInt64) -> Void
-    ) {
-        sample.attributes.withUnsafeBufferPointer { bytes in
-            var (cursor, start) = (LabelCursor(bytes), 0)
-            while let (name, _) = cursor.next() {
-                let pair = UnsafeBufferPointer(rebasing: bytes[start..<cursor.position])
-                body(name, Fingerprint(seed: seed, key: UnsafeRawBufferPointer(pair)).low)
-                start = cursor.position
-            }
+    private func record(
+        _ sample: SenderSample,
+        _ attribute: String?,
+        isOfJobs: Bool,
+        of tenant: TenantID,
+        at now: Int64
+    ) -> SharedSeries {
+        let found = SharedSeries(
+            tenant: tenant,
+            series: sample.labels.key.withUnsafeBytes { ShortText.series($0, bytes: 300) },
+            attribute: attribute,
+            isOfJobs: isOfJobs,
+            time: now
+        )
+        findings.withLock {
+            if $0[tenant] != nil || $0.count < Self.maximumFindings { $0[tenant] = found }
         }
+        return found
     }
 }
