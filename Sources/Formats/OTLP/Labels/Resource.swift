@@ -10,6 +10,10 @@ struct Resource: ~Copyable {
     private var job = Bytes.empty
     private var instance = Bytes.empty
     private var knownSender: Bytes?
+    /// A hash of the attributes, once it is needed.
+    private var knownHash: UInt64?
+    /// The current `ScopeMetrics` message, if no labels tell its scope.
+    private var unlabelledScope: Message?
     /// Without those of the scope.
     private var ownLabels = SharedLabels()
 
@@ -34,7 +38,7 @@ struct Resource: ~Copyable {
     mutating func read(_ message: Message, budget: inout WorkBudget) throws(Fault) {
         attributes.removeAll()
         texts.removeAll()
-        knownSender = nil
+        (knownSender, knownHash) = (nil, nil)
         var message = message
         while let field = try message.nextField() {
             guard field == 1 else {
@@ -70,18 +74,8 @@ struct Resource: ~Copyable {
 
     /// Replaces the labels of the previous scope by those of a `ScopeMetrics` message.
     mutating func readScope(_ message: Message, budget: inout WorkBudget) throws(Fault) {
-        scopeAttributes.removeAll()
         scopeTexts.removeAll()
-        var message = message
-        var (name, version, schema) = (Bytes.empty, Bytes.empty, Bytes.empty)
-        while let field = try message.nextField() {
-            switch field {
-            case 1:
-                try readScope(message.message(), name: &name, version: &version, budget: &budget)
-            case 3: schema = try message.bytes()
-            default: try message.skip()
-            }
-        }
+        let (name, version, schema) = try scope(of: message, budget: &budget)
         labels.replace(with: ownLabels)
         if !name.isEmpty {
             for attribute in scopeAttributes.items {
@@ -127,18 +121,28 @@ struct Resource: ~Copyable {
         return targetKeys.key.bytes
     }
 
-    /// A hash of all attributes in any order; empty if `job` and `instance` tell them all.
+    /// Begins a `ScopeMetrics` message whose scope gives no labels.
+    mutating func skipScope(_ message: Message) { (unlabelledScope, knownSender) = (message, nil) }
+
+    /// A hash of the scope and of all attributes in any order; empty if `job` and `instance` tell them all.
     ///
     /// It is stored in labels, so another hash would begin new series.
-    mutating func sender() -> Bytes {
+    mutating func sender(budget: inout WorkBudget) throws(Fault) -> Bytes {
         if let knownSender { return knownSender }
-        var text = Bytes.empty
-        if attributes.items.contains(where: { !Self.identifies($0.key) }) {
-            let hash = attributes.items.reduce(0 as UInt64) {
-                $0 &+ $1.value.fingerprint(seed: $1.key.fingerprint(seed: 0).low).low
-            }
-            text = texts.keep(string: String(hash, radix: 36))
+        if knownHash == nil {
+            let hasOthers = attributes.items.contains { !Self.identifies($0.key) }
+            knownHash = hasOthers ? Self.hash(of: attributes.items) : 0
         }
+        var hash = knownHash ?? 0
+        // A scope that is refused must not be read again for each metric.
+        if let message = exchange(&unlabelledScope, with: nil) {
+            let (name, version, _) = try scope(of: message, budget: &budget)
+            let seed = Self.hash(of: scopeAttributes.items)
+            if !name.isEmpty {
+                hash &+= version.fingerprint(seed: name.fingerprint(seed: seed).low).low
+            }
+        }
+        let text = hash == 0 ? Bytes.empty : texts.keep(string: String(hash, radix: 36))
         knownSender = text
         return text
     }
@@ -180,6 +184,31 @@ struct Resource: ~Copyable {
             (options.promotesAllResourceAttributes
             || options.promotedResourceAttributes.contains(where: isKey))
             && !options.ignoredResourceAttributes.contains(where: isKey)
+    }
+
+    private static func hash(of attributes: [AttributeList.Attribute]) -> UInt64 {
+        attributes.reduce(0) {
+            $0 &+ $1.value.fingerprint(seed: $1.key.fingerprint(seed: 0).low).low
+        }
+    }
+
+    /// Reads the scope of a `ScopeMetrics` message, and its attributes into ``scopeAttributes``.
+    private mutating func scope(
+        of message: Message,
+        budget: inout WorkBudget
+    ) throws(Fault) -> (name: Bytes, version: Bytes, schema: Bytes) {
+        scopeAttributes.removeAll()
+        var message = message
+        var (name, version, schema) = (Bytes.empty, Bytes.empty, Bytes.empty)
+        while let field = try message.nextField() {
+            switch field {
+            case 1:
+                try readScope(message.message(), name: &name, version: &version, budget: &budget)
+            case 3: schema = try message.bytes()
+            default: try message.skip()
+            }
+        }
+        return (name, version, schema)
     }
 
     private mutating func readScope(

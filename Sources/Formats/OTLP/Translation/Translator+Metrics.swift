@@ -58,7 +58,9 @@ extension Translator {
         metricLabels.addUnlessEmpty("__name__", families[number].name)
         if metric.isDelta, options.marksDeltas {
             metricLabels.addUnlessEmpty("__temporality__", Bytes("delta"))
-            if options.marksSenders { metricLabels.addUnlessEmpty("__sender__", resource.sender()) }
+            if options.marksSenders {
+                metricLabels.addUnlessEmpty("__sender__", try resource.sender(budget: &budget))
+            }
         }
         if options.addsTypeAndUnitLabels {
             metricLabels.addUnlessEmpty("__type__", Self.text(of: metric.type))

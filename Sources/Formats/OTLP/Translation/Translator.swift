@@ -112,6 +112,7 @@ struct Translator: ~Copyable {
                 refusal = try error.refusal()
             }
         }
+        if !options.promotesScopeMetadata { resource.skipScope(scopeMetrics) }
         var fields = scopeMetrics
         while let field = try fields.nextField() {
             if field == 2 {

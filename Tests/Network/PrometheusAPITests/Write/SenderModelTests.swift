@@ -22,12 +22,17 @@ import Testing
         let total: Int
 
         /// - Parameter isShared: Whether the totals of all processes have the same labels, as the deltas have.
-        func send(by client: Client, isShared: Bool = false) async throws -> String {
+        func send(
+            by client: Client,
+            isShared: Bool = false,
+            scope: String = ""
+        ) async throws -> String {
             let pid = #"{"key":"process.pid","value":{"intValue":\#(process)}}"#
             let times = #""timeUnixNano":\#(time)000000,"startTimeUnixNano":"#
             let json = """
                 {"resourceMetrics":[{"resource":{"attributes":[
-                  {"key":"service.name","value":{"stringValue":"shop"}},\(pid)]},"scopeMetrics":[{"metrics":[
+                  {"key":"service.name","value":{"stringValue":"shop"}},\(pid)]},"scopeMetrics":[{
+                 "scope":{"name":"\(scope)"},"metrics":[
                  {"name":"d","sum":{"aggregationTemporality":1,"isMonotonic":true,"dataPoints":[
                   {\(times)\(time - 60_000)000000,"asInt":\(delta)}]}},
                  {"name":"h","exponentialHistogram":{"aggregationTemporality":1,"dataPoints":[
@@ -118,6 +123,15 @@ import Testing
                 #expect((try await result("delta(\(name)[5m])").warning != nil) == warns)
                 #expect(try await result("sum(rate(\(name)[5m]))").recordingWarning == nil)
             }
+        }
+    }
+
+    @Test func `equal deltas of two scopes both count, and a retry does not`() async throws {
+        try await TestNode().serve { client async throws in
+            let report = Report(process: 1, birth: 1, time: TestNode.now, delta: 5, total: 5)
+            for scope in ["a", "b", "a"] { _ = try await report.send(by: client, scope: scope) }
+            let answer = try await client.get("/api/v1/query?query=increase(d_total%5B1h%5D)").body
+            #expect(answer.contains(#","10"]"#), "\(answer)")
         }
     }
 
