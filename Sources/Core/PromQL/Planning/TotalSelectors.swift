@@ -25,9 +25,9 @@ struct TotalSelectors {
             return [.count, .countValues, .group].contains(node.operation) ? [] : found
         case .binary(let node):
             let (left, right) = (sources(of: node.left), sources(of: node.right))
-            if node.operation == .subtract {
-                let subtracted = Set(right.map(\.selector.matchers))
-                note(left.filter { subtracted.contains($0.selector.matchers) })
+            if node.operation == .subtract || node.operation.isComparison {
+                let compared = Set(right.map(\.selector.matchers))
+                note(left.filter { compared.contains($0.selector.matchers) })
             }
             return [.and, .unless].contains(node.operation) ? left : left + right
         case .call(let node): return sources(of: node)
@@ -37,7 +37,7 @@ struct TotalSelectors {
     private mutating func sources(of call: Call) -> [Source] {
         let found = call.arguments.flatMap { sources(of: $0) }
         switch call.function {
-        case .increase, .rate, .irate:
+        case .increase, .rate, .irate, .sumOverTime:
             if case .subquery = call.arguments[0].withoutParentheses { note(found) }
         case .delta, .idelta, .deriv, .predictLinear, .resets, .changes: note(found)
         case .firstOverTime, .lastOverTime, .minOverTime, .maxOverTime: return found
