@@ -8,6 +8,8 @@ public struct TenantSet: Sendable, Equatable {
     public let visible: [LabelMatcher]
     /// The tenant of a rule that names its source tenants; nil for any other query.
     package internal(set) var ruleTenant: TenantID?
+    /// Whether a pattern has named the tenants; the labels of its results do not depend on how many it matches.
+    package var isFromPattern = false
 
     /// The label that holds the tenant of a series in answers for several tenants.
     public static let label = "__tenant_id__"
@@ -50,7 +52,7 @@ public struct TenantSet: Sendable, Equatable {
         try self.init(names)
     }
 
-    public var isFederated: Bool { tenants.count > 1 || ruleTenant != nil }
+    public var isFederated: Bool { tenants.count > 1 || ruleTenant != nil || isFromPattern }
 
     /// The tenants that the query belongs to: whoever has access to all of them may see its text, and cancel it.
     package var owners: [TenantID] { ruleTenant.map { [$0] } ?? tenants }

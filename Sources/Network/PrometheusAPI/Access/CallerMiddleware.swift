@@ -54,9 +54,8 @@ struct CallerMiddleware: RouterMiddleware {
         }
         let visible = caller?.visible ?? []
         if let own = caller?.listedTenants {
-            return try pattern.tenants(among: own, visible: visible)
+            return try await pattern.tenants(among: own, visible: visible)
         }
-        return try await knownTenants?.tenants(of: pattern, visible: visible)
-            ?? pattern.tenants(among: [], visible: visible)
+        return try await pattern.tenants(among: knownTenants?.all() ?? [], visible: visible)
     }
 }

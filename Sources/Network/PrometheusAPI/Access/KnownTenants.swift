@@ -1,6 +1,5 @@
 package import ClusterInterface
 internal import MetricsModel
-internal import Querying
 
 /// The tenants that have samples in ingesters or in blocks; all requests share one list, which is a few seconds old.
 package actor KnownTenants {
@@ -17,12 +16,12 @@ package actor KnownTenants {
         (self.catalog, self.statistics) = (catalog, statistics)
     }
 
-    func tenants(of pattern: TenantPattern, visible: [LabelMatcher]) async throws -> TenantSet {
+    func all() async throws -> [TenantID] {
         if let listedAt, .now - listedAt > Self.maximumAge { (listing, self.listedAt) = (nil, nil) }
         // It is not structured, because other requests wait for it when the first one has gone.
         let task = listing ?? Task { try await list() }
         listing = task
-        return try pattern.tenants(among: try await task.value, visible: visible)
+        return try await task.value
     }
 
     private func list() async throws -> [TenantID] {

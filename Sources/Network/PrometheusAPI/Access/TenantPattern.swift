@@ -7,6 +7,7 @@ internal import Querying
 /// It is no regular expression, so that its cost is small whatever a client sends.
 struct TenantPattern {
     private static let maximumSize = 256
+    private static let matchesPerSlice = 256
 
     private let text: String
     private let alternatives: [String]
@@ -24,9 +25,18 @@ struct TenantPattern {
         }
     }
 
-    func tenants(among known: [TenantID], visible: [LabelMatcher]) throws -> TenantSet {
-        let found = known.filter { tenant in
-            alternatives.contains { fnmatch($0, tenant.name, 0) == 0 }
+    func tenants(among known: [TenantID], visible: [LabelMatcher]) async throws -> TenantSet {
+        var found: [TenantID] = []
+        // No tenant is known yet whose time slices could be used, so the work lets other requests pass.
+        let sliceSize = Self.matchesPerSlice / max(1, alternatives.count)
+        for (index, tenant) in known.enumerated() {
+            if index > 0, index.isMultiple(of: sliceSize) {
+                await Task.yield()
+                try Task.checkCancellation()
+            }
+            if alternatives.contains(where: { fnmatch($0, tenant.name, 0) == 0 }) {
+                found.append(tenant)
+            }
         }
         guard !found.isEmpty else {
             throw APIError(
@@ -34,6 +44,8 @@ struct TenantPattern {
                 "no tenant matches \(text); in a pattern, * stands for any text, as in ~team-*"
             )
         }
-        return try TenantSet(found, visible: visible)
+        var tenants = try TenantSet(found, visible: visible)
+        tenants.isFromPattern = true
+        return tenants
     }
 }

@@ -73,7 +73,9 @@ struct SplitStage: Sendable {
 
     /// nil if the pieces stay here: if they are small, or if there are so few that each is better divided by series.
     private func sharedWork(for pieces: [PlannedQuery]) async throws -> SharedWork? {
-        guard pieces.count > 1,
+        // Another querier would not know that a single tenant of a pattern gets its label.
+        guard pieces.count > 1, case let set = pieces[0].request.tenants,
+            !set.isFromPattern || set.tenants.count > 1,
             let work = SharedWork(
                 of: shards,
                 for: pieces[0].read.scheduled.tenant,

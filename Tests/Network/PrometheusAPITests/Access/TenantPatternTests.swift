@@ -36,6 +36,10 @@ import Testing
                 $0[.authorization] = token.map { "Bearer \($0)" }
             }
             #expect(answer.body.contains(expected), "\(answer)")
+            let single = try await client.send(.get, "/api/v1/query?query=m", tenant: "~op*") {
+                $0[.authorization] = "Bearer ops"
+            }
+            #expect(single.body.contains(#""__tenant_id__":"ops""#), "\(single)")
             #expect(try await client.push([], tenant: "~ops", token: "ops").status == 400)
         }
     }
