@@ -126,10 +126,15 @@ extension Head {
         if let refusal = limit.refusal(of: timestamp) { return .refused(refusal) }
         outOfOrder[number, default: OutOfOrderSamples()].insert(timestamp: timestamp, value: value)
         records[number].pointee.flags.insert(.outOfOrder)
-        lookup.add(.init(value), at: timestamp, lookupKey(number, timestamp))
+        let key = lookupKey(number, timestamp)
+        lookup.add(.init(value), at: timestamp, key)
         windows.note(timestamp, segment: segment, settings)
         counts.samples += 1
-        if outOfOrder[number]?.count ?? 0 >= settings.samplesPerChunk {
+        // Each new chunk takes a walk through the others, so a series that has many gets longer ones.
+        let count = outOfOrder[number]?.count ?? 0
+        if count >= settings.samplesPerChunk,
+            count >= 16 * settings.samplesPerChunk || lookup.completeThrough(key) == .min
+        {
             closeOutOfOrderSamples(number)
         }
         return .stored

@@ -26,7 +26,12 @@ public struct SampleMerge {
         try decode(&columns)
         guard !isInOrder(floats: floats, histograms: histograms) else { return }
         let run = columns.split(floats: floats, histograms: histograms)
-        if !repeats(run) { merge(run) }
+        guard !repeats(run) else { return }
+        if columns.hasOnlyPlainFloats, run.hasOnlyPlainFloats {
+            mergeFloats(run)
+        } else {
+            merge(run)
+        }
     }
 
     /// Whether all samples after the given counts are later than all before.
@@ -49,6 +54,36 @@ public struct SampleMerge {
         let end = start + run.timestamps.count
         return end <= columns.timestamps.count
             && columns.timestamps[start..<end].elementsEqual(run.timestamps)
+    }
+
+    /// Merges in place, and does not touch the samples before the first new one.
+    private mutating func mergeFloats(_ run: SampleColumns) {
+        var (old, new) = (columns.timestamps.count, run.timestamps.count)
+        columns.timestamps += run.timestamps
+        columns.values += run.values
+        var (times, values) = (
+            exchange(&columns.timestamps, with: []), exchange(&columns.values, with: [])
+        )
+        // The result grows downwards from the end, and leaves one free place for each repeated timestamp.
+        var place = old + new
+        times.withUnsafeMutableBufferPointer { times in
+            values.withUnsafeMutableBufferPointer { values in
+                while new > 0 {
+                    let time = run.timestamps[new - 1]
+                    while old > 0, times[old - 1] > time {
+                        (old, place) = (old - 1, place - 1)
+                        (times[place], values[place]) = (times[old], values[old])
+                    }
+                    new -= 1
+                    if old > 0, times[old - 1] == time { continue }
+                    place -= 1
+                    (times[place], values[place]) = (time, run.values[new])
+                }
+            }
+        }
+        times.removeSubrange(old..<place)
+        values.removeSubrange(old..<place)
+        (columns.timestamps, columns.values) = (times, values)
     }
 
     private mutating func merge(_ run: SampleColumns) {
@@ -121,6 +156,8 @@ private struct ColumnsCursor {
 }
 
 extension SampleColumns {
+    fileprivate var hasOnlyPlainFloats: Bool { histograms.isEmpty && startTimestamps.isEmpty }
+
     fileprivate mutating func reserve(_ count: Int) {
         timestamps.reserveCapacity(count)
         values.reserveCapacity(count)
