@@ -28,6 +28,9 @@ public enum ReplicaFailure: String, Sendable, CaseIterable {
 }
 
 extension IngesterError: ReplicaError {
+    /// Is in the text of an ingester of any version that lacks memory only for the tenant of the write.
+    package static let shareOfMemory = "its share of ingester.maxMemory"
+
     public var failure: ReplicaFailure {
         switch self {
         case .notAcceptingWrites, .notAcceptingReads: .notAccepting

@@ -32,8 +32,11 @@ public struct DiscardsAPI: Sendable {
         guard let name = parameters.first("reason") else { return nil }
         guard
             DiscardReason(rawValue: name) != nil
-                || [RateLimited.blockedLabel, SharedSeries.label, TenantRouter.tooManyTenants]
-                    .contains(name)
+                || [
+                    RateLimited.blockedLabel, SharedSeries.label, TenantRouter.tooManyTenants,
+                    TenantRouter.noMemory,
+                ]
+                .contains(name)
         else {
             throw APIError.badParameter("reason", "\"\(name)\" is not a reason for a refusal")
         }

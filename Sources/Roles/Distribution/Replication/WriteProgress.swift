@@ -1,3 +1,4 @@
+internal import ClusterInterface
 internal import Synchronization
 
 /// The answers of replicas to one request, and the task that waits for the outcome.
@@ -12,7 +13,7 @@ final class WriteProgress: Sendable {
         /// Whether the outcome is certain and the request may be answered.
         var isReleased = false
         var waiter: CheckedContinuation<Void, Never>?
-        /// Why the first replica failed.
+        /// Why the first replica failed, or one that lacks memory for the tenant.
         var cause = ""
         var isTooLarge = false
     }
@@ -50,7 +51,10 @@ final class WriteProgress: Sendable {
         let (waiter, endsBackground) = state.withLock { state in
             state.quorum.record(answer, from: target)
             state.replies[target] = reply
-            if state.cause.isEmpty { state.cause = cause }
+            if state.cause.isEmpty || !cause.isEmpty && cause.contains(IngesterError.shareOfMemory)
+            {
+                state.cause = cause
+            }
             state.outstanding -= 1
             let endsBackground = state.isInBackground
             release(&state)

@@ -16,8 +16,9 @@ package final class TenantRouter: Sendable {
         fileprivate let now: Int64
     }
 
-    /// Takes the place of a reason among the refusals.
+    /// These take the place of a reason among the refusals.
     package static let tooManyTenants = "too_many_tenants"
+    package static let noMemory = "ingester_memory"
     /// The parts of one request that are written at the same time.
     private static let concurrentParts = 64
 
@@ -117,8 +118,11 @@ package final class TenantRouter: Sendable {
             return .success(try await distributor.send(try prepare(part, for: tenant, divided)))
         } catch {
             switch error {
-            case .overloaded, .unavailable, .electionFailed: return .failure(error)
             // A sender that waits for one tenant would hold up all others.
+            case .unavailable(_, _, let cause, _) where cause.contains(IngesterError.shareOfMemory):
+                let fault = "ingesters may have stored those of known series: " + cause
+                return .success(refuse(part, of: tenant, as: Self.noMemory, fault, at: divided.now))
+            case .overloaded, .unavailable, .electionFailed: return .failure(error)
             case .rateLimited(let refusal):
                 return .success(PushOutcome(refusing: part.sampleCount, refusal.cause))
             default: return .success(PushOutcome(refusing: part.sampleCount, error.description))
@@ -145,29 +149,43 @@ package final class TenantRouter: Sendable {
     }
 
     private func refuseBeyondLimit(_ part: RequestPart, of divided: Divided) -> PushOutcome {
-        let (sender, count) = (divided.sender, part.sampleCount)
         let fault =
             "\"\(divided.firstBeyondLimit)\" would exceed the limit of "
             + "\(distributor.settings.maximumLabelTenants) tenants (distributor.maxTenantsFromLabel)"
-        distributor.metrics.countRefused(
+        distributor.refusals.note(
             Self.tooManyTenants,
-            of: sender,
+            of: divided.sender.name,
+            samples: part.sampleCount
+        ) { fault }
+        return refuse(part, of: divided.sender, as: Self.tooManyTenants, fault, at: divided.now)
+    }
+
+    private func refuse(
+        _ part: RequestPart,
+        of tenant: TenantID,
+        as reason: String,
+        _ fault: String,
+        at now: Int64
+    ) -> PushOutcome {
+        let count = part.sampleCount
+        distributor.metrics.countRefused(
+            reason,
+            of: tenant,
             samples: count,
             exemplars: 0,
             metadata: 0
         )
-        distributor.refusals.note(Self.tooManyTenants, of: sender.name, samples: count) { fault }
         let entry = DiscardedSeries(
             kind: .sample,
             reason: .rateLimited,
             series: "",
             fault: fault,
             count: count,
-            firstTime: divided.now,
-            lastTime: divided.now,
-            otherLabel: Self.tooManyTenants
+            firstTime: now,
+            lastTime: now,
+            otherLabel: reason
         )
-        distributor.discarded.note([entry], of: sender.name)
+        distributor.discarded.note([entry], of: tenant.name)
         return PushOutcome(refusing: count, fault)
     }
 }

@@ -42,7 +42,7 @@ extension IngesterError {
         let what =
             switch (shortage.use, shortage.refusal) {
             case (nil, _): "bytes of memory would be needed (process.memory)"
-            case (_, .share): "bytes in memory for this tenant, its share of ingester.maxMemory"
+            case (_, .share): "bytes in memory for this tenant, " + Self.shareOfMemory
             case (_, .limit), (_, .crowded): "bytes of samples in memory"
             }
         self = .overloaded(what: "\(what)\(suffix) (\(shortage.holdings))", limit: shortage.share)

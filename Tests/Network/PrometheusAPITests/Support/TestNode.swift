@@ -32,12 +32,13 @@ struct TestNode: RingView, IngesterDirectory {
     init(
         life: MemberLife = .active,
         limits: LimitsTable = LimitsTable(),
-        elections: any HATrackerStore = MemoryElectionStore()
+        elections: any HATrackerStore = MemoryElectionStore(),
+        ingestion: IngestionSettings = IngestionSettings()
     ) {
         tracker = HATracker(store: elections)
         let store = MemoryStore()
         let ingester = Ingester(
-            settings: IngestionSettings(),
+            settings: ingestion,
             limits: limits,
             log: MemoryLog(),
             store: store,

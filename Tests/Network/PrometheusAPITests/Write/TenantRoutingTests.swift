@@ -102,4 +102,38 @@ import Testing
         }
         #expect(try await Self.counts(node) == ["a 1", "b 1"])
     }
+
+    @Test func `a tenant that fills its share of an ingester does not hold up the others`()
+        async throws
+    {
+        var ingestion = IngestionSettings()
+        ingestion.maximumMemory = 2 << 20
+        var node = TestNode(ingestion: ingestion)
+        node.distribution.tenantLabels = [try TenantID("mesh"): "ns"]
+        try await node.serve(authentication: .header) { client async throws in
+            var answer = try await client.push(Self.series("b"), tenant: "mesh")
+            for round in 0..<100 where answer.status == 204 {
+                let flood = (0..<100).flatMap { number in
+                    Self.series("a").map {
+                        (
+                            $0.setting(
+                                "n",
+                                to: "\(round)-\(number)" + String(repeating: "x", count: 1000)
+                            ), $1
+                        )
+                    }
+                }
+                answer = try await client.push(flood + Self.series("b"), tenant: "mesh")
+            }
+            #expect(
+                answer.status == 400 && answer.body.hasPrefix("tenant a: dropped 100 "),
+                "\(answer)"
+            )
+            let refusals = try await client.get(
+                "/api/v1/discarded?reason=ingester_memory",
+                tenant: "a"
+            )
+            #expect(refusals.body.contains("ingester.maxMemory"))
+        }
+    }
 }
