@@ -117,6 +117,7 @@ function description({ rule: { rule, group }, labels, alert }) {
   const pairs = Object.entries(labels ?? rule.labels ?? {}).map(([name, value]) => `${name}=${value}`);
   return [
     rule.lastError && h("p.red", {}, `The rule cannot be evaluated: ${rule.lastError}`),
+    rule.warning && h("p.amber", {}, rule.warning),
     summary && h("p.summary", {}, prose(summary)),
     ...Object.entries(others).map(([name, text]) =>
       h("p.prose", {}, h("span.grey", {}, `${name}: `), linked(prose(text)))

@@ -99,7 +99,7 @@ function line(row) {
         { href: rowAddress(row) },
         h("span", {}, name),
         h("span", { className }, state),
-        h("small", {}, problem || [summary, labelText].filter(Boolean).join(" · ")),
+        h("small", {}, problem || [row.rule.warning, summary, labelText].filter(Boolean).join(" · ")),
       ),
     ),
     h("td.wide-only.grey", {}, labels.severity),
