@@ -29,7 +29,11 @@ package struct SingleNode: Sendable {
     /// Opens the log, and locks the data directory for this process.
     ///
     /// - Parameter store: The store of the builder, which also records how far the log has got.
-    package init(_ builder: RoleBuilder, store: any SQLStore, readiness: Readiness) throws {
+    package init(
+        _ builder: RoleBuilder,
+        store: any SQLStore & RoleStore,
+        readiness: Readiness
+    ) throws {
         let node = try builder.ingesterNode { nil }
         self.node = node
         local = LocalIngester(node.ingester, instance: builder.settings.instanceID)
@@ -47,8 +51,9 @@ package struct SingleNode: Sendable {
         querier = try builder.querier(local, losses: losses, deletionCopy: deletionCopy)
         let compaction = builder.compaction(local)
         compactor = compaction.compactor
+        let requests = FlushRequestService(store, ingesters: local, clock: builder.clock)
         services =
-            node.keeping { true } + [losses, compaction] + distributing
+            node.keeping { true } + [losses, compaction, requests] + distributing
             + builder.maintenance(of: node, readiness) + refreshing
 
         let record = SingleLogRecord(

@@ -26,6 +26,9 @@ extension ServiceProcess {
             rules: ruleSetup(sources)
         )
         var services = shared + assembly.storeServices() + [clients] + node.services
+        services.append(
+            FlushRequestService(store.kind, ingesters: node.watch, clock: assembly.roles.clock)
+        )
         var parts = parts(title: "Engram querier")
         parts.ring = ringAPI(node.watch)
         reportConnections(of: node.watch)

@@ -84,6 +84,7 @@ extension SQLStore {
                 select distinct holder from leases
                 where expires_at > \(.now) and name not like \(RuleLeases.prefix + "%")
                     and name not like \(KnownProcess.leasePrefix + "%")
+                    and name not like \(FlushRequests.leasePrefix + "%")
                 order by holder
                 """
             ) { try $0.text(0) }

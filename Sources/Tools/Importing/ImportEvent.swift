@@ -47,6 +47,7 @@ package enum ImportError: Error, Equatable, CustomStringConvertible {
     case tooManyLabelNames(limit: Int)
     case damagedBlock(String, cause: String)
     case tooManyFailedDays(Int)
+    case notFlushed(cause: String)
 
     package var description: String {
         switch self {
@@ -59,6 +60,8 @@ package enum ImportError: Error, Equatable, CustomStringConvertible {
             "more than \(limit) series become \(labels); drop only labels that tell replicas apart"
         case .tooManyLabelNames(let limit): "the series have more than \(limit) label names"
         case .damagedBlock(let id, let cause): "block \(id) in the store is damaged: \(cause)"
+        case .notFlushed(let cause):
+            "ingesters may have other samples of these series (\(cause)); start the servers and repeat the import, or give --interleave"
         case .tooManyFailedDays(let count):
             "\(count) days in a row have failed; --start passes over them"
         }

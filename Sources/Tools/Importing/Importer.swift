@@ -13,6 +13,7 @@ package final class Importer {
     private let now: () -> Int64
     private let onEvent: (ImportEvent) -> Void
     private var journal: ImportJournal
+    private var live: LiveSamples
     private var messages = ImportMessages()
     /// Of all days, and of the day that is read.
     private var metadata = (all: MetadataList(), day: MetadataList?.none)
@@ -44,6 +45,7 @@ package final class Importer {
         self.now = now
         self.onEvent = onEvent
         journal = ImportJournal(settings)
+        live = LiveSamples(settings)
         unseenLabels = settings.droppedLabels
     }
 
@@ -124,6 +126,7 @@ package final class Importer {
         progress: @escaping (Double) -> Void
     ) async throws {
         let failuresBefore = report.failures
+        if let warning = try await live.flush(for: day, at: now()) { tell(.note(warning)) }
         let intake = DayIntake(day, settings) { self.tell(.failure($0)) }
         (metadata.day, context.leftOut) = (metadata.all, ImportCounts())
         onProgress = { progress($0 * Self.readingShare) }

@@ -307,4 +307,15 @@ struct ImporterTests {
             #expect(rig.events.count { "\($0)".contains("auth.mode") } == 1)
         }
     }
+
+    @Test func `without a flush, recent days fail and old ones get a warning`() async throws {
+        try await ImportRig.with { rig throws in
+            rig.settings.flushIngesters = { _ in throw StoreError.corrupt("nobody answers") }
+            let report = try await rig.run([
+                ImportRig.hourly(up, 0..<2), ImportRig.hourly(up, 240..<243),
+            ])
+            #expect((report.counts.samples, report.failedDays) == (2, 1))
+            #expect(rig.events.count { "\($0)".contains("nobody answers") } == 2)
+        }
+    }
 }

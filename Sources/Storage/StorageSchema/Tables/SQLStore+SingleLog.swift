@@ -72,4 +72,16 @@ extension SQLStore {
             )
         }
     }
+
+    /// Whether a single `engram` runs, or has ended without a flush.
+    func singleLogMayHaveSamples() async throws -> Bool {
+        try await read(.cluster) { connection in
+            try !connection.query(
+                """
+                select 1 from cluster
+                where log_id is not null and (log_closed_at is null or log_stored_through < log_closed_at)
+                """
+            ) { try $0.integer(0) }.isEmpty
+        }
+    }
 }

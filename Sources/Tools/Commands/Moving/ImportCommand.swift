@@ -9,6 +9,7 @@ internal import MetricsModel
 internal import OTLP
 internal import PromQL
 internal import PrometheusAPI
+internal import StorageSchema
 
 /// `engram import`.
 struct ImportCommand: AsyncParsableCommand {
@@ -88,7 +89,7 @@ struct ImportCommand: AsyncParsableCommand {
     @Flag(help: "Also store samples that lie between the stored samples of their series.")
     var interleave = false
 
-    @Flag(help: "Count what would be stored, and change nothing.")
+    @Flag(help: "Count what would be stored, and store nothing.")
     var dryRun = false
 
     @OptionGroup var remote: RemoteSourceOptions
@@ -197,7 +198,14 @@ struct ImportCommand: AsyncParsableCommand {
         settings.tenant = tenant
         settings.defaultTenant = target.hasTenants ? nil : .anonymous
         settings.range = TimeRange(start: start ?? .min, end: end.map { $0 + 1 } ?? .max)
-        if fillGaps { limitGaps(of: &settings.range, to: SystemClock.now() - target.flushedAge) }
+        if fillGaps, end == nil {
+            // Samples that are still on their way would look like a gap.
+            settings.range.end = SystemClock.now() - 600_000
+            printError(
+                "Warning: --fill-gaps leaves out the last ten minutes, unless you give --end\n"
+            )
+        }
+        settings.flushIngesters = { [flushes = target.flushes] in try await flushes?.flush($0) }
         settings.selectors = match
         settings.addedLabels = Labels(try addedLabels)
         settings.droppedLabels = dropLabel
@@ -213,22 +221,6 @@ struct ImportCommand: AsyncParsableCommand {
         settings.journalPath = cache.map { $0 + "/engram/imported-days" }
         settings.sourceName = isURL ? source : URL(filePath: source).resolvingSymlinksInPath().path
         return settings
-    }
-
-    /// Samples that are only in the memory of ingesters would look like a gap.
-    private func limitGaps(of range: inout TimeRange, to flushed: Int64) {
-        guard range.end > flushed else { return }
-        let time = UTCTime.text(flushed)
-        guard end == nil else {
-            return printError(
-                "Warning: --fill-gaps doubles samples after \(time) that ingesters have not flushed\n"
-            )
-        }
-        range.end = flushed
-        printError(
-            "Warning: --fill-gaps stops at \(time), because it does not see what ingesters have in memory; "
-                + "for later samples, flush them and give --end\n"
-        )
     }
 
     private var addedLabels: [(String, String)] {

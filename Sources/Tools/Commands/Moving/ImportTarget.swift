@@ -3,7 +3,6 @@ internal import ClusterInterface
 internal import Compaction
 internal import ConfigurationText
 internal import Importing
-internal import Ingestion
 internal import Limits
 internal import Services
 internal import Settings
@@ -17,8 +16,8 @@ struct ImportTarget {
     fileprivate(set) var compaction: CompactionSettings
     /// Whether requests name a tenant.
     let hasTenants: Bool
-    /// Ingesters have flushed all samples that are older than this many milliseconds, if they work and samples come in time.
-    let flushedAge: Int64
+    /// Nil if there is no store yet.
+    fileprivate(set) var flushes: FlushRequests?
 
     fileprivate init(_ store: (any ImportStore)?, _ settings: ServiceSettings, limits: LimitsTable)
     {
@@ -26,8 +25,6 @@ struct ImportTarget {
         self.limits = limits
         compaction = settings.roles.compactor
         hasTenants = settings.auth.mode != .none
-        let ingestion = settings.roles.ingestion
-        flushedAge = 2 * ingestion.blockDuration + ingestion.flushDelay
     }
 }
 
@@ -45,6 +42,7 @@ extension StoreAccess {
             let store: (any ImportStore)? = isEmpty ? nil : access.database
             var target = ImportTarget(store, access.settings, limits: access.limits)
             target.compaction = access.compaction
+            if !isEmpty { target.flushes = FlushRequests(access.database) }
             try await body(target)
         }
         do {

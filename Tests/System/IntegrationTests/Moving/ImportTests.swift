@@ -131,6 +131,19 @@ extension IntegrationTests.ImportTests {
         #expect(try engram.queries().samples("moved", times[0]...end).first?.values?.count == 73)
     }
 
+    @Test func `another source is not mixed with samples that only an ingester has`() throws {
+        let engram = try EngramProcess.single()
+        let times = (0..<Int64(40)).map { [now = Moment.now] in now - 700_000 + $0 * 15_000 }
+        var request = WriteRequestEncoder()
+        for time in times { request.add(["__name__": "c_total"], timestamp: time, value: 1e6) }
+        try #require(try engram.send(.push(request)).status == 204)
+        try engram.folder.write(times.map { "c_total 1 \($0 + 7000)\n" }.joined(), to: "other.txt")
+        for flags in [["--dry-run"], []] {
+            let result = try run([engram.folder.file("other.txt")] + flags, into: engram)
+            #expect(result.status == 1 && result.text.contains("another source"), "\(result.text)")
+        }
+    }
+
     @Test(arguments: [SIGINT, SIGKILL])
     func `an import that is stopped goes on, and stores nothing twice`(signal: Int32) throws {
         let folder = try ScratchFolder("import")
@@ -188,7 +201,7 @@ extension IntegrationTests.ImportTests {
         )
         let all = try CommandRun(dry + ["--fill-gaps", "--end", "now"])
         #expect(
-            all.text.contains("store 2 samples") && all.text.contains("not flushed"),
+            all.text.contains("store 2 samples") && !all.text.contains("Warning"),
             "\(all.text)"
         )
         let typo = try CommandRun(dry + ["--drop-label", "replika"])

@@ -1,0 +1,35 @@
+internal import BackgroundWork
+package import ClusterInterface
+internal import ClusterMembership
+internal import ServiceLifecycle
+package import StorageSchema
+
+/// Has the ingesters flush a tenant when an import asks for it through the store.
+package struct FlushRequestService: Service {
+    private let store: any SQLStore & RoleStore
+    private let ingesters: any IngesterDirectory
+    private let clock: any ProcessClock
+
+    /// An import of many tenants asks again soon, so a request is followed by so many quick looks.
+    private static let quickLooks = 50
+
+    package init(
+        _ store: any SQLStore & RoleStore,
+        ingesters: any IngesterDirectory,
+        clock: any ProcessClock
+    ) {
+        (self.store, self.ingesters, self.clock) = (store, ingesters, clock)
+    }
+
+    package func run() async throws {
+        let intervals = FlushRequests.intervals
+        var quickLooks = 0
+        await PeriodicJob(every: quickLooks > 0 ? intervals.busy : intervals.idle, on: clock).run {
+            // The import reports a request without an answer, and others report a store that fails.
+            let wasAsked = try? await FlushRequests(store).answer {
+                try await ingesters.storeSamples(of: $0, on: store)
+            }
+            quickLooks = wasAsked == true ? Self.quickLooks : max(0, quickLooks - 1)
+        }
+    }
+}
