@@ -127,12 +127,20 @@ package final class Importer {
     ) async throws {
         let failuresBefore = report.failures
         if let warning = try await live.flush(for: day, at: now()) { tell(.note(warning)) }
-        let intake = DayIntake(day, settings) { self.tell(.failure($0)) }
+        let bounds = try await StoredBounds(of: day, in: store)
+        let intake = DayIntake(day, settings, bounds: bounds) { self.tell(.failure($0)) }
         (metadata.day, context.leftOut) = (metadata.all, ImportCounts())
         onProgress = { progress($0 * Self.readingShare) }
         progress(0)
         try await source.read(day.source, for: context, into: intake.add)
         checkReplicaLabels(of: day, in: intake)
+        if intake.hasRespelled {
+            tell(
+                .note(
+                    "le and quantile get the spelling that the store has on the same day, such as 1.0 for 1"
+                )
+            )
+        }
         var writer = DayWriter(
             day: day,
             intake: intake,

@@ -318,4 +318,15 @@ struct ImporterTests {
             #expect(rig.events.count { "\($0)".contains("nobody answers") } == 2)
         }
     }
+
+    @Test(arguments: [("1.0", "1"), ("1000000", "1e+06")])
+    func `a bucket in two spellings is stored once`(stored: String, other: String) async throws {
+        try await ImportRig.with { rig throws in
+            let (first, second) = (up.setting("le", to: stored), up.setting("le", to: other))
+            try await rig.run([ImportRig.hourly(first, 2..<6)])
+            try await rig.run([ImportRig.hourly(second, 0..<3), ImportRig.hourly(second, 24..<25)])
+            #expect(try await rig.hours(of: first) == [0, 1, 2, 3, 4, 5])
+            #expect(try await rig.hours(of: second) == [24])
+        }
+    }
 }

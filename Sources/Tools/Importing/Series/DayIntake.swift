@@ -10,7 +10,10 @@ final class DayIntake {
 
     /// The names among the labels to drop that some series has.
     private(set) var droppedNames: Set<ByteString> = []
+    /// Whether a series has got the spelling that its bound has in the store.
+    private(set) var hasRespelled = false
 
+    private let bounds: StoredBounds
     private let day: ImportDay
     private let settings: ImportSettings
     private let dropped: LabelNameSet
@@ -23,11 +26,17 @@ final class DayIntake {
     /// Characters of a series that a message repeats.
     private static let quotedLength = 200
 
-    init(_ day: ImportDay, _ settings: ImportSettings, fail: @escaping (String) -> Void) {
+    init(
+        _ day: ImportDay,
+        _ settings: ImportSettings,
+        bounds: StoredBounds,
+        fail: @escaping (String) -> Void
+    ) {
         sorter = PieceSorter(
             directory: settings.temporaryDirectory,
             maximumMemory: settings.sortMemory
         )
+        self.bounds = bounds
         self.day = day
         self.settings = settings
         self.fail = fail
@@ -44,13 +53,14 @@ final class DayIntake {
         let samples = taken(series.samples)
         var exemplars = series.exemplars.filter { day.taken.contains($0.timestamp) }
         guard !samples.isEmpty || !exemplars.isEmpty else { return }
-        let labels = (dropped.isEmpty ? whole : whole.dropping(dropped))
+        var labels = (dropped.isEmpty ? whole : whole.dropping(dropped))
             .adding(settings.addedLabels, replacing: false)
         if let fault = fault(of: series.labels, becoming: labels) {
             counts.refused += samples.count
             fail("series \("\(labels)".prefix(Self.quotedLength)) is left out: \(fault)")
             return
         }
+        if let stored = bounds.respelled(labels) { (labels, hasRespelled) = (stored, true) }
         counts.lostExemplars += exemplars.count
         exemplars.removeAll { !$0.isStorable || (try? Labels(validating: $0.labels.key)) == nil }
         counts.lostExemplars -= exemplars.count

@@ -9,6 +9,11 @@ struct StoredSeries {
         var scan: BlockScan
         /// Of the current series; nil until they are needed.
         var labels: Labels?
+
+        mutating func advance() throws {
+            try scan.advance()
+            labels = nil
+        }
     }
 
     private let store: (any ImportStore)?
@@ -58,28 +63,46 @@ struct StoredSeries {
         return (all, exemplars)
     }
 
+    /// Visits the series of each block that has one of some labels; ``find(_:)`` cannot follow.
+    mutating func visitSeries(inBlocksWith names: [String], _ body: (Labels) -> Void) async throws {
+        for index in blocks.indices
+        where blocks[index].scan.directory.labelNames.contains(where: names.contains) {
+            do {
+                while let labels = try await current(in: index) {
+                    body(labels)
+                    try blocks[index].advance()
+                }
+            } catch let error as BlockFormatError {
+                throw ImportError.damagedBlock("\(blocks[index].record.id)", cause: "\(error)")
+            }
+        }
+    }
+
     /// Passes over the series before the given one.
     ///
     /// - Returns: Whether the block has the series, which is then the current one.
     private mutating func seek(_ wanted: Labels, in index: Int) async throws -> Bool {
-        while !blocks[index].scan.isAtEnd {
-            guard let series = blocks[index].scan.current else {
-                try Task.checkCancellation()
-                let ranges = blocks[index].scan.neededPages.map(\.range)
-                let pages = try await store?.read(blocks[index].record, ranges: ranges)
-                try blocks[index].scan.supply(pages ?? [])
-                continue
-            }
-            let labels = blocks[index].labels ?? series.labels
-            blocks[index].labels = labels
+        while let labels = try await current(in: index) {
             let metrics = labels.withValue(of: Labels.metricName) { own in
                 wanted.withValue(of: Labels.metricName) { compareBytes(own, $0) }
             }
             let order = metrics != 0 ? metrics : labels.order(to: wanted)
             guard order < 0 else { return order == 0 }
-            try blocks[index].scan.advance()
-            blocks[index].labels = nil
+            try blocks[index].advance()
         }
         return false
+    }
+
+    /// The labels of the current series of a block; nil at its end.
+    private mutating func current(in index: Int) async throws -> Labels? {
+        while blocks[index].labels == nil, !blocks[index].scan.isAtEnd {
+            blocks[index].labels = blocks[index].scan.current?.labels
+            guard blocks[index].labels == nil else { break }
+            try Task.checkCancellation()
+            let ranges = blocks[index].scan.neededPages.map(\.range)
+            let pages = try await store?.read(blocks[index].record, ranges: ranges)
+            try blocks[index].scan.supply(pages ?? [])
+        }
+        return blocks[index].labels
     }
 }
