@@ -172,6 +172,14 @@ package final class Importer {
                 )
             )
         }
+        if let labels = writer.mixture {
+            tell(
+                .note(
+                    "series such as \(labels) jump between several counters in the source, so their rates are wrong; "
+                        + "import each sender with its own --add-label, or for OTLP set limits.otelPromoteResourceAttributes"
+                )
+            )
+        }
         if counts.invalid > 0 { tell(.failure("histograms with an invalid layout are left out")) }
         guard report.failures == failuresBefore, !settings.isDryRun, let state = writer.state else {
             return

@@ -329,4 +329,20 @@ struct ImporterTests {
             #expect(try await rig.hours(of: second) == [24])
         }
     }
+
+    @Test(arguments: [(2, 1), (5, 0), (2, 0)])
+    func `two counters in one series get a warning, and restarts do not`(
+        period: Int,
+        growth: Int
+    ) async throws {
+        try await ImportRig.with { rig throws in
+            var series = ImportRig.hourly(["__name__": "c_total"], 0..<24)
+            series.samples.values = (0..<24).map { (hour: Int) in
+                Double(hour % period * 1000 + hour * growth)
+            }
+            rig.settings.isDryRun = true
+            try await rig.run([series])
+            #expect(rig.events.count { "\($0)".contains("several counters") } == growth)
+        }
+    }
 }

@@ -21,6 +21,8 @@ struct DayWriter {
     private(set) var counts = ImportCounts()
     /// The first series that is left out because the store has it from another source.
     private(set) var conflict: Labels?
+    /// The first counter that seems to have had several senders in the source itself.
+    private(set) var mixture: Labels?
     /// The day in the store with the new blocks.
     private(set) var state: DayState?
 
@@ -79,6 +81,12 @@ struct DayWriter {
             let samples = newSamples(of: series, known: known.part(in: day.taken))
             let exemplars = newExemplars(series.exemplars, known: knownExemplars, beside: samples)
             guard !samples.isEmpty else { continue }
+            if mixture == nil, samples.jumpsBetweenCounters, !series.labels.areOfDeltas,
+                samples.values.isEmpty
+                    || ReplicaMerge(series.labels, range: day.taken).isNamedAsCounter
+            {
+                mixture = series.labels
+            }
             try builder.add(
                 labels: series.labels,
                 fingerprint: Fingerprint(seed: seed, labels: series.labels),
