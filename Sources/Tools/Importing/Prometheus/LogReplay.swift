@@ -40,6 +40,9 @@ struct LogReplay {
         self.range = range
     }
 
+    /// The time up to which blocks and log have samples.
+    var newestTime: Int64 { series.reduce(endOfBlocks) { max($0, $1.newest ?? .min) } }
+
     /// - Parameter isLate: Whether the record is from the log of out-of-order samples.
     mutating func apply(_ record: borrowing LogRecord, isLate: Bool) throws {
         for (reference, labels) in record.series { define(reference, labels) }

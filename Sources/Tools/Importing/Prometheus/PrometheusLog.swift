@@ -30,6 +30,8 @@ struct PrometheusLog {
         spill = try SampleSpill(directory: context.temporaryDirectory)
         var replay = LogReplay(into: spill, endOfBlocks: endOfBlocks, range: context.range)
         let path = directory + "/" + Self.folderName
+        // This comes first, because a running server adds to both.
+        let reached = Self.newestChunkTime(in: directory)
         try Self.replay(path, isLate: false, into: &replay, context: context, progress: progress)
         let late = directory + "/" + Self.lateFolderName
         try Self.replay(late, isLate: true, into: &replay, context: context) { _ in }
@@ -47,6 +49,12 @@ struct PrometheusLog {
             } else {
                 context.note(text)
             }
+        }
+        if let reached, reached > replay.newestTime, context.range.end > replay.newestTime {
+            context.fail(
+                "\(path) lacks its newest part: chunks_head has samples up to \(UTCTime.text(reached)); "
+                    + "import a snapshot, or a copy from a stopped server"
+            )
         }
         if replay.hasTooMuchMetadata {
             let limit = LogReplay.maximumMetadataCount
@@ -69,6 +77,14 @@ struct PrometheusLog {
             rest.exemplars.removeAll { deleted.contains($0.timestamp) }
             if !rest.samples.isEmpty || !rest.exemplars.isEmpty { try receive(rest) }
         }
+    }
+
+    /// The newest file may still be empty, so two are read.
+    private static func newestChunkTime(in directory: String) -> Int64? {
+        guard let folder = try? Folder(directory + "/chunks_head") else { return nil }
+        return folder.names.filter { UInt32($0) != nil }.sorted().suffix(2)
+            .compactMap { try? OpenFile.ifPresent(folder[$0]) }
+            .compactMap { HeadChunkFile.newestTime(in: $0) }.max()
     }
 
     private static func replay(

@@ -122,4 +122,19 @@ import Testing
         }
         #expect(isCut && times == [1, 2, 3, 4])
     }
+
+    @Test(arguments: [(20, 0), (21, 1)] as [(UInt8, Int)])
+    func `a log that ends before the chunks of the head is a failure`(
+        end: UInt8,
+        failures: Int
+    ) throws {
+        try write("wal/00000000", up, floats(10, 20))
+        var file: [UInt8] = [0x01, 0x30, 0xBC, 0x91, 1, 0, 0, 0]
+        for last in [10, end] {
+            for number in [1, 5, last] { file += [0, 0, 0, 0, 0, 0, 0, number] }
+            file += [1, 0x82, 0x01] + [UInt8](repeating: 0x7F, count: 130 + 4)
+        }
+        try folder.write("chunks_head/000001", file + [UInt8](repeating: 0, count: 100))
+        #expect(try FolderContent(folder.url).failures.count == failures)
+    }
 }

@@ -1,0 +1,30 @@
+/// A file in `chunks_head`, to which Prometheus writes full chunks of samples that its log has too.
+package enum HeadChunkFile {
+    private static let magic: [UInt8] = [0x01, 0x30, 0xBC, 0x91, 1, 0, 0, 0]
+    /// The series, the first and the last timestamp, and the encoding; the length of the chunk follows as a varint.
+    private static let headerSize = 25
+    private static let checksumSize = 4
+
+    /// The time of the newest sample; nil if the file has none, or is of another version.
+    package static func newestTime(in source: some ByteSource) -> Int64? {
+        let window = SourceWindow(source)
+        defer { withExtendedLifetime(window) {} }
+        guard (try? window.bytes(at: 0, count: magic.count))?.elementsEqual(magic) == true else {
+            return nil
+        }
+        var (offset, newest) = (magic.count, Int64?.none)
+        // The unused rest of the file is zeros, and no series has the number 0.
+        while let header = try? window.bytes(at: offset, count: headerSize + 4),
+            header.loadUnaligned(as: UInt64.self) != 0,
+            let last = header[headerSize...].firstIndex(where: { $0 < 0x80 })
+        {
+            newest = max(
+                newest ?? .min,
+                header.loadUnaligned(fromByteOffset: 16, as: Int64.self).bigEndian
+            )
+            let length = header[headerSize...last].reversed().reduce(0) { $0 << 7 | Int($1 & 0x7F) }
+            offset += last + 1 + length + checksumSize
+        }
+        return newest
+    }
+}
