@@ -42,8 +42,9 @@ enum StoreChecks {
                 .critical,
                 error.refusal.map { "The database refuses: \($0)." }
                     ?? "The database does not answer: \(cause).",
-                remedy:
-                    "Bring it back. Writes continue meanwhile, and so do queries of recent data, "
+                remedy: (error.refusal == nil
+                    ? "Bring it back. " : "Correct this in the database, or in store.url. ")
+                    + "Writes continue meanwhile, and so do queries of recent data, "
                     + "unless the ingesters have started a short time ago.",
                 page: databasePage
             )
