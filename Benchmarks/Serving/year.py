@@ -3,7 +3,7 @@
     make bench NAME=year    # 30 minutes
     Benchmarks/Serving/run year --days 40 --pods 40
 
-VICTORIA_METRICS=… names a peer's program. BASELINE=… names an `engram` without summaries: it then gets the samples and
+VICTORIA_METRICS=… names a peer's program. BASELINE=… names an earlier `engram`: it then gets the samples and
 is measured first, and this build rewrites its blocks; both must give the same answers. Nothing comes from the results
 cache. Each query is the first one of a new process, with the files in the cache of the operating system.
 """
@@ -53,6 +53,9 @@ QUESTIONS = [
     Question("p99, 1 d", P99.format("1d15s"), DAY),
     Question("p99, 1 d, in Berlin", P99.format("1d1m"), DAY, shift=HOUR),
     Question("p99, 1 d, not on the hour", P99.format("1d15s"), DAY, shift=1234),
+    Question("p99, 6 h, not on the hour", P99.format("6h15s"), 6 * HOUR, shift=1935),
+    Question("p99 of irate, 6 h", P99.format("6h15s").replace("rate", "irate"), 6 * HOUR),
+    Question("availability, 6 h", "avg(avg_over_time(up[6h]))", 6 * HOUR, shift=1935),
     Question("requests, 1 d", "sum by (destination_workload) (rate(istio_requests_total[1d15s]))", DAY),
     Question("highest memory, 1 d", "max(max_over_time(envoy_server_memory_allocated[1d]))", DAY),
     Question("error budget, each day", BUDGET, DAY),
@@ -66,7 +69,9 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--days", type=int, default=365)
     parser.add_argument("--pods", type=int, default=20, help="at a time, with 27 series each")
+    parser.add_argument("--only", default="", help="a part of the titles of the questions to ask")
     options = parser.parse_args()
+    QUESTIONS[:] = [question for question in QUESTIONS if options.only in question.title]
     end = (int(time.time()) // DAY - 2) * DAY
     start = end - options.days * DAY
     costs: dict[str, list[Cost]] = {}

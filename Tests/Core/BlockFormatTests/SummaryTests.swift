@@ -220,7 +220,7 @@ import Testing
         if let position = try summaries.position(
             of: selection(of: block)[row],
             slot: .day,
-            isCounter: false
+            needs: []
         ) {
             try summaries.decode(position, fact, into: &columns, &omitted)
         }

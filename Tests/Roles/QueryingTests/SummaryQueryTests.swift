@@ -14,7 +14,8 @@ import Testing
     private static let days = Result { try MadeUpDays(seed: 1) }
     private static let functions = [
         "rate", "increase", "delta", "resets", "changes", "min_over_time", "max_over_time",
-        "count_over_time", "last_over_time", "present_over_time", "absent_over_time",
+        "count_over_time", "last_over_time", "present_over_time", "absent_over_time", "irate",
+        "idelta", "sum_over_time", "avg_over_time",
     ]
 
     @Test(arguments: Effort.quick([8], thorough: Array(1...8)) as [UInt64])
@@ -22,7 +23,7 @@ import Testing
         var days = try MadeUpDays(seed: seed)
         let (summarized, plain) = queriers(&days, hiding: seed > 5)
         var savings = 0
-        for number in 0..<Effort.quick(11, thorough: 33) {
+        for number in 0..<Effort.quick(15, thorough: 45) {
             let request = request(Self.functions[number % Self.functions.count], &days)
             var whole = request
             whole.countsSteps = true
@@ -66,7 +67,9 @@ import Testing
                 at: time + days.pick([0, -1, 1, 20_000, 299_999, 300_000])
             )
             request.lookbackDelta = days.pick([300_000, 300_000, 20_000, Self.hour])
-            let expected = try await plain.query(request)
+            var whole = request
+            whole.countsSteps = true
+            let expected = try await plain.query(whole)
             let found = try await summarized.query(request)
             #expect(found.text == expected.text, "\(text) at \(request.start)")
             #expect(
@@ -109,23 +112,11 @@ import Testing
         #expect(store.reads.reduce(0) { $0 + $1.count } < block.size / 10)
     }
 
-    @Test(arguments: [
-        "sum_over_time(calls_total[6h])", "irate(calls_total[6h])", "calls_total[6h]",
-        "rate(calls_total[6h]) / avg_over_time(calls_total[6h])", "rate(calls_total[6h2m])",
-        "rate(calls_total[6h] offset 1s)",
-    ])
-    func `other functions and edges read all samples`(text: String) async throws {
-        let days = try Self.days.get()
-        let request = QueryRequest(text, at: days.start + 12 * Self.hour)
-        let found = try await querier(days, days.summarized).query(request)
-        let expected = try await querier(days, days.plain).query(request)
-        #expect(found.text == expected.text)
-        #expect(found.statistics.samplesRead == expected.statistics.samplesRead)
-    }
-
     @Test func `windows as Grafana asks them read a tenth of the bytes`() async throws {
         let days = try MadeUpDays(seed: 2)
-        for text in ["max_over_time(noise[6h15s])", "delta(noise[1d1m])", "sum(noise)"] {
+        for text in [
+            "max_over_time(noise[6h15s])", "delta(noise[1d1m])", "sum(noise)", "idelta(noise[1m])",
+        ] {
             let request = QueryRequest(
                 text,
                 at: days.start + Self.hour,

@@ -13,12 +13,12 @@ public struct BlockSamples: Sendable {
     private var valuePages: [BlockPage] = []
     private let histogramPages: [BlockPage]
     private var startPages: [BlockPage] = []
-    private var timestamps = ColumnPages(.timestamps)
-    private var values = ColumnPages(.values)
+    private(set) var timestamps = ColumnPages(.timestamps)
+    private(set) var values = ColumnPages(.values)
     private var histograms = ColumnPages(.histograms)
     private var starts = ColumnPages(.starts)
     /// The decoded timestamps that several series have in common.
-    private var shared: SharedTimestamps
+    private(set) var shared: SharedTimestamps
     private let directory: BlockDirectory
     private var isDone: Bool
 
@@ -198,11 +198,7 @@ public struct BlockSamples: Sendable {
                     try decode(times, numbers, count, in: windows, into: &timestamps, &values)
                     continue
                 }
-                if let known = shared.column(times, count: count) {
-                    timestamps.append(contentsOf: known)
-                } else {
-                    try decodeTimestamps(times, count: count, into: &timestamps)
-                }
+                try appendTimestamps(times, count: count, to: &timestamps)
                 try decodeValues(numbers, count: count, needed, into: &values)
             }
         } catch {
@@ -216,63 +212,6 @@ public struct BlockSamples: Sendable {
     package func prefetch(_ floats: FloatPosition) {
         guard let start = (try? values.column(floats.firstValues))?.baseAddress else { return }
         for line in 0..<4 { engram_prefetch(start + 64 * line) }
-    }
-
-    /// Appends the samples of two columns that lie in windows.
-    private func decode(
-        _ timeColumn: Int,
-        _ valueColumn: Int,
-        _ count: Int,
-        in windows: SampleWindows,
-        into times: inout [Int64],
-        _ floats: inout [Double]
-    ) throws(BlockFormatError) {
-        let capacity = min(windows.count, count)
-        try withUnsafeTemporaryAllocation(of: Range<Int>.self, capacity: capacity) {
-            (ranges) throws(BlockFormatError) in
-            let found = try decodeTimestamps(timeColumn, count, in: windows, into: &times, ranges)
-            guard found > 0 else { return }
-            let valueBytes = try values.column(valueColumn)
-            do throws(ChunkError) {
-                try ValueColumn.decode(
-                    valueBytes.span,
-                    count: count,
-                    only: UnsafeBufferPointer(rebasing: ranges[..<found]),
-                    into: &floats
-                )
-            } catch {
-                throw values.damage(of: valueColumn, error)
-            }
-        }
-    }
-
-    /// See ``TimestampColumn/decode(_:count:in:into:found:)``.
-    private func decodeTimestamps(
-        _ column: Int,
-        _ count: Int,
-        in windows: SampleWindows,
-        into out: inout [Int64],
-        _ found: UnsafeMutableBufferPointer<Range<Int>>
-    ) throws(BlockFormatError) -> Int {
-        if let known = shared.column(column, count: count) {
-            let number = windows.find(in: known, into: found)
-            for range in found[..<number] {
-                out.append(contentsOf: UnsafeBufferPointer(rebasing: known[range]))
-            }
-            return number
-        }
-        let bytes = try timestamps.column(column)
-        do throws(ChunkError) {
-            return try TimestampColumn.decode(
-                bytes.span,
-                count: count,
-                in: windows,
-                into: &out,
-                found: found
-            )
-        } catch {
-            throw timestamps.damage(of: column, error)
-        }
     }
 
     /// Appends a series' samples of all kinds to the columns.
@@ -368,95 +307,8 @@ public struct BlockSamples: Sendable {
         }
     }
 
-    /// The series among the given ones that have samples in a time range.
-    ///
-    /// Timestamps that several series have in common are examined once.
-    public func series(
-        _ series: [BlockSeries],
-        withSamplesIn range: TimeRange
-    ) throws(BlockFormatError) -> [BlockSeries] {
-        var verdicts: [Int: Bool] = [:]
-        var kept: [BlockSeries] = []
-        for one in series {
-            var hasSamples = false
-            if let first = one.timestampColumns.first {
-                if let known = verdicts[first] {
-                    hasSamples = known
-                } else {
-                    hasSamples = try hasFloats(one, in: range)
-                    verdicts[first] = hasSamples
-                }
-            }
-            if !hasSamples, !one.histogramChunks.isEmpty {
-                var columns = HistogramColumns()
-                try decodeHistograms(of: one, into: &columns) { histograms, _ in
-                    hasSamples = hasSamples || histograms.timestamps.contains(where: range.contains)
-                    histograms.removeAll()
-                    return true
-                } isCancelled: {
-                    false
-                }
-            }
-            if hasSamples { kept.append(one) }
-        }
-        return kept
-    }
-
-    private func hasFloats(
-        _ series: BlockSeries,
-        in range: TimeRange
-    ) throws(BlockFormatError) -> Bool {
-        var rest = series.floatCount
-        var times: [Int64] = []
-        for column in series.timestampColumns {
-            let count = min(rest, BlockLayout.samplesPerColumn)
-            let bytes = try timestamps.column(column)
-            if let first = TimestampColumn.first(of: bytes.span), first >= range.start {
-                return first < range.end
-            }
-            times.removeAll(keepingCapacity: true)
-            try decodeTimestamps(column, count: count, into: &times)
-            if times.contains(where: { range.contains($0) }) { return true }
-            rest -= count
-        }
-        return false
-    }
-
-    /// The number and the time of the newest float in a time range.
-    func newest(
-        of floats: FloatPosition,
-        in range: TimeRange,
-        scratch: inout [Int64]
-    ) throws(BlockFormatError) -> (index: Int, time: Int64)? {
-        for (number, column) in floats.timestampColumns.enumerated().reversed() {
-            let first = number * BlockLayout.samplesPerColumn
-            let count = min(floats.count - first, BlockLayout.samplesPerColumn)
-            scratch.removeAll(keepingCapacity: true)
-            try decodeTimestamps(column, count: count, into: &scratch)
-            let index = scratch.partitioningIndex { $0 >= range.end } - 1
-            guard index >= 0 else { continue }
-            return scratch[index] >= range.start ? (first + index, scratch[index]) : nil
-        }
-        return nil
-    }
-
-    /// Whether the float with a number is a staleness marker.
-    func isMarker(
-        _ index: Int,
-        of floats: FloatPosition,
-        scratch: inout [Double]
-    ) throws(BlockFormatError) -> Bool {
-        let (number, offset) = index.quotientAndRemainder(dividingBy: BlockLayout.samplesPerColumn)
-        let bytes = try values.column(floats.firstValues + number)
-        guard ValueColumn.mayHaveMarkers(bytes.span) else { return false }
-        let count = min(floats.count - (index - offset), BlockLayout.samplesPerColumn)
-        scratch.removeAll(keepingCapacity: true)
-        try decodeValues(floats.firstValues + number, count: count, .all, into: &scratch)
-        return StaleMarker.isMarker(scratch[offset])
-    }
-
     /// - Parameter take: Called after each chunk with the index of its first histogram; returns whether to go on.
-    private func decodeHistograms(
+    func decodeHistograms(
         of series: BlockSeries,
         into columns: inout HistogramColumns,
         take: (inout HistogramColumns, _ start: Int) -> Bool,
@@ -482,7 +334,15 @@ public struct BlockSamples: Sendable {
         guard rest == 0 else { throw .missingHistograms(row: series.row, count: rest) }
     }
 
-    private func decodeTimestamps(
+    func appendTimestamps(_ column: Int, count: Int, to out: inout [Int64]) throws(BlockFormatError)
+    {
+        guard let known = shared.column(column, count: count) else {
+            return try decodeTimestamps(column, count: count, into: &out)
+        }
+        out.append(contentsOf: known)
+    }
+
+    func decodeTimestamps(
         _ column: Int,
         count: Int,
         into out: inout [Int64]
@@ -499,7 +359,7 @@ public struct BlockSamples: Sendable {
         }
     }
 
-    private func decodeValues(
+    func decodeValues(
         _ column: Int,
         count: Int,
         _ needed: NeededValues,

@@ -50,13 +50,11 @@ package struct BlockSummaries: Sendable {
 
     /// The summary of a series; nil if it has none, or if a query cannot use it.
     ///
-    /// - Parameters:
-    ///   - slot: The longest that the query can use.
-    ///   - isCounter: Whether the query needs ``SummaryFact/counter``.
+    /// - Parameter slot: The longest that the query can use.
     package func position(
         of series: BlockSeries,
         slot: SummarySlot,
-        isCounter: Bool
+        needs: SummaryUse.Needs
     ) throws(BlockFormatError) -> Position? {
         let row = series.row
         guard hasValues, let times = times.times(ofRow: row), times.slot.rawValue <= slot.rawValue
@@ -67,7 +65,9 @@ package struct BlockSummaries: Sendable {
         guard let kind = SummaryLayout.Kind(rawValue: bytes[0]) else {
             throw values.damage(of: row, .unknownEncoding(found: bytes[0], offset: 0))
         }
-        guard kind != .absent, kind == .rising || !isCounter || times.omitted.isEmpty else {
+        guard kind != .absent, kind == .rising || !needs.contains(.resets) || times.omitted.isEmpty,
+            times.keepsPairs || !needs.contains(.pairs)
+        else {
             return nil
         }
         guard times.sampleCount == series.sampleCount else {

@@ -23,6 +23,7 @@ final class SummaryTimesPage: @unchecked Sendable {
         let slot: SummarySlot
         let sampleCount: Int
         let longestDistance: Int64
+        let keepsPairs: Bool
         let ends: (timestamps: Int, omitted: Int, markers: Int)
     }
 
@@ -55,6 +56,7 @@ final class SummaryTimesPage: @unchecked Sendable {
                 slot: entry.slot,
                 sampleCount: entry.sampleCount,
                 longestDistance: entry.longestDistance,
+                keepsPairs: entry.keepsPairs,
                 timestamps: content.timestamps.pointer(starts.timestamps..<entry.ends.timestamps),
                 omitted: content.omitted.pointer(starts.omitted..<entry.ends.omitted),
                 markers: content.markers.pointer(starts.markers..<entry.ends.markers)
@@ -92,6 +94,7 @@ final class SummaryTimesPage: @unchecked Sendable {
         let interval = Int64(try reader.number(.timeRange, in: 0...Int.max))
         let longest = Int64(try reader.number(.timeRange, in: 0...Int.max))
         var (sampleCount, previous, followsMarker) = (count, Int64(0), true)
+        var (keepsPairs, endsRun) = (true, false)
         for index in 0..<count {
             let head = try reader.number(
                 .sampleCount,
@@ -105,6 +108,8 @@ final class SummaryTimesPage: @unchecked Sendable {
             else {
                 throw .invalidField(reader.location, .timeRange, found: UInt64(bitPattern: time))
             }
+            if endsRun, isMarker || time > slot.end(of: previous) { keepsPairs = false }
+            endsRun = omitted > 0
             if omitted > 0 {
                 content.omitted.append(OmittedSamples(after: previous, count: omitted))
             }
@@ -117,6 +122,7 @@ final class SummaryTimesPage: @unchecked Sendable {
             slot: slot,
             sampleCount: sampleCount,
             longestDistance: longest,
+            keepsPairs: keepsPairs && !endsRun,
             ends: (content.timestamps.count, content.omitted.count, content.markers.count)
         )
     }
@@ -129,6 +135,8 @@ struct SummaryTimes {
     let sampleCount: Int
     /// No omitted sample is more milliseconds away from its neighbours.
     let longestDistance: Int64
+    /// Whether the last two values before the end of each slot are kept.
+    let keepsPairs: Bool
     /// Of the kept samples, ascending; at least one.
     let timestamps: UnsafeBufferPointer<Int64>
     let omitted: UnsafeBufferPointer<OmittedSamples>

@@ -17,7 +17,7 @@ extension BlockSummaries {
         guard runs.allSatisfy({ times.mayOmit(within: $0, of: samples.timestamps) }) else {
             return "which samples may be omitted"
         }
-        guard let position = try position(of: series, slot: .day, isCounter: false) else {
+        guard let position = try position(of: series, slot: .day, needs: []) else {
             return nil
         }
         var kept = SampleColumns()

@@ -7,17 +7,20 @@ extension DeltaColumn {
     ///   - order: Not ``DeltaOrder/second``, for which all integers matter.
     ///   - indexes: Which integers; ascending, less than `count`.
     ///   - out: Gets these integers, one after the other.
+    /// - Returns: true only if no integer of the column is lower than the one before.
     static func decode(
         _ reader: inout ColumnReader,
         order: DeltaOrder,
         count: Int,
         only indexes: UnsafeBufferPointer<Range<Int>>,
         into out: UnsafeMutablePointer<Int64>
-    ) throws(ChunkError) {
+    ) throws(ChunkError) -> Bool {
         // This fits on the stack.
         try withUnsafeTemporaryAllocation(of: Int64.self, capacity: IntegerFrames.frameCount) {
             (memory) throws(ChunkError) in
-            guard let memory = memory.baseAddress else { return }
+            guard let memory = memory.baseAddress else { return false }
+            // Negative as soon as a difference may be.
+            var signs: Int64 = order == .first ? 0 : -1
             var wanted = WantedIntegers(indexes, areSums: order == .first, into: out)
             if order == .first, count > 0 {
                 memory[0] = try reader.signedVarint()
@@ -28,9 +31,11 @@ extension DeltaColumn {
                 let size = min(IntegerFrames.frameCount, count &- wanted.start)
                 let frame = try IntegerFrames.openFrame(&reader, count: size, orDecodeInto: memory)
                 guard let (packed, reference, width) = frame else {
+                    for index in 0..<size { signs |= memory[index] }
                     wanted.take(from: memory, count: size)
                     continue
                 }
+                signs |= reference
                 if width != sums.width { sums = PackedSums(width: width) }
                 if order == .first { sums.addUp(packed, count: size, into: memory) }
                 wanted.take(count: size) { index in
@@ -39,6 +44,7 @@ extension DeltaColumn {
                     sums.sum(before: index, of: packed, memory) &+ reference &* Int64(index)
                 }
             }
+            return signs >= 0
         }
     }
 }

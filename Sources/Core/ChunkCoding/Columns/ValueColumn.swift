@@ -170,39 +170,57 @@ public enum ValueColumn {
         only indexes: UnsafeBufferPointer<Range<Int>>,
         into out: inout [Double]
     ) throws(ChunkError) {
+        _ = try decode(bytes, count: count, only: indexes, ifRising: false, into: &out)
+    }
+
+    /// Does the same, and returns whether it has.
+    ///
+    /// - Parameter ifRising: Whether to append nothing unless the encoding shows that no value falls or is NaN.
+    package static func decode(
+        _ bytes: Span<UInt8>,
+        count: Int,
+        only indexes: UnsafeBufferPointer<Range<Int>>,
+        ifRising: Bool,
+        into out: inout [Double]
+    ) throws(ChunkError) -> Bool {
         let start = out.count
         let wanted = indexes.reduce(0) { $0 &+ $1.count }
-        guard wanted > 0 else { return }
+        guard wanted > 0 else { return true }
         out.append(contentsOf: repeatElement(0, count: wanted))
-        do throws(ChunkError) {
-            try bytes.withUnsafeBytes { (input) throws(ChunkError) in
-                try out.withUnsafeMutableBufferPointer { (out) throws(ChunkError) in
-                    let target = UnsafeMutableBufferPointer(rebasing: out[start...])
-                    guard try !decodeDecimals(input, count: count, only: indexes, into: target)
-                    else { return }
-                    try decodeAll(input, count: count, only: indexes, into: target)
+        var isDecoded = false
+        defer { if !isDecoded { out.removeLast(wanted) } }
+        isDecoded = try bytes.withUnsafeBytes { (input) throws(ChunkError) in
+            try out.withUnsafeMutableBufferPointer { (out) throws(ChunkError) in
+                let target = UnsafeMutableBufferPointer(rebasing: out[start...])
+                if let rises = try decodeSome(input, count: count, only: indexes, into: target) {
+                    return rises || !ifRising
                 }
+                if !ifRising { try decodeAll(input, count: count, only: indexes, into: target) }
+                return !ifRising
             }
-        } catch {
-            out.removeLast(wanted)
-            throw error
         }
+        return isDecoded
     }
 
     /// Decodes only what the wanted values need.
     ///
-    /// - Returns: false if the column must be decoded as a whole.
-    private static func decodeDecimals(
+    /// - Returns: Whether the column is known never to fall; nil if it must be decoded as a whole.
+    private static func decodeSome(
         _ input: UnsafeRawBufferPointer,
         count: Int,
         only indexes: UnsafeBufferPointer<Range<Int>>,
         into out: UnsafeMutableBufferPointer<Double>
-    ) throws(ChunkError) -> Bool {
+    ) throws(ChunkError) -> Bool? {
         var reader = ColumnReader(input)
-        guard try reader.byte() == version &<< 4 | Encoding.decimal.rawValue else { return false }
+        if input.first == version &<< 4 | Encoding.constant.rawValue {
+            try decode(&reader, into: out)
+            try reader.finish()
+            return !out[0].isNaN
+        }
+        guard try reader.byte() == version &<< 4 | Encoding.decimal.rawValue else { return nil }
         let form = try DecimalForm(&reader)
-        guard form.order != .second, let base = out.baseAddress else { return false }
-        try base.withMemoryRebound(to: Int64.self, capacity: out.count) {
+        guard form.order != .second, let base = out.baseAddress else { return nil }
+        let rises = try base.withMemoryRebound(to: Int64.self, capacity: out.count) {
             (integers) throws(ChunkError) in
             try DeltaColumn.decode(
                 &reader,
@@ -214,7 +232,7 @@ public enum ValueColumn {
         }
         try reader.finish()
         form.convert(base, count: out.count)
-        return true
+        return rises
     }
 
     private static func decodeAll(

@@ -28,6 +28,9 @@ public struct SampleWindows: Sendable, Hashable {
         self.count = count
     }
 
+    /// Whether the windows cover only a small part of the time.
+    package var areShort: Bool { length <= step / 8 }
+
     /// Finds the samples that lie in windows.
     ///
     /// - Parameters:

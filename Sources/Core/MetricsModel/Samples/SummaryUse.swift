@@ -20,39 +20,80 @@ package struct SummaryUse: Sendable, Hashable {
             self.windowLength = windowLength
         }
 
-        /// Whether a summary has all that is needed at the edges between two samples.
-        fileprivate func fit(_ slot: SummarySlot, from first: Int64, to last: Int64) -> Bool {
-            func allFit(before length: Int64, margin: Int64) -> Bool {
+        /// Whether a test holds for all edges between two samples.
+        ///
+        /// - Parameter test: Gets the time of an edge, and whether a window starts there.
+        fileprivate func all(
+            from first: Int64,
+            to last: Int64,
+            _ test: (Int64, Bool) -> Bool
+        ) -> Bool {
+            func all(before length: Int64, areStarts: Bool) -> Bool {
                 let start = firstEnd - length
                 var number = step == 0 || start >= first ? 0 : (first - start - 1) / step + 1
                 while number < count, start + number * step < last {
                     let edge = start + number * step
-                    if edge >= first, slot.end(of: edge) - edge > margin { return false }
+                    if edge >= first, !test(edge, areStarts) { return false }
                     number += 1
                 }
                 return true
             }
-            return allFit(before: 0, margin: 0)
-                && windowLength.map { allFit(before: $0, margin: SummarySlot.margin) } ?? true
+            return all(before: 0, areStarts: false)
+                && windowLength.map { all(before: $0, areStarts: true) } ?? true
         }
     }
 
-    package var edges: [Edges]
-    /// Whether one of the expressions needs ``SummaryFact/counter``.
-    package var isCounter: Bool
+    /// What expressions need beyond the first and the last sample of each window.
+    package struct Needs: OptionSet, Sendable, Hashable {
+        package let rawValue: UInt8
 
-    package init(edges: [Edges], isCounter: Bool) {
+        package init(rawValue: UInt8) { self.rawValue = rawValue }
+
+        /// See ``SummaryFact/counter``.
+        package static let resets = Needs(rawValue: 1)
+        /// The sample before the last one.
+        package static let pairs = Needs(rawValue: 2)
+        /// With ``SummaryFact/nothing``, the sum of omitted samples is returned as a sample, as an extreme would be.
+        ///
+        /// Samples are then omitted only from series whose sums are exact in any order.
+        package static let sums = Needs(rawValue: 4)
+    }
+
+    package var edges: [Edges]
+    package var needs: Needs
+
+    package init(edges: [Edges], needs: Needs) {
         self.edges = edges
-        self.isCounter = isCounter
+        self.needs = needs
+    }
+
+    /// The edges between two samples, ascending; nil if there are more than a limit.
+    package func times(from first: Int64, to last: Int64, limit: Int) -> [Int64]? {
+        guard limit >= 0, SummarySlot.times.contains(first), SummarySlot.times.contains(last) else {
+            return nil
+        }
+        var times: Set<Int64> = []
+        let areFew = edges.allSatisfy {
+            $0.all(from: first, to: last) { time, _ in
+                !times.insert(time).inserted || times.count <= limit
+            }
+        }
+        return areFew ? times.sorted() : nil
     }
 
     /// The longest slots with which summaries of samples from one time to another are enough; shorter ones are, too.
     package func longestSlot(from first: Int64, to last: Int64) -> SummarySlot? {
-        guard SummarySlot.times.contains(first), SummarySlot.times.contains(last) else {
+        guard !needs.contains(.sums), SummarySlot.times.contains(first),
+            SummarySlot.times.contains(last)
+        else {
             return nil
         }
         return SummarySlot.allCases.last { slot in
-            edges.allSatisfy { $0.fit(slot, from: first, to: last) }
+            edges.allSatisfy {
+                $0.all(from: first, to: last) { time, isStart in
+                    slot.end(of: time) - time <= (isStart ? SummarySlot.margin : 0)
+                }
+            }
         }
     }
 }

@@ -2,8 +2,6 @@ internal import MetricsModel
 
 extension Function {
     /// What a function of a range vector needs of a summary; nil if it needs all samples.
-    ///
-    /// Sums are among the latter: their last bits depend on the order of the additions.
     var summaryFact: SummaryFact? {
         switch self {
         case .rate, .increase: .counter
@@ -12,9 +10,19 @@ extension Function {
         case .minOverTime: .minimum
         case .maxOverTime: .maximum
         case .delta, .countOverTime, .presentOverTime, .absentOverTime, .firstOverTime,
-            .lastOverTime, .tsOfFirstOverTime, .tsOfLastOverTime:
+            .lastOverTime, .tsOfFirstOverTime, .tsOfLastOverTime, .irate, .idelta, .sumOverTime,
+            .avgOverTime:
             .nothing
         default: nil
+        }
+    }
+
+    var summaryNeeds: SummaryUse.Needs {
+        switch self {
+        case .rate, .increase: .resets
+        case .irate, .idelta: .pairs
+        case .sumOverTime, .avgOverTime: .sums
+        default: []
         }
     }
 }

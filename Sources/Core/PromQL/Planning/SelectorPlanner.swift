@@ -29,13 +29,14 @@ struct SelectorPlanner {
             selectorIndex[node.sourceRange] = add(
                 node.matchers,
                 range(of: node, window: nil, over: grid),
-                caller == .startTimestamp ? nil : use(.nothing, of: node, window: nil, over: grid)
+                caller == .startTimestamp
+                    ? nil : use(by: .lastOverTime, of: node, window: nil, over: grid)
             )
         case .matrixSelector(let node):
             selectorIndex[node.sourceRange] = add(
                 node.selector.matchers,
                 range(of: node.selector, window: node.range, over: grid),
-                use(caller?.summaryFact, of: node.selector, window: node.range, over: grid)
+                use(by: caller, of: node.selector, window: node.range, over: grid)
             )
         case .subquery(let node):
             let inner = grid.flatMap {
@@ -102,23 +103,36 @@ struct SelectorPlanner {
 
     /// What summaries must have for a selector; nil if they are not enough.
     private func use(
-        _ fact: SummaryFact?,
+        by function: Function?,
         of selector: VectorSelector,
         window: Int64?,
         over grid: StepGrid?
     ) -> SummaryUse? {
-        guard let grid else { return SummaryUse(edges: [], isCounter: false) }
-        let readsStarts =
-            parameters.features.contains(.startTimestamps) && (fact == .counter || fact == .resets)
-        guard let fact, !readsStarts, selector.edges == .plain,
-            let edges = SummaryUse.Edges(
-                firstEnd: selector.shift.reference(at: grid.start),
-                lastEnd: selector.shift.reference(at: grid.last),
+        guard let grid else { return SummaryUse(edges: [], needs: []) }
+        guard let function, let fact = function.summaryFact else { return nil }
+        if parameters.features.contains(.startTimestamps),
+            fact == .counter || fact == .resets || function == .irate
+        {
+            return nil
+        }
+        func edges(before distance: Int64, windowLength: Int64? = nil) -> SummaryUse.Edges? {
+            SummaryUse.Edges(
+                firstEnd: selector.shift.reference(at: grid.start).saturatingSubtract(distance),
+                lastEnd: selector.shift.reference(at: grid.last).saturatingSubtract(distance),
                 count: grid.count,
-                windowLength: window
+                windowLength: windowLength
             )
-        else { return nil }
-        return SummaryUse(edges: [edges], isCounter: fact == .counter)
+        }
+        var all = [edges(before: 0, windowLength: window)]
+        if selector.edges != .plain {
+            guard let window, fact == .counter || function == .delta else { return nil }
+            // These windows need the samples on both sides of each edge, and count those within the lookback.
+            let lookback = parameters.lookbackDelta
+            all += [edges(before: window), edges(before: window.saturatingAdd(lookback))]
+            if selector.edges == .smoothed { all.append(edges(before: -lookback)) }
+        }
+        return all.contains(nil)
+            ? nil : SummaryUse(edges: all.compactMap(\.self), needs: function.summaryNeeds)
     }
 
     /// Adds a selector, or extends the range of an equal one.
@@ -134,7 +148,7 @@ struct SelectorPlanner {
             selectors[index].range = selectors[index].range.union(range)
             if let use {
                 selectors[index].summaryUse?.edges += use.edges
-                if use.isCounter { selectors[index].summaryUse?.isCounter = true }
+                selectors[index].summaryUse?.needs.formUnion(use.needs)
             } else {
                 selectors[index].summaryUse = nil
             }

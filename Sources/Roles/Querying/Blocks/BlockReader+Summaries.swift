@@ -9,7 +9,7 @@ extension BlockReader {
     func load(
         _ found: [StoredSelection],
         summarizing allowed: [[Bool]],
-        isCounter: Bool,
+        needs: SummaryUse.Needs,
         memory: MemoryAccount,
         check: @Sendable () throws -> Void
     ) async throws -> [StoredSelection] {
@@ -31,7 +31,7 @@ extension BlockReader {
             for (index, pages) in zip(span, opened) where !pages.isEmpty {
                 var summaries = summaries[index]
                 summaries.supply(pages)
-                let positions = try found[index].positions(in: summaries, allowed[index], isCounter)
+                let positions = try found[index].positions(in: summaries, allowed[index], needs)
                 try memory.charge(positions.count * MemoryLayout<BlockSummaries.Position?>.stride)
                 loaded[index] = StoredSelection(found[index], summaries: summaries, at: positions)
             }
@@ -53,13 +53,13 @@ extension StoredSelection {
     fileprivate func positions(
         in summaries: BlockSummaries,
         _ allowed: [Bool],
-        _ isCounter: Bool
+        _ needs: SummaryUse.Needs
     ) throws(QueryError) -> [BlockSummaries.Position?] {
         guard let slot = summarySlot else { return [] }
         return try location.naming { () throws(BlockFormatError) in
             try series.indices.map { (index) throws(BlockFormatError) in
                 guard allowed[index] else { return nil }
-                return try summaries.position(of: series[index], slot: slot, isCounter: isCounter)
+                return try summaries.position(of: series[index], slot: slot, needs: needs)
             }
         }
     }

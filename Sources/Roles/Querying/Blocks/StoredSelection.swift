@@ -32,7 +32,10 @@ final class StoredSelection: Sendable {
         floats = []
         let directory = block.directory
         if let use, directory.hasSummaries,
-            !(use.isCounter && selection.tables.hasLabels(in: .temporality))
+            use.needs.isEmpty || !selection.tables.hasLabels(in: .temporality),
+            // A summary keeps a pair only of series with two samples in the last minute of each hour.
+            !use.needs.contains(.pairs)
+                || selection.series.contains(where: { $0.floatCount >= Self.fewestForPairs })
         {
             summarySlot = use.longestSlot(from: directory.minTime, to: directory.maxTime)
         } else {
@@ -91,10 +94,23 @@ final class StoredSelection: Sendable {
     }
 
     private static let samplesPerKept = 32
+    /// The samples of most of a day at intervals of 30 s.
+    private static let fewestForPairs = 2000
+    /// With fewer samples for each edge, leaving some out saves no time.
+    private static let samplesPerEdge = 16
+
+    /// The edges of a query in the block, if it pays to read only the samples around them.
+    func edges(of use: SummaryUse) -> [Int64]? {
+        let count = series.reduce(0) { $0 + $1.floatCount } / max(1, series.count)
+        let (directory, limit) = (location.directory, count / Self.samplesPerEdge - 2)
+        guard let times = use.times(from: directory.minTime, to: directory.maxTime, limit: limit)
+        else { return nil }
+        return tables.hasLabels(in: .temporality) ? nil : times
+    }
 
     /// Lets the waits for the memory of some series overlap: they are not read in the order of the block.
     func prefetch(_ indices: some Collection<Int>) {
-        guard summarized.isEmpty else { return }
+        guard summarized.isEmpty, !floats.isEmpty else { return }
         for index in indices {
             floats.prefetch(index)
             series.prefetch(index)
@@ -132,6 +148,29 @@ final class StoredSelection: Sendable {
             } else {
                 try summaries?.decode(position, into: &columns)
             }
+        } catch {
+            throw .damaged("block \(block.id) of tenant \(block.tenant): \(error)")
+        }
+        return true
+    }
+
+    /// Does the same from the samples, for the edges of one query.
+    ///
+    /// - Parameter windows: If they are short, it is quicker to decode all samples in them.
+    func summarize(
+        _ index: Int,
+        keeping kept: KeptTimes,
+        _ fact: SummaryFact?,
+        in windows: SampleWindows?,
+        into columns: inout SampleColumns,
+        _ omitted: inout [OmittedSamples]
+    ) throws(QueryError) -> Bool {
+        let plain = floats[index]
+        guard plain == nil ? series[index].histogramCount == 0 : windows?.areShort != true,
+            case let floats = plain ?? series[index].floats, floats.count <= Self.manyFloats
+        else { return false }
+        do throws(BlockFormatError) {
+            try samples?.summarize(floats, keeping: kept, fact, into: &columns, &omitted)
         } catch {
             throw .damaged("block \(block.id) of tenant \(block.tenant): \(error)")
         }

@@ -14,51 +14,81 @@ extension FetchedSeries {
         memory: MemoryAccount,
         check: @Sendable () throws -> Void
     ) async throws -> FetchedSeries {
-        guard let use, hasSummaries else { return self }
-        var allowed = try stored.map { try keepsAllSamples($0, check) }
+        guard let use else { return self }
+        let edges = stored.map { $0.edges(of: use) }
+        guard hasSummaries || edges.contains(where: { $0 != nil }) else { return self }
+        var needed = try zip(stored, edges).map {
+            try hiddenSamples(of: $0, hasFewEdges: $1 != nil, check)
+        }
         for index in 0..<count where range(of: index).count > 1 {
-            try forbidMixed(parts[range(of: index)], &allowed)
+            try forbidMixed(parts[range(of: index)], &needed)
         }
         var loaded = self
+        loaded.needsSums = use.needs.contains(.sums)
+        loaded.kept = zip(edges, needed).map { edges, needed in
+            edges.map {
+                KeptTimes(edges: $0, whole: needed.time, needsSums: use.needs.contains(.sums))
+            }
+        }
+        guard hasSummaries else { return loaded }
         loaded.stored = try await blocks.load(
             stored,
-            summarizing: allowed,
-            isCounter: use.isCounter,
+            summarizing: needed.map(\.allowsSummary),
+            needs: use.needs,
             memory: memory,
             check: check
         )
         return loaded
     }
 
-    var hasSummaries: Bool { stored.contains { $0.summarySlot != nil } }
+    var hasSummaries: Bool { !kept.isEmpty || stored.contains { $0.summarySlot != nil } }
 
-    /// For each series of a block with summaries, whether neither retention nor deletions hide samples of it there.
-    private func keepsAllSamples(
-        _ selection: StoredSelection,
-        _ check: () throws -> Void
-    ) throws -> [Bool] {
-        let range = selection.block.range
-        let place = DeletionRules.Place.block(seen: selection.block.deletionsSeen)
-        let isUsable = selection.summarySlot != nil && range.start >= oldest ?? .min
-        guard isUsable, rules.concern(place, within: range) else {
-            return Array(repeating: isUsable, count: selection.series.count)
-        }
-        var builder = BlockSeriesLabels()
-        return try selection.series.map { series in
-            try check()
-            return !rules.hidden(of: builder.labels(of: series), in: place).contains {
-                $0.overlaps(range)
-            }
+    /// The samples of a block that must not be omitted, whatever the query is.
+    private struct NeededSamples {
+        /// For each series, whether its stored summary may be read.
+        var allowsSummary: [Bool]
+        /// Covers these samples of all series.
+        var time: TimeRange
+
+        mutating func add(_ range: TimeRange, of series: Int) {
+            allowsSummary[series] = false
+            time = time.union(range)
         }
     }
 
+    /// The samples of a block that retention or deletions hide.
+    private func hiddenSamples(
+        of selection: StoredSelection,
+        hasFewEdges: Bool,
+        _ check: () throws -> Void
+    ) throws -> NeededSamples {
+        let range = selection.block.range
+        let place = DeletionRules.Place.block(seen: selection.block.deletionsSeen)
+        let expired = TimeRange(start: range.start, end: oldest ?? .min)
+        let isUsable = selection.summarySlot != nil && expired.isEmpty
+        var needed = NeededSamples(
+            allowsSummary: Array(repeating: isUsable, count: selection.series.count),
+            time: expired
+        )
+        guard isUsable || hasFewEdges, rules.concern(place, within: range) else { return needed }
+        var builder = BlockSeriesLabels()
+        for (index, series) in selection.series.enumerated() {
+            try check()
+            for hidden in rules.hidden(of: builder.labels(of: series), in: place)
+            where hidden.overlaps(range) {
+                needed.add(hidden, of: index)
+            }
+        }
+        return needed
+    }
+
     /// Forbids the summaries of a series that has histograms, and those for whose time it has other samples as well.
-    private func forbidMixed(_ parts: ArraySlice<Part>, _ allowed: inout [[Bool]]) throws {
+    private func forbidMixed(_ parts: ArraySlice<Part>, _ needed: inout [NeededSamples]) throws {
         let inBlocks = parts.prefix { Int($0.place) < stored.count }
         func forbid(overlapping range: TimeRange, except other: Int32 = -1) {
             for part in inBlocks
             where part.place != other && stored[Int(part.place)].block.range.overlaps(range) {
-                allowed[Int(part.place)][Int(part.index)] = false
+                needed[Int(part.place)].add(range, of: Int(part.index))
             }
         }
         var end = Int64.min
@@ -69,7 +99,10 @@ extension FetchedSeries {
             }
             if selection.block.range.start < end {
                 forbid(overlapping: selection.block.range, except: part.place)
-                allowed[Int(part.place)][Int(part.index)] = false
+                needed[Int(part.place)].add(
+                    TimeRange(start: selection.block.range.start, end: end),
+                    of: Int(part.index)
+                )
             }
             end = max(end, selection.block.range.end)
         }

@@ -30,6 +30,10 @@ struct FetchedSeries: SizedSource {
 
     /// In each block, the matching series.
     var stored: [StoredSelection]
+    /// For each block the times around which samples are read, or nil for all; empty if that holds for every block.
+    var kept: [KeptTimes?] = []
+    /// Whether samples may be omitted only from series with exact sums.
+    var needsSums = false
     private let recent: SeriesPages
     /// The items of the pages in `recent`, where they are.
     ///
@@ -43,7 +47,7 @@ struct FetchedSeries: SizedSource {
     /// The index in `parts` one past the last part of each series.
     private let ends: [Int]
     private let rename: (@Sendable (Labels) -> Labels)?
-    private let isCancelled: @Sendable () -> Bool
+    let isCancelled: @Sendable () -> Bool
     /// Is charged for long series while they are decoded.
     let memory: MemoryAccount
     /// See ``SizedSource``.
@@ -175,7 +179,7 @@ struct FetchedSeries: SizedSource {
     func place(at index: Int) -> UInt64 { parts[ends[index] - 1].fingerprint.high }
 
     /// The labels before they are renamed.
-    private func storedLabels(at index: Int) -> Labels {
+    func storedLabels(at index: Int) -> Labels {
         switch newest(index) {
         case .recent(let page, let index): recent.pages[page].labels(at: index)
         case .stored(let block, let index): stored[block].series[index].labels
@@ -238,159 +242,5 @@ struct FetchedSeries: SizedSource {
                 }
             }
         }
-    }
-
-    func read(_ index: Int, into columns: inout SampleColumns) throws {
-        try read(index, needed: .all, into: &columns)
-    }
-
-    func read(_ index: Int, needed: NeededValues, into columns: inout SampleColumns) throws {
-        var omitted: [OmittedSamples] = []
-        try read(index, Need(values: needed), into: &columns, &omitted)
-    }
-
-    func read(_ index: Int, in windows: SampleWindows, into columns: inout SampleColumns) throws {
-        if index.isMultiple(of: Self.prefetchCount) { prefetch(from: index) }
-        var omitted: [OmittedSamples] = []
-        try read(index, Need(windows: windows), into: &columns, &omitted)
-        // Samples in blocks were left out when they were decoded.
-        if hasRecent(index) { columns.removeFloats(outside: windows) }
-    }
-
-    func read(
-        _ index: Int,
-        summarizing fact: SummaryFact,
-        in windows: SampleWindows?,
-        into columns: inout SampleColumns,
-        omitted: inout [OmittedSamples]
-    ) throws {
-        omitted.removeAll(keepingCapacity: true)
-        if index.isMultiple(of: Self.prefetchCount / 2) { prefetchSummaries(from: index) }
-        try read(index, Need(windows: windows, fact: fact), into: &columns, &omitted)
-    }
-
-    /// What a reader needs of a series.
-    private struct Need {
-        var values = NeededValues.all
-        /// If there are any, floats outside of them may be left out.
-        var windows: SampleWindows?
-        /// nil if it needs to know nothing of the samples that summaries omit.
-        var fact: SummaryFact?
-    }
-
-    /// So many series are prefetched together.
-    private static let prefetchCount = 16
-
-    private func prefetchSummaries(from index: Int) {
-        let next = parts[range(of: index).lowerBound...].prefix(Self.prefetchCount)
-            .lazy.filter { Int($0.place) < stored.count }
-        for part in next { stored[Int(part.place)].prefetchPosition(Int(part.index)) }
-        for part in next { stored[Int(part.place)].prefetchSummary(Int(part.index)) }
-    }
-
-    /// Prefetches what the first block has of the next series; a merged day has no other.
-    private func prefetch(from index: Int) {
-        let next = parts[range(of: index).lowerBound...].prefix(Self.prefetchCount)
-        stored.first?.prefetch(next.lazy.filter { $0.place == 0 }.map { Int($0.index) })
-    }
-
-    private func read(
-        _ index: Int,
-        _ need: Need,
-        into columns: inout SampleColumns,
-        _ omitted: inout [OmittedSamples]
-    ) throws {
-        guard rules.isEmpty else { return try readAllowed(index, need, into: &columns, &omitted) }
-        var merge = SampleMerge(emptying: &columns)
-        var size = DecodedSize()
-        defer { size.release(from: memory) }
-        for number in range(of: index) {
-            let part = parts[number]
-            let place = Int(part.place) - stored.count
-            if place >= 0 {
-                try decodeRecent(place, Int(part.index), need.values, into: &merge, &size)
-            } else {
-                try merge.add { try decodeStored(part, need, into: &$0, &omitted, &size) }
-            }
-        }
-        columns = merge.columns
-        if let oldest { columns.removeAll(before: oldest) }
-    }
-
-    private func decodeStored(
-        _ part: Part,
-        _ need: Need,
-        into columns: inout SampleColumns,
-        _ omitted: inout [OmittedSamples],
-        _ size: inout DecodedSize
-    ) throws {
-        let (selection, index) = (stored[Int(part.place)], Int(part.index))
-        if try selection.decodeSummary(index, need.fact, into: &columns, &omitted) { return }
-        var refusal: MemoryLimitExceeded?
-        do {
-            try selection.decode(
-                index,
-                need.values,
-                in: need.windows,
-                within: range,
-                isCancelled: isCancelled,
-                mayGrow: { bytes in
-                    do throws(MemoryLimitExceeded) { try size.grow(by: bytes, in: memory) } catch {
-                        refusal = error
-                    }
-                    return refusal == nil
-                },
-                into: &columns
-            )
-        } catch {
-            throw refusal ?? error
-        }
-    }
-
-    /// Whether ingesters have samples of a series.
-    private func hasRecent(_ index: Int) -> Bool {
-        // Blocks come first.
-        Int(parts[ends[index] - 1].place) >= stored.count
-    }
-
-    /// Reads a series while deletions are pending: each part loses the samples that are deleted in its block or
-    /// ingester.
-    private func readAllowed(
-        _ index: Int,
-        _ need: Need,
-        into columns: inout SampleColumns,
-        _ omitted: inout [OmittedSamples]
-    ) throws {
-        var merge = SampleMerge(emptying: &columns)
-        var size = DecodedSize()
-        defer { size.release(from: memory) }
-        var part = SampleColumns()
-        // Selectors can take milliseconds for one series.
-        if isCancelled() { throw QueryError.cancelled }
-        let labels = storedLabels(at: index)
-        for one in parts[range(of: index)] {
-            part.removeAll()
-            let number = Int(one.place) - stored.count
-            let hidden: [TimeRange]
-            if number >= 0 {
-                hidden = rules.hidden(of: labels, in: .memory)
-                var chunks = SampleMerge(emptying: &part)
-                try decodeRecent(number, Int(one.index), need.values, into: &chunks, &size)
-                part = chunks.columns
-            } else {
-                let selection = stored[Int(one.place)]
-                hidden = rules.hidden(
-                    of: labels,
-                    in: .block(seen: selection.block.deletionsSeen)
-                )
-                try decodeStored(one, need, into: &part, &omitted, &size)
-            }
-            if !hidden.isEmpty {
-                part.removeAll { time in hidden.contains { $0.contains(time) } }
-            }
-            merge.add { $0.append(part) }
-        }
-        columns = merge.columns
-        if let oldest { columns.removeAll(before: oldest) }
     }
 }

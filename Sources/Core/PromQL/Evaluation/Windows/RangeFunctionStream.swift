@@ -147,9 +147,9 @@ final class RangeFunctionStream: ElementStream {
     ) throws(EvaluationError) -> Int {
         try memory.stopCheck.count(memory.samples.count)
         if summaryFact != nil, !memory.omitted.isEmpty {
-            return memory.omitted.withUnsafeBufferPointer { omitted in
-                memory.samples.withFloats {
-                    runner.run($0, omitting: omitted, input.windows, into: memory.column)
+            return try memory.omitted.withUnsafeBufferPointer { (omitted) throws(EvaluationError) in
+                try memory.samples.withFloats { (series) throws(EvaluationError) in
+                    try runner.run(series, omitting: omitted, input.windows, memory)
                 }
             }
         }

@@ -46,9 +46,10 @@ struct SumKernel: WindowKernel {
 
     @inline(__always)
     mutating func value(_ window: Window) -> Double {
-        if isExact {
+        // Samples are omitted only from series with exact sums.
+        if isExact || window.omittedCount > 0 {
             let sum = exactSum(window.indexes)
-            return isAverage ? sum / Double(window.count) : sum
+            return isAverage ? sum / Double(window.count + window.omittedCount) : sum
         }
         if window.count > Self.shortCount {
             let (sum, largest) = slidingSum(window)

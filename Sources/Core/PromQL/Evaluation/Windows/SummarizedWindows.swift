@@ -1,7 +1,7 @@
 internal import MetricsModel
 
 extension WindowRunner {
-    /// Does the same as ``run`` for plain windows over floats of which summaries have omitted some.
+    /// Does the same as ``run`` for floats of which summaries have omitted some.
     ///
     /// The kernel computes what it would from all samples, because they are the same at the edges and at resets. Only
     /// numbers of samples and of pairs have to be added.
@@ -9,9 +9,9 @@ extension WindowRunner {
         _ series: FloatSeries,
         omitting omitted: UnsafeBufferPointer<OmittedSamples>,
         _ windows: WindowGrid,
-        into column: StepColumn
-    ) -> Int {
-        let times = series.timestamps
+        _ memory: EvaluationMemory
+    ) throws(EvaluationError) -> Int {
+        let (times, column) = (series.timestamps, memory.column)
         let steps = windows.steps(reaching: times.first, through: times.last)
         begin(series)
         var (lower, upper) = (0, 0)
@@ -21,14 +21,15 @@ extension WindowRunner {
         for step in steps {
             let end = windows.end(step)
             let start = end.saturatingSubtract(windows.range)
-            while upper < times.count, times[upper] <= end { upper += 1 }
-            while lower < upper, times[lower] <= start { lower += 1 }
-            while next < omitted.count, omitted[next].after <= end {
+            let (after, through) = windows.bounds(from: start, to: end)
+            while upper < times.count, times[upper] <= through { upper += 1 }
+            while lower < upper, times[lower] <= after { lower += 1 }
+            while next < omitted.count, omitted[next].after <= through {
                 count += omitted[next].count
                 pairCount += omitted[next].pairCount
                 next += 1
             }
-            while oldest < next, omitted[oldest].after <= start {
+            while oldest < next, omitted[oldest].after <= after {
                 count -= omitted[oldest].count
                 pairCount -= omitted[oldest].pairCount
                 oldest += 1
@@ -38,6 +39,7 @@ extension WindowRunner {
                 var window = series.window(lower..<upper, from: start, through: end, step: step)
                 window.omittedCount = count
                 processed += window.count + count
+                try memory.stopCheck.count(window.count)
                 result = value(window)
                 if pairCount != 0 { result += Double(pairCount) }
             }
@@ -52,11 +54,15 @@ extension WindowRunner {
 }
 
 extension WindowGrid {
-    /// The steps whose plain windows overlap the time from one sample to another.
+    /// The steps whose windows overlap the time from one sample to another.
     fileprivate func steps(reaching first: Int64?, through last: Int64?) -> Range<Int> {
         guard let first, let last else { return 0..<0 }
-        let lower = firstStep { end($0) >= first }
-        return lower..<max(lower, firstStep { end($0).saturatingSubtract(range) >= last })
+        let lower = firstStep { bounds(from: 0, to: end($0)).through >= first }
+        return
+            lower..<max(
+                lower,
+                firstStep { bounds(from: end($0).saturatingSubtract(range), to: 0).after >= last }
+            )
     }
 
     private func firstStep(where isPast: (Int) -> Bool) -> Int {

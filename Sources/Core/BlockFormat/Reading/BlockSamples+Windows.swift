@@ -1,0 +1,108 @@
+internal import ChunkCoding
+package import MetricsModel
+
+/// Reads only those floats that the windows of a query need.
+extension BlockSamples {
+    /// Appends the floats around some times, and what a function needs to know about the others.
+    ///
+    /// Start timestamps are left out. After an error the columns are of no use.
+    package func summarize(
+        _ floats: FloatPosition,
+        keeping kept: KeptTimes,
+        _ fact: SummaryFact?,
+        into columns: inout SampleColumns,
+        _ omitted: inout [OmittedSamples]
+    ) throws(BlockFormatError) {
+        try withUnsafeTemporaryAllocation(of: Range<Int>.self, capacity: kept.capacity) {
+            (ranges) throws(BlockFormatError) in
+            for index in 0..<BlockLayout.columnCount(of: floats.count) {
+                let count = min(
+                    floats.count - index * BlockLayout.samplesPerColumn,
+                    BlockLayout.samplesPerColumn
+                )
+                try appendTimestamps(
+                    floats.firstTimestamps + index,
+                    count: count,
+                    to: &columns.timestamps
+                )
+                let found = columns.timestamps.withUnsafeBufferPointer {
+                    kept.find(in: UnsafeBufferPointer(rebasing: $0.suffix(count)), into: ranges)
+                }
+                let summarizer = ColumnSummarizer(
+                    fact: fact,
+                    addsUp: kept.needsSums && fact == .nothing,
+                    kept: UnsafeBufferPointer(rebasing: ranges[..<found])
+                )
+                let bytes = try values.column(floats.firstValues + index)
+                do throws(ChunkError) {
+                    try summarizer.summarize(
+                        bytes.span,
+                        &columns.timestamps,
+                        &columns.values,
+                        &omitted
+                    )
+                } catch {
+                    throw values.damage(of: floats.firstValues + index, error)
+                }
+            }
+        }
+        columns.fillStarts()
+    }
+
+    /// Appends the samples of two columns that lie in windows.
+    func decode(
+        _ timeColumn: Int,
+        _ valueColumn: Int,
+        _ count: Int,
+        in windows: SampleWindows,
+        into times: inout [Int64],
+        _ floats: inout [Double]
+    ) throws(BlockFormatError) {
+        let capacity = min(windows.count, count)
+        try withUnsafeTemporaryAllocation(of: Range<Int>.self, capacity: capacity) {
+            (ranges) throws(BlockFormatError) in
+            let found = try decodeTimestamps(timeColumn, count, in: windows, into: &times, ranges)
+            guard found > 0 else { return }
+            let valueBytes = try values.column(valueColumn)
+            do throws(ChunkError) {
+                try ValueColumn.decode(
+                    valueBytes.span,
+                    count: count,
+                    only: UnsafeBufferPointer(rebasing: ranges[..<found]),
+                    into: &floats
+                )
+            } catch {
+                throw values.damage(of: valueColumn, error)
+            }
+        }
+    }
+
+    /// See ``TimestampColumn/decode(_:count:in:into:found:)``.
+    private func decodeTimestamps(
+        _ column: Int,
+        _ count: Int,
+        in windows: SampleWindows,
+        into out: inout [Int64],
+        _ found: UnsafeMutableBufferPointer<Range<Int>>
+    ) throws(BlockFormatError) -> Int {
+        if let known = shared.column(column, count: count) {
+            let number = windows.find(in: known, into: found)
+            for range in found[..<number] {
+                out.append(contentsOf: UnsafeBufferPointer(rebasing: known[range]))
+            }
+            return number
+        }
+        let bytes = try timestamps.column(column)
+        do throws(ChunkError) {
+            return try TimestampColumn.decode(
+                bytes.span,
+                count: count,
+                in: windows,
+                into: &out,
+                found: found
+            )
+        } catch {
+            throw timestamps.damage(of: column, error)
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package import MetricsModel
+
+/// The times around which one query needs the samples of one block; see `docs/decisions/summaries.md`.
+package final class KeptTimes: Sendable {
+    /// See `SummaryUse.Needs.sums`.
+    let needsSums: Bool
+    /// Ascending by start; the samples in each are kept, with two before and one after it.
+    private let ranges: [TimeRange]
+
+    /// - Parameters:
+    ///   - edges: The last times of windows, and the last times before them.
+    ///   - whole: A time in which other samples are merged in, or some are hidden, so that none may be omitted.
+    package init(edges: [Int64], whole: TimeRange, needsSums: Bool) {
+        let points = edges.map { TimeRange(start: $0 + 1, end: $0 + 1) }
+        ranges = whole.isEmpty ? points : (points + [whole]).sorted { $0.start < $1.start }
+        self.needsSums = needsSums
+    }
+
+    /// The most ranges that ``find(in:into:)`` writes.
+    var capacity: Int { ranges.count + 2 }
+
+    /// Finds the samples to keep of a column, among them the first one and the last two.
+    ///
+    /// - Parameter times: Ascending, and not empty.
+    /// - Returns: The number of ranges; at least two samples lie between neighbours.
+    func find(
+        in times: UnsafeBufferPointer<Int64>,
+        into found: UnsafeMutableBufferPointer<Range<Int>>
+    ) -> Int {
+        var count = 1
+        found.initializeElement(at: 0, to: 0..<1)
+        func keep(from lower: Int, to upper: Int) {
+            let last = found[count - 1]
+            guard lower - last.upperBound >= 2 else {
+                found[count - 1] = last.lowerBound..<max(last.upperBound, upper)
+                return
+            }
+            found.initializeElement(at: count, to: lower..<upper)
+            count += 1
+        }
+        func index(notBefore time: Int64, from start: Int) -> Int {
+            var (low, high) = (start, times.count)
+            while low < high {
+                let middle = (low &+ high) &>> 1
+                if times[middle] < time { low = middle &+ 1 } else { high = middle }
+            }
+            return low
+        }
+        var lower = 0
+        for range in ranges where range.end > times[0] {
+            guard range.start <= times[times.count - 1] else { break }
+            lower = index(notBefore: range.start, from: lower)
+            let upper = range.isEmpty ? lower : index(notBefore: range.end, from: lower)
+            keep(from: lower - 2, to: min(upper + 1, times.count))
+        }
+        keep(from: times.count - 2, to: times.count)
+        return count
+    }
+}

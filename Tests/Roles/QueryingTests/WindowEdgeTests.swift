@@ -1,0 +1,129 @@
+import ClusterInterface
+import MetricsModel
+import PromQL
+import TestSupport
+import Testing
+
+@testable import Querying
+
+/// Queries that read only the samples around their edges have the same bits as over all samples.
+@Suite struct WindowEdgeTests {
+    private static let calls = [
+        "rate(m[$])", "increase(m[$] anchored)", "rate(m[$] smoothed)", "delta(m[$] anchored)",
+        "delta(m[$])",
+        "irate(m[$])", "idelta(m[$])", "resets(m[$])", "changes(m[$])", "min_over_time(m[$])",
+        "max_over_time(m[$])",
+        "sum_over_time(m[$])", "avg_over_time(m[$])", "count_over_time(m[$])",
+        "last_over_time(m[$])", "m offset $",
+        "timestamp(m)", "max_over_time(rate(m[$])[10m:5m])",
+    ]
+
+    @Test(arguments: 1...Effort.quick(4, thorough: 200) as ClosedRange<UInt64>)
+    func `answers have the same bits at any step`(seed: UInt64) async throws {
+        var random = SeededGenerator(seed: seed)
+        func number(_ range: Range<Int64>) -> Int64 { .random(in: range, using: &random) }
+        let store = MemoryStore()
+        let (late, recent, deleted) = (number(0..<1100), number(0..<1300), number(0..<1200))
+        for (index, seconds) in [0..<600, 600..<1200, late..<late + 30].enumerated() {
+            try store.add(number: UInt64(index), (0..<18).map { Self.series($0, seconds, &random) })
+        }
+        var settings = QueryingSettings()
+        var deletions: [SeriesDeletion] = []
+        if seed.isMultiple(of: 2) {
+            let range = TimeRange(start: 1000 * deleted, end: 1000 * deleted + number(1..<60_000))
+            deletions = [
+                SeriesDeletion(
+                    tenant: .anonymous,
+                    number: 1,
+                    selectors: [#"{n=~".*[0-5]"}"#],
+                    range: range
+                )
+            ]
+            settings.retention = Retention(
+                now: { [oldest = number(0..<100_000)] in oldest },
+                of: { _ in 1 }
+            )
+        }
+        let querier = Querier(
+            settings: settings,
+            directory: ColumnsIngester(
+                all: (0..<6).map { Self.series($0, recent..<recent + 9, &random) }
+            ),
+            store: store,
+            deletions: MemoryDeletions(deletions),
+            workers: InlineWorkers()
+        )
+        var savings = 0
+        for call in Self.calls {
+            let other = number(0..<3) == 0 ? " + " + Self.calls[Int(number(0..<16))] : ""
+            let unit: Int64 = number(0..<2) == 0 ? 1 : 1000
+            let text = (call + other).replacing(
+                "$",
+                with: "\(number(2000..<700_000) / unit * unit)ms"
+            )
+            var request = QueryRequest(
+                text,
+                at: number(0..<200_000) / unit * unit,
+                to: 1_500_000,
+                step: number(90..<300) * 1000
+            )
+            request.lookbackDelta = number(0..<2) == 0 ? 20_000 : 300_000
+            let found = try await querier.query(request)
+            request.countsSteps = true
+            let expected = try await querier.query(request)
+            let name = "\(text) from \(request.start) every \(request.step)"
+            #expect(found.text == expected.text, "\(name)")
+            #expect(
+                found.statistics.totalQueryableSamples == expected.statistics.totalQueryableSamples,
+                "\(name)"
+            )
+            if found.statistics.samplesRead < expected.statistics.samplesRead { savings += 1 }
+        }
+        #expect(savings > Self.calls.count / 2)
+    }
+
+    @Test(arguments: [
+        "rate(m[17m])", "irate(m[17m])", "increase(m[17m] anchored)", "avg_over_time(m[17m])", "m",
+    ])
+    func `late samples cost only their own time`(text: String) async throws {
+        var random = SeededGenerator(seed: 1)
+        let store = MemoryStore()
+        try store.add(number: 1, [Self.series(0, 0..<9000, &random)])
+        try store.add(number: 2, [Self.series(0, 5000..<5050, &random)])
+        let querier = Querier(FixedDirectory(ingesters: [MemoryIngester()]), store)
+        var request = QueryRequest(text, at: 1234, to: 9_000_000, step: 999_000)
+        let found = try await querier.query(request)
+        request.countsSteps = true
+        #expect(try await querier.query(request).text == found.text)
+        #expect(found.statistics.samplesRead < 250)
+    }
+
+    /// The number chooses among six kinds of values, each without, with few, or with many staleness markers.
+    private static func series(
+        _ number: Int,
+        _ seconds: Range<Int64>,
+        _ random: inout SeededGenerator
+    ) -> MadeUpDays.Series {
+        var (samples, value) = (SampleColumns(), 1.0)
+        let jitter: Int64 = Bool.random(using: &random) ? 0 : 900
+        for second in seconds {
+            let draw = Int.random(in: 0..<300, using: &random)
+            switch number % 6 {
+            case 0: value += Double(draw % 5)
+            case 1: value = draw == 0 ? 0 : value + Double(draw) / 3
+            case 2: value = draw == 0 ? 0 : value + Double(draw % 2)
+            case 3: value = Double(draw) * 1e9
+            case 4: if draw < 6 { value = [0, -0.0, 0.1, -3, .nan, .infinity][draw] }
+            default: break
+            }
+            let isStale = Int.random(in: 0..<300, using: &random) < [0, 2, 12][number / 6]
+            samples.append(
+                timestamp: 1000 * second + .random(in: 0...jitter, using: &random),
+                value: isStale ? StaleMarker.value : value,
+                start: 0
+            )
+        }
+        if number == 2 { samples.startTimestamps = samples.timestamps.map { _ in -5 } }
+        return (["__name__": "m", "n": "\(10 + number)"], samples)
+    }
+}
