@@ -22,6 +22,10 @@ struct SeriesSummarizer: Sendable {
     /// If samples are frequent, both sides of a longer pause are kept, so that the summary tells when the series is
     /// present.
     private static let longestPause: Int64 = 300_000
+    /// The last two values of a slot are kept for `irate` if they are at most so many milliseconds apart.
+    ///
+    /// Of such series the last minute mostly has both anyway. The summaries of others would grow by a half.
+    private static let longestPair: Int64 = 40_000
 
     /// - Parameter withValues: false if only ``times`` are needed, which tell when the series is present.
     mutating func summarize(_ samples: SampleColumns, withValues: Bool = true) {
@@ -84,7 +88,14 @@ struct SeriesSummarizer: Sendable {
                 || timestamps[next] - time > longestPause
                 || StaleMarker.isMarker(floats[index]) || StaleMarker.isMarker(floats[next])
                 || (kind == .rising && floats[next] < floats[index])
-            if followsBreak || precedesBreak || time > slotEnd - SummarySlot.margin {
+            let beginsLastPair =
+                !precedesBreak
+                && (next + 1 == timestamps.count || timestamps[next + 1] > slotEnd
+                    || StaleMarker.isMarker(floats[next + 1]))
+                && timestamps[next] - time <= Self.longestPair
+            if followsBreak || precedesBreak || beginsLastPair
+                || time > slotEnd - SummarySlot.margin
+            {
                 kept.append(index)
                 guard kept.count <= SummaryLayout.maximumKeptCount else { return }
             }

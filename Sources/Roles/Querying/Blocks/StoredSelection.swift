@@ -33,7 +33,7 @@ final class StoredSelection: Sendable {
         let directory = block.directory
         if let use, directory.hasSummaries,
             use.needs.isEmpty || !selection.tables.hasLabels(in: .temporality),
-            // A summary keeps a pair only of series with two samples in the last minute of each hour.
+            // A summary keeps a pair only of series with frequent samples.
             !use.needs.contains(.pairs)
                 || selection.series.contains(where: { $0.floatCount >= Self.fewestForPairs })
         {
