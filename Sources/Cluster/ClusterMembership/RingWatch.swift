@@ -48,7 +48,7 @@ public final class RingWatch: IngesterDirectory {
 
     private let store: any RingStore
     private let settings: MembershipSettings
-    private let shards: TenantShards
+    package let shards: TenantShards
     private let clock: any ProcessClock
     private let departed: (@Sendable () async throws -> [RingMember])?
     private let client: @Sendable (RingMember) -> any IngesterClient

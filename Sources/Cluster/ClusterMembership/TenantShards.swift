@@ -12,6 +12,8 @@ public final class TenantShards: Sendable {
     private let isRead: @Sendable () -> Bool
     private let clock: any ProcessClock
     private let sizes = Mutex(ShardSizes())
+    /// When this process last had each ``digest``, and when it last saw each different one in another process.
+    private let digests = Mutex((own: [String: Int64](), foreign: [String: Int64]()))
     /// How much later than queries writes use a new size, in milliseconds.
     private let delay: Int64
     /// How much later than another process one may learn of a change of ring or limits, in milliseconds.
@@ -43,7 +45,34 @@ public final class TenantShards: Sendable {
     /// Whether the sizes are known.
     ///
     /// Before that, nothing may be written.
-    var areKnown: Bool { isRead() }
+    package var areKnown: Bool { isRead() }
+
+    /// A hash of the sizes of all tenants.
+    package var digest: String {
+        let usual = limits.defaults.ingestionTenantShardSize
+        var hash: UInt64 = 0
+        for (tenant, own) in limits.overrides where own.ingestionTenantShardSize != usual {
+            hash &+= withUnsafeBytes(of: own.ingestionTenantShardSize.littleEndian) {
+                Fingerprint(seed: TenantSeed(tenant), key: $0).low
+            }
+        }
+        return "\(usual)-\(hash)"
+    }
+
+    /// Takes the digests of all processes that write, and returns whether one has sizes that this process does not know.
+    ///
+    /// Queries then ask all ingesters, until the samples of that time are in blocks or this process has the same sizes.
+    package func compare(with others: [String]) -> Bool {
+        let (own, now) = (digest, clock.uptime)
+        return digests.withLock { digests in
+            digests.own = digests.own.filter { $0.value >= now - delay }
+            digests.own[own] = now
+            digests.foreign[own] = nil
+            let different = others.filter { digests.own[$0] == nil }
+            for other in different { digests.foreign[other] = now }
+            return !different.isEmpty
+        }
+    }
 
     /// The size of the shard that a tenant's series are written to; 0 for all ingesters.
     public func writtenSize(of tenant: TenantID) -> Int {
@@ -66,7 +95,9 @@ public final class TenantShards: Sendable {
     ) -> [Int]? {
         // Read before the sizes: if the limit changes after this line, its former size was recorded before.
         let present = limits.limits(for: tenant).ingestionTenantShardSize
-        guard let since = lookBack.since else { return nil }
+        guard let since = lookBack.since,
+            digests.withLock({ $0.foreign.values.allSatisfy { $0 < since } })
+        else { return nil }
         let size = sizes.withLock { $0.largest(of: tenant.name, since: since, now: present) }
         return lookBack.readers(
             of: ShuffleShard(tenant: tenant.name, size: size),
@@ -79,6 +110,7 @@ public final class TenantShards: Sendable {
     func forget(before time: Int64) {
         let time = min(time, clock.uptime - delay)
         sizes.withLock { $0.forget(before: time) }
+        digests.withLock { $0.foreign = $0.foreign.filter { $0.value >= time } }
     }
 
     private func note(_ change: LimitsTable.Change) {

@@ -21,7 +21,8 @@ extension ServiceProcess {
         reportConnections(of: node.watch)
         parts.statistics = statisticsAPI(node.watch)
 
-        let services = shared + assembly.storeServices() + [clients] + node.services
+        var services = shared + assembly.storeServices() + [clients] + node.services
+        services.append(ShardComparison(of: node.watch, in: store.kind, assembly.roles))
         return await run(services + server(parts))
     }
 }

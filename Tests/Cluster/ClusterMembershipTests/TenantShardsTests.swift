@@ -5,6 +5,7 @@ import TestSupport
 import Testing
 
 @testable import ClusterMembership
+@testable import HashRing
 
 @Suite struct TenantShardsTests {
     private let clock = ManualClock(sleep: .skips)
@@ -33,5 +34,40 @@ import Testing
         limits.replace(overrides: [.anonymous: RingWatchTests.shard(of: 3)])
         isRead.withLock { $0 = true }
         #expect(shards.writtenSize(of: .anonymous) == 3)
+    }
+
+    @Test func `all ingesters are asked while a writer has other sizes, and for its samples`() {
+        let own: [TenantID: TenantLimits] = [.anonymous: RingWatchTests.shard(of: 3)]
+        let table = LimitsTable(overrides: own)
+        let writer = TenantShards(table, settings: MembershipSettings(), clock: clock)
+        limits.replace(overrides: own)
+        let shards = TenantShards(limits, settings: MembershipSettings(), clock: clock)
+        let members = (0..<UInt32(9)).map {
+            RingMember(instance: "i\($0)", address: "", state: .active, tokens: [$0])
+        }
+        func readerCount(since: Int64) -> Int? {
+            let lookBack = RingHistory.LookBack(
+                isUnknown: members.map { _ in false },
+                isSettled: members.map { _ in true },
+                since: since
+            )
+            return shards.readers(
+                of: .anonymous,
+                on: HashRing(members: members) { _ in true },
+                lookBack
+            )?.count
+        }
+        #expect(!shards.compare(with: [writer.digest]) && readerCount(since: clock.uptime) == 3)
+        table.replace(overrides: [.anonymous: RingWatchTests.shard(of: 6)])
+        #expect(shards.compare(with: [writer.digest]) && !shards.compare(with: []))
+        #expect(
+            readerCount(since: clock.uptime) == nil && readerCount(since: clock.uptime + 1) == 3
+        )
+        // An ordinary change reaches the processes one after the other.
+        let former = shards.digest
+        limits.replace(overrides: table.overrides)
+        #expect(
+            !shards.compare(with: [writer.digest, former]) && readerCount(since: clock.uptime) == 6
+        )
     }
 }

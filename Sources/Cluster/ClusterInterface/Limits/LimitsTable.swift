@@ -37,6 +37,8 @@ public final class LimitsTable: Sendable {
     /// The limits of tenants without limits of their own.
     public var defaults: TenantLimits { snapshot.withLock { $0.defaults } }
 
+    package var overrides: [TenantID: TenantLimits] { snapshot.withLock { $0.overrides } }
+
     /// Calls the body before each change.
     public func observe(_ body: @escaping @Sendable (Change) -> Void) {
         observers.withLock { $0.append(body) }
