@@ -67,12 +67,18 @@ import Testing
                 to: 1_500_000,
                 step: number(90..<300) * 1000
             )
+            if seed.isMultiple(of: 3) {
+                request.features = QueryFeatures(named: ["use-start-timestamps"])
+            }
             request.lookbackDelta = number(0..<2) == 0 ? 20_000 : 300_000
             let found = try await querier.query(request)
             request.countsSteps = true
             let expected = try await querier.query(request)
             let name = "\(text) from \(request.start) every \(request.step)"
-            #expect(found.text == expected.text, "\(name)")
+            #expect(
+                found.text == expected.text && Set(found.warnings) == Set(expected.warnings),
+                "\(name)"
+            )
             #expect(
                 found.statistics.totalQueryableSamples == expected.statistics.totalQueryableSamples,
                 "\(name)"
@@ -123,7 +129,11 @@ import Testing
                 start: 0
             )
         }
-        if number == 2 { samples.startTimestamps = samples.timestamps.map { _ in -5 } }
+        if number % 4 == 2 {
+            // The start changes within the second block, or only between the blocks.
+            let restart: Int64 = number < 8 ? 599_950 : 900_000
+            samples.startTimestamps = samples.timestamps.map { $0 > restart ? restart : -5 }
+        }
         return (["__name__": "m", "n": "\(10 + number)"], samples)
     }
 }

@@ -5,9 +5,12 @@ package import MetricsModel
 extension BlockSamples {
     /// Appends the floats around some times, and what a function needs to know about the others.
     ///
-    /// Start timestamps are left out. After an error the columns are of no use.
+    /// After an error the columns are of no use.
+    ///
+    /// - Parameter started: The series, if its start timestamps are needed.
     package func summarize(
         _ floats: FloatPosition,
+        withStartsOf started: BlockSeries?,
         keeping kept: KeptTimes,
         _ fact: SummaryFact?,
         into columns: inout SampleColumns,
@@ -25,12 +28,28 @@ extension BlockSamples {
                     count: count,
                     to: &columns.timestamps
                 )
+                if let column = started?.startColumns.dropFirst(index).first {
+                    let first = columns.values.count
+                    try decodeStarts(column..<column + 1, from: first, into: &columns)
+                    let start = columns.startTimestamps[first]
+                    guard start < columns.timestamps[first],
+                        columns.startTimestamps[first...].allSatisfy({ $0 == start })
+                    else {
+                        try decodeValues(
+                            floats.firstValues + index,
+                            count: count,
+                            .all,
+                            into: &columns.values
+                        )
+                        continue
+                    }
+                }
                 let found = columns.timestamps.withUnsafeBufferPointer {
                     kept.find(in: UnsafeBufferPointer(rebasing: $0.suffix(count)), into: ranges)
                 }
                 let summarizer = ColumnSummarizer(
                     fact: fact,
-                    addsUp: kept.needsSums && fact == .nothing,
+                    addsUp: kept.needs.contains(.sums) && fact == .nothing,
                     kept: UnsafeBufferPointer(rebasing: ranges[..<found])
                 )
                 let bytes = try values.column(floats.firstValues + index)
@@ -44,6 +63,9 @@ extension BlockSamples {
                 } catch {
                     throw values.damage(of: floats.firstValues + index, error)
                 }
+                columns.startTimestamps.removeLast(
+                    max(0, columns.startTimestamps.count - columns.values.count)
+                )
             }
         }
         columns.fillStarts()

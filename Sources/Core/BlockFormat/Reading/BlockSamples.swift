@@ -268,7 +268,7 @@ public struct BlockSamples: Sendable {
         }
         let histogramCount = columns.histograms.timestamps.count
         do throws(BlockFormatError) {
-            try decodeStarts(of: series, from: floats, into: &columns)
+            try decodeStarts(series.startColumns, from: floats, into: &columns)
             try decodeHistograms(of: series, into: &columns.histograms) { histograms, start in
                 if let range { histograms.keep(range, from: start) }
                 return mayGrow(histograms.memorySize(from: start))
@@ -283,15 +283,15 @@ public struct BlockSamples: Sendable {
     }
 
     /// Appends the start timestamps of the floats, beginning with number `first`.
-    private func decodeStarts(
-        of series: BlockSeries,
+    func decodeStarts(
+        _ numbers: Range<Int>,
         from first: Int,
         into columns: inout SampleColumns
     ) throws(BlockFormatError) {
-        guard !series.startColumns.isEmpty else { return }
+        guard !numbers.isEmpty else { return }
         let timestamps = columns.timestamps
         while columns.startTimestamps.count < first { columns.startTimestamps.append(0) }
-        for column in series.startColumns {
+        for column in numbers {
             let bytes = try starts.column(column)
             let done = columns.startTimestamps.count
             let end = min(done + BlockLayout.samplesPerColumn, timestamps.count)

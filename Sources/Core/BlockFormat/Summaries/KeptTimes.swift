@@ -2,18 +2,17 @@ package import MetricsModel
 
 /// The times around which one query needs the samples of one block; see `docs/decisions/summaries.md`.
 package final class KeptTimes: Sendable {
-    /// See `SummaryUse.Needs.sums`.
-    let needsSums: Bool
+    package let needs: SummaryUse.Needs
     /// Ascending by start; the samples in each are kept, with two before and one after it.
     private let ranges: [TimeRange]
 
     /// - Parameters:
     ///   - edges: The last times of windows, and the last times before them.
     ///   - whole: A time in which other samples are merged in, or some are hidden, so that none may be omitted.
-    package init(edges: [Int64], whole: TimeRange, needsSums: Bool) {
+    package init(edges: [Int64], whole: TimeRange, needs: SummaryUse.Needs) {
         let points = edges.map { TimeRange(start: $0 + 1, end: $0 + 1) }
         ranges = whole.isEmpty ? points : (points + [whole]).sorted { $0.start < $1.start }
-        self.needsSums = needsSums
+        self.needs = needs
     }
 
     /// The most ranges that ``find(in:into:)`` writes.

@@ -57,6 +57,8 @@ package struct SummaryUse: Sendable, Hashable {
         ///
         /// Samples are then omitted only from series whose sums are exact in any order.
         package static let sums = Needs(rawValue: 4)
+        /// The start timestamps; samples are omitted only where these stay the same.
+        package static let starts = Needs(rawValue: 8)
     }
 
     package var edges: [Edges]
@@ -83,7 +85,7 @@ package struct SummaryUse: Sendable, Hashable {
 
     /// The longest slots with which summaries of samples from one time to another are enough; shorter ones are, too.
     package func longestSlot(from first: Int64, to last: Int64) -> SummarySlot? {
-        guard !needs.contains(.sums), SummarySlot.times.contains(first),
+        guard needs.isDisjoint(with: [.sums, .starts]), SummarySlot.times.contains(first),
             SummarySlot.times.contains(last)
         else {
             return nil

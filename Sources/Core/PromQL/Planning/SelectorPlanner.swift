@@ -110,10 +110,10 @@ struct SelectorPlanner {
     ) -> SummaryUse? {
         guard let grid else { return SummaryUse(edges: [], needs: []) }
         guard let function, let fact = function.summaryFact else { return nil }
-        if parameters.features.contains(.startTimestamps),
-            fact == .counter || fact == .resets || function == .irate
-        {
-            return nil
+        var needs = function.summaryNeeds
+        if parameters.features.contains(.startTimestamps) {
+            guard fact != .resets else { return nil }
+            if fact == .counter || function == .irate { needs.insert(.starts) }
         }
         func edges(before distance: Int64, windowLength: Int64? = nil) -> SummaryUse.Edges? {
             SummaryUse.Edges(
@@ -132,7 +132,7 @@ struct SelectorPlanner {
             if selector.edges == .smoothed { all.append(edges(before: -lookback)) }
         }
         return all.contains(nil)
-            ? nil : SummaryUse(edges: all.compactMap(\.self), needs: function.summaryNeeds)
+            ? nil : SummaryUse(edges: all.compactMap(\.self), needs: needs)
     }
 
     /// Adds a selector, or extends the range of an equal one.

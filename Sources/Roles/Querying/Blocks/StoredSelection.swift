@@ -170,7 +170,15 @@ final class StoredSelection: Sendable {
             case let floats = plain ?? series[index].floats, floats.count <= Self.manyFloats
         else { return false }
         do throws(BlockFormatError) {
-            try samples?.summarize(floats, keeping: kept, fact, into: &columns, &omitted)
+            let started = plain == nil && kept.needs.contains(.starts) ? series[index] : nil
+            try samples?.summarize(
+                floats,
+                withStartsOf: started,
+                keeping: kept,
+                fact,
+                into: &columns,
+                &omitted
+            )
         } catch {
             throw .damaged("block \(block.id) of tenant \(block.tenant): \(error)")
         }

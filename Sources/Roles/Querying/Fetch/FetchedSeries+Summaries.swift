@@ -27,7 +27,7 @@ extension FetchedSeries {
         loaded.needsSums = use.needs.contains(.sums)
         loaded.kept = zip(edges, needed).map { edges, needed in
             edges.map {
-                KeptTimes(edges: $0, whole: needed.time, needsSums: use.needs.contains(.sums))
+                KeptTimes(edges: $0, whole: needed.time, needs: use.needs)
             }
         }
         guard hasSummaries else { return loaded }

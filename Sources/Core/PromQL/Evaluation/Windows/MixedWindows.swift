@@ -38,13 +38,14 @@ struct MixedWindows {
     }
 
     /// Computes the function at all steps.
-    func run(_ memory: EvaluationMemory) throws(EvaluationError) {
+    func run(omitting omitted: [OmittedSamples], _ memory: EvaluationMemory) throws(EvaluationError)
+    {
         memory.column.removeAll()
         try samples.withFloats { (floats) throws(EvaluationError) in
             runner.begin(floats)
             let starts = function.usesStartTimestamps ? samples.startTimestamps : []
             let growth = StartedGrowth(floats, starts: starts)
-            var hasSamples = false
+            var (hasSamples, inside) = (false, OmittedCursor())
             for step in 0..<windows.grid.count {
                 let end = windows.end(step)
                 let start = end.saturatingSubtract(windows.range)
@@ -55,15 +56,20 @@ struct MixedWindows {
                 }
                 guard !floatRange.isEmpty || !histogramRange.isEmpty else { continue }
                 hasSamples = true
+                omitted.withUnsafeBufferPointer {
+                    inside.move(after: bounds.after, through: bounds.through, in: $0)
+                }
+                var own = floats.window(floatRange, from: start, through: end, step: step)
+                own.omittedCount = inside.count
                 let window = MixedWindow(
-                    floats: floats.window(floatRange, from: start, through: end, step: step),
+                    floats: own,
                     histograms: histogramRange,
                     growth: growth
                 )
                 try memory.stopCheck.count(
                     floatRange.count + histogramRange.count * StopCheck.histogramWeight
                 )
-                memory.samplesProcessed += floatRange.count
+                memory.samplesProcessed += floatRange.count + inside.count
                 for index in histogramRange {
                     memory.samplesProcessed += samples.histograms.values[index].budget
                 }

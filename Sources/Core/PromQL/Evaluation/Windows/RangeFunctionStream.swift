@@ -93,7 +93,7 @@ final class RangeFunctionStream: ElementStream {
                 memory.samples,
                 name: input.source.labels(at: index).name
             )
-            try windows.run(memory)
+            try windows.run(omitting: summaryFact == nil ? [] : memory.omitted, memory)
             memory.countSteps(in: input.windows)
             if memory.column.hasFloat { function.noteNonCounter(index, of: input.source, memory) }
             return

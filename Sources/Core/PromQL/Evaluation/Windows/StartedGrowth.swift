@@ -49,7 +49,8 @@ struct StartedGrowth {
         }
         let last = window.timestamps[window.count - 1]
         var sampled = Self.seconds(last, since: firstTime)
-        let average = window.count > 1 ? sampled / Double(window.count - 1) : 0
+        let average =
+            window.count > 1 ? sampled / Double(window.count + window.omittedCount - 1) : 0
         let threshold = average * 1.1
         var toStart = Self.seconds(firstTime, since: window.start)
         if isFromZero {

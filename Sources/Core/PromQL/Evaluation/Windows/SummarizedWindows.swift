@@ -15,8 +15,7 @@ extension WindowRunner {
         let steps = windows.steps(reaching: times.first, through: times.last)
         begin(series)
         var (lower, upper) = (0, 0)
-        // The omitted samples of a window are those from `oldest` up to `next`.
-        var (oldest, next, count, pairCount) = (0, 0, 0, 0)
+        var inside = OmittedCursor()
         var (processed, first, last) = (0, -1, -1)
         for step in steps {
             let end = windows.end(step)
@@ -24,24 +23,15 @@ extension WindowRunner {
             let (after, through) = windows.bounds(from: start, to: end)
             while upper < times.count, times[upper] <= through { upper += 1 }
             while lower < upper, times[lower] <= after { lower += 1 }
-            while next < omitted.count, omitted[next].after <= through {
-                count += omitted[next].count
-                pairCount += omitted[next].pairCount
-                next += 1
-            }
-            while oldest < next, omitted[oldest].after <= after {
-                count -= omitted[oldest].count
-                pairCount -= omitted[oldest].pairCount
-                oldest += 1
-            }
+            inside.move(after: after, through: through, in: omitted)
             var result = Double.absent
             if lower < upper {
                 var window = series.window(lower..<upper, from: start, through: end, step: step)
-                window.omittedCount = count
-                processed += window.count + count
+                window.omittedCount = inside.count
+                processed += window.count + inside.count
                 try memory.stopCheck.count(window.count)
                 result = value(window)
-                if pairCount != 0 { result += Double(pairCount) }
+                if inside.pairCount != 0 { result += Double(inside.pairCount) }
             }
             column.values[step] = result
             guard !result.isAbsent else { continue }
@@ -50,6 +40,33 @@ extension WindowRunner {
         }
         column.setFloats(first < 0 ? 0..<0 : first..<last + 1)
         return processed
+    }
+}
+
+/// Adds up the omitted samples of a window that moves forward.
+struct OmittedCursor {
+    private(set) var count = 0
+    private(set) var pairCount = 0
+    /// The entries of the window are those from `oldest` up to `next`.
+    private var oldest = 0
+    private var next = 0
+
+    @inline(__always)
+    mutating func move(
+        after: Int64,
+        through: Int64,
+        in omitted: UnsafeBufferPointer<OmittedSamples>
+    ) {
+        while next < omitted.count, omitted[next].after <= through {
+            count += omitted[next].count
+            pairCount += omitted[next].pairCount
+            next += 1
+        }
+        while oldest < next, omitted[oldest].after <= after {
+            count -= omitted[oldest].count
+            pairCount -= omitted[oldest].pairCount
+            oldest += 1
+        }
     }
 }
 
