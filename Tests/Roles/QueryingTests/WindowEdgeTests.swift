@@ -65,7 +65,7 @@ import Testing
                 text,
                 at: number(0..<200_000) / unit * unit,
                 to: 1_500_000,
-                step: number(90..<300) * 1000
+                step: number(90..<500) * 1000
             )
             if seed.isMultiple(of: 3) {
                 request.features = QueryFeatures(named: ["use-start-timestamps"])
@@ -128,6 +128,9 @@ import Testing
                 value: isStale ? StaleMarker.value : value,
                 start: 0
             )
+        }
+        if number > 0, Bool.random(using: &random) {
+            samples.values[samples.count - 1] = StaleMarker.value
         }
         if number % 4 == 2 {
             // The start changes within the second block, or only between the blocks.

@@ -23,17 +23,20 @@ extension BlockSamples {
                     floats.count - index * BlockLayout.samplesPerColumn,
                     BlockLayout.samplesPerColumn
                 )
-                try appendTimestamps(
-                    floats.firstTimestamps + index,
-                    count: count,
-                    to: &columns.timestamps
-                )
+                let known =
+                    started == nil ? knownTimes(floats.firstTimestamps + index, count: count) : nil
+                if known == nil {
+                    try appendTimestamps(
+                        floats.firstTimestamps + index,
+                        count: count,
+                        to: &columns.timestamps
+                    )
+                }
                 if let column = started?.startColumns.dropFirst(index).first {
                     let first = columns.values.count
                     try decodeStarts(column..<column + 1, from: first, into: &columns)
                     let start = columns.startTimestamps[first]
-                    guard start < columns.timestamps[first],
-                        columns.startTimestamps[first...].allSatisfy({ $0 == start })
+                    guard columns.startTimestamps[first...].allSatisfy({ $0 == start })
                     else {
                         try decodeValues(
                             floats.firstValues + index,
@@ -45,7 +48,10 @@ extension BlockSamples {
                     }
                 }
                 let found = columns.timestamps.withUnsafeBufferPointer {
-                    kept.find(in: UnsafeBufferPointer(rebasing: $0.suffix(count)), into: ranges)
+                    kept.find(
+                        in: known ?? ColumnTimes(.init(rebasing: $0.suffix(count))),
+                        into: ranges
+                    )
                 }
                 let summarizer = ColumnSummarizer(
                     fact: fact,
@@ -56,6 +62,7 @@ extension BlockSamples {
                 do throws(ChunkError) {
                     try summarizer.summarize(
                         bytes.span,
+                        at: known,
                         &columns.timestamps,
                         &columns.values,
                         &omitted
@@ -69,6 +76,15 @@ extension BlockSamples {
             }
         }
         columns.fillStarts()
+    }
+
+    /// nil if the timestamps have to be decoded, which also finds any damage.
+    private func knownTimes(_ column: Int, count: Int) -> ColumnTimes? {
+        if let list = shared.column(column, count: count) { return ColumnTimes(list) }
+        guard let bytes = try? timestamps.column(column),
+            let even = try? TimestampColumn.evenTimes(bytes.span, count: count)
+        else { return nil }
+        return ColumnTimes(from: even.first, every: even.step, count: count)
     }
 
     /// Appends the samples of two columns that lie in windows.

@@ -16,21 +16,25 @@ struct ColumnSummarizer {
         var pairCount = 0
     }
 
-    /// Appends the kept values, and removes the other timestamps.
+    /// A run that cannot be omitted as a whole is tried again in pieces of this length.
+    private static let pieceLength = 128
+
+    /// Appends the kept samples.
     ///
-    /// - Parameter timestamps: End with all timestamps of the column.
+    /// - Parameter known: The timestamps of the column; nil if all of them were appended already.
     func summarize(
         _ bytes: Span<UInt8>,
+        at known: ColumnTimes?,
         _ timestamps: inout [Int64],
         _ values: inout [Double],
         _ omitted: inout [OmittedSamples]
     ) throws(ChunkError) {
-        let (start, count) = (values.count, timestamps.count - values.count)
+        let (start, count) = (values.count, known?.count ?? timestamps.count - values.count)
         // Of a column that never falls, the kept values tell the resets and the extremes.
         var hasOnlyKept = false
-        if !addsUp, fact != .changes, !ValueColumn.mayHaveMarkers(bytes) {
+        if !addsUp, fact != .changes {
             let needsRising = (fact ?? .nothing) != .nothing
-            hasOnlyKept = try ValueColumn.decode(
+            hasOnlyKept = try ValueColumn.decodeQuickly(
                 bytes,
                 count: count,
                 only: kept,
@@ -39,16 +43,20 @@ struct ColumnSummarizer {
             )
         }
         if !hasOnlyKept { try ValueColumn.decode(bytes, count: count, into: &values) }
+        if known != nil {
+            timestamps.append(contentsOf: repeatElement(0, count: values.count - start))
+        }
         let keptCount = timestamps.withUnsafeMutableBufferPointer { times in
             values.withUnsafeMutableBufferPointer { values in
                 compact(
-                    .init(rebasing: times[start...]),
+                    known ?? ColumnTimes(.init(rebasing: times[start...])),
+                    into: .init(rebasing: times[start...]),
                     hasOnlyKept ? nil : .init(rebasing: values[start...]),
                     &omitted
                 )
             }
         }
-        timestamps.removeLast(count - keptCount)
+        timestamps.removeLast(timestamps.count - start - keptCount)
         values.removeLast(values.count - timestamps.count)
     }
 
@@ -56,32 +64,44 @@ struct ColumnSummarizer {
     ///
     /// - Parameter values: nil if every run may be omitted, and only the kept values were decoded.
     private func compact(
-        _ times: UnsafeMutableBufferPointer<Int64>,
+        _ all: ColumnTimes,
+        into times: UnsafeMutableBufferPointer<Int64>,
         _ values: UnsafeMutableBufferPointer<Double>?,
         _ omitted: inout [OmittedSamples]
     ) -> Int {
         var (read, written) = (0, 0)
+        func keep(upTo end: Int) {
+            let (first, shift) = (read, read - written)
+            for index in first..<end { times[index &- shift] = all[index] }
+            if let values, shift > 0 {
+                for index in first..<end { values[index &- shift] = values[index] }
+            }
+            (read, written) = (end, end - shift)
+        }
+        func omit(upTo end: Int) -> Bool {
+            guard let replacement = replacement(of: read..<end, in: values) else { return false }
+            var entry = OmittedSamples(
+                after: times[written - 1],
+                count: end - read,
+                pairCount: replacement.pairCount
+            )
+            if let value = replacement.value {
+                times[written] = entry.after + 1
+                values?[written] = value
+                (written, entry.count) = (written + 1, entry.count - 1)
+            }
+            if fact != nil { omitted.append(entry) }
+            read = end
+            return true
+        }
         for range in kept {
-            let run = read..<range.lowerBound
-            if !run.isEmpty, let replacement = replacement(of: run, in: values) {
-                var entry = OmittedSamples(
-                    after: times[written - 1],
-                    count: run.count,
-                    pairCount: replacement.pairCount
-                )
-                if let value = replacement.value {
-                    times[written] = entry.after + 1
-                    values?[written] = value
-                    (written, entry.count) = (written + 1, run.count - 1)
+            if read < range.lowerBound, !omit(upTo: range.lowerBound) {
+                while case let end = read + Self.pieceLength, end + 2 <= range.lowerBound {
+                    _ = omit(upTo: end)
+                    keep(upTo: end + 2)
                 }
-                if fact != nil { omitted.append(entry) }
-                read = range.lowerBound
             }
-            for index in read..<range.upperBound where read != written {
-                times[written + index - read] = times[index]
-                if let values { values[written + index - read] = values[index] }
-            }
-            (written, read) = (written + range.upperBound - read, range.upperBound)
+            keep(upTo: range.upperBound)
         }
         return written
     }
@@ -101,16 +121,16 @@ struct ColumnSummarizer {
                 Replacement(value: $0)
             }
         }
-        var (rising, numbers) = (0, 0)
+        // Each value is compared with the one before or with itself; a NaN fails both.
+        let distance = fact == .counter ? 1 : 0
+        var passed = 0
         for index in run.lowerBound..<run.upperBound + 1 {
-            rising &+= values[index] >= values[index &- 1] ? 1 : 0
-            numbers &+= values[index] == values[index] ? 1 : 0
+            passed &+= values[index] >= values[index &- distance] ? 1 : 0
         }
-        guard numbers > run.count else { return nil }
+        guard passed > run.count else { return nil }
         func facts() -> OmittedFacts { OmittedFacts(values[run.lowerBound - 1...run.upperBound]) }
         switch fact ?? .nothing {
-        case .nothing: return Replacement()
-        case .counter: return rising > run.count ? Replacement() : nil
+        case .nothing, .counter: return Replacement()
         case .changes: return Replacement(pairCount: facts().changes)
         case .resets: return Replacement(pairCount: facts().resets)
         case .minimum: return Replacement(value: values[run].min())
@@ -127,6 +147,7 @@ extension UnsafeBufferPointer<Double> {
     fileprivate var exactSum: Double? {
         // The lowest bits of a sum with this number are those of the rounded value.
         let shift = 0x1p52
+        guard self[0] + shift - shift == self[0] else { return nil }
         var (sum, faults): (UInt64, UInt64) = (0, 0)
         for value in self {
             let whole = (value + shift).bitPattern ^ shift.bitPattern

@@ -18,12 +18,11 @@ package final class KeptTimes: Sendable {
     /// The most ranges that ``find(in:into:)`` writes.
     var capacity: Int { ranges.count + 2 }
 
-    /// Finds the samples to keep of a column, among them the first one and the last two.
+    /// Finds the samples to keep of a column, among them the first one and the last three: a pair and a marker.
     ///
-    /// - Parameter times: Ascending, and not empty.
     /// - Returns: The number of ranges; at least two samples lie between neighbours.
     func find(
-        in times: UnsafeBufferPointer<Int64>,
+        in times: ColumnTimes,
         into found: UnsafeMutableBufferPointer<Range<Int>>
     ) -> Int {
         var count = 1
@@ -37,22 +36,14 @@ package final class KeptTimes: Sendable {
             found.initializeElement(at: count, to: lower..<upper)
             count += 1
         }
-        func index(notBefore time: Int64, from start: Int) -> Int {
-            var (low, high) = (start, times.count)
-            while low < high {
-                let middle = (low &+ high) &>> 1
-                if times[middle] < time { low = middle &+ 1 } else { high = middle }
-            }
-            return low
-        }
         var lower = 0
         for range in ranges where range.end > times[0] {
             guard range.start <= times[times.count - 1] else { break }
-            lower = index(notBefore: range.start, from: lower)
-            let upper = range.isEmpty ? lower : index(notBefore: range.end, from: lower)
+            lower = times.index(notBefore: range.start, from: lower)
+            let upper = range.isEmpty ? lower : times.index(notBefore: range.end, from: lower)
             keep(from: lower - 2, to: min(upper + 1, times.count))
         }
-        keep(from: times.count - 2, to: times.count)
+        keep(from: times.count - 3, to: times.count)
         return count
     }
 }

@@ -151,7 +151,7 @@ public enum TimestampColumn {
     }
 
     /// The first timestamp and the distance of a column of evenly spaced ones; nil for others, and for a single one.
-    private static func evenTimes(
+    package static func evenTimes(
         _ bytes: Span<UInt8>,
         count: Int
     ) throws(ChunkError) -> (first: Int64, step: Int64)? {

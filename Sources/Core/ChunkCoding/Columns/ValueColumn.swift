@@ -170,69 +170,85 @@ public enum ValueColumn {
         only indexes: UnsafeBufferPointer<Range<Int>>,
         into out: inout [Double]
     ) throws(ChunkError) {
-        _ = try decode(bytes, count: count, only: indexes, ifRising: false, into: &out)
+        if try decodeQuickly(bytes, count: count, only: indexes, ifRising: false, into: &out) {
+            return
+        }
+        _ = try append(indexes, of: bytes, to: &out) { (input, target) throws(ChunkError) in
+            try decodeAll(input, count: count, only: indexes, into: target)
+            return true
+        }
     }
 
-    /// Does the same, and returns whether it has.
+    /// Does the same if the other values can stay packed, and returns whether it has.
     ///
-    /// - Parameter ifRising: Whether to append nothing unless the encoding shows that no value falls or is NaN.
-    package static func decode(
+    /// No value of such a column is NaN, except perhaps the last, where a series that ends has its staleness marker.
+    ///
+    /// - Parameter ifRising: Whether the encoding must also show that no value before the last one falls.
+    package static func decodeQuickly(
         _ bytes: Span<UInt8>,
         count: Int,
         only indexes: UnsafeBufferPointer<Range<Int>>,
         ifRising: Bool,
         into out: inout [Double]
     ) throws(ChunkError) -> Bool {
+        try append(indexes, of: bytes, to: &out) { (input, target) throws(ChunkError) in
+            var reader = ColumnReader(input)
+            let header = try reader.byte()
+            switch header & ~exceptionsFlag {
+            case version &<< 4 | Encoding.constant.rawValue:
+                target.update(repeating: Double(bitPattern: try reader.varint().byteSwapped))
+                guard !target[0].isNaN else { return false }
+            case version &<< 4 | Encoding.decimal.rawValue:
+                let form = try DecimalForm(&reader)
+                guard form.order != .second, let base = target.baseAddress else { return false }
+                let rises = try base.withMemoryRebound(to: Int64.self, capacity: target.count) {
+                    (integers) throws(ChunkError) in
+                    try DeltaColumn.decode(
+                        &reader,
+                        order: form.order,
+                        count: count,
+                        only: indexes,
+                        into: integers
+                    )
+                }
+                guard rises || !ifRising else { return false }
+                form.convert(base, count: target.count)
+            default: return false
+            }
+            if header & exceptionsFlag != 0 {
+                guard let last = try ValueExceptions.onlyLast(&reader, count: count) else {
+                    return false
+                }
+                if indexes.last(where: { !$0.isEmpty })?.upperBound == count {
+                    target[target.count - 1] = last
+                }
+            }
+            try reader.finish()
+            return true
+        }
+    }
+
+    /// Appends room for some values, which stays only if `fill` returns true.
+    @inline(__always)
+    private static func append(
+        _ indexes: UnsafeBufferPointer<Range<Int>>,
+        of bytes: Span<UInt8>,
+        to out: inout [Double],
+        fill: (UnsafeRawBufferPointer, UnsafeMutableBufferPointer<Double>) throws(ChunkError) ->
+            Bool
+    ) throws(ChunkError) -> Bool {
         let start = out.count
         let wanted = indexes.reduce(0) { $0 &+ $1.count }
         guard wanted > 0 else { return true }
         out.append(contentsOf: repeatElement(0, count: wanted))
-        var isDecoded = false
-        defer { if !isDecoded { out.removeLast(wanted) } }
-        isDecoded = try bytes.withUnsafeBytes { (input) throws(ChunkError) in
+        var isFilled = false
+        defer { if !isFilled { out.removeLast(wanted) } }
+        isFilled = try bytes.withUnsafeBytes { (input) throws(ChunkError) in
             try out.withUnsafeMutableBufferPointer { (out) throws(ChunkError) in
-                let target = UnsafeMutableBufferPointer(rebasing: out[start...])
-                if let rises = try decodeSome(input, count: count, only: indexes, into: target) {
-                    return rises || !ifRising
-                }
-                if !ifRising { try decodeAll(input, count: count, only: indexes, into: target) }
-                return !ifRising
+                try fill(input, UnsafeMutableBufferPointer(rebasing: out[start...]))
             }
         }
-        return isDecoded
-    }
-
-    /// Decodes only what the wanted values need.
-    ///
-    /// - Returns: Whether the column is known never to fall; nil if it must be decoded as a whole.
-    private static func decodeSome(
-        _ input: UnsafeRawBufferPointer,
-        count: Int,
-        only indexes: UnsafeBufferPointer<Range<Int>>,
-        into out: UnsafeMutableBufferPointer<Double>
-    ) throws(ChunkError) -> Bool? {
-        var reader = ColumnReader(input)
-        if input.first == version &<< 4 | Encoding.constant.rawValue {
-            try decode(&reader, into: out)
-            try reader.finish()
-            return !out[0].isNaN
-        }
-        guard try reader.byte() == version &<< 4 | Encoding.decimal.rawValue else { return nil }
-        let form = try DecimalForm(&reader)
-        guard form.order != .second, let base = out.baseAddress else { return nil }
-        let rises = try base.withMemoryRebound(to: Int64.self, capacity: out.count) {
-            (integers) throws(ChunkError) in
-            try DeltaColumn.decode(
-                &reader,
-                order: form.order,
-                count: count,
-                only: indexes,
-                into: integers
-            )
-        }
-        try reader.finish()
-        form.convert(base, count: out.count)
-        return rises
+        return isFilled
     }
 
     private static func decodeAll(

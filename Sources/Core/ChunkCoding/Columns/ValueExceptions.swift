@@ -72,6 +72,14 @@ struct ValueExceptions {
         }
     }
 
+    /// Reads the runs if they consist of the last of `count` values, and returns it; otherwise nil.
+    static func onlyLast(_ reader: inout ColumnReader, count: Int) throws(ChunkError) -> Double? {
+        guard try reader.varint() == 1, try reader.varint() == UInt64(count - 1),
+            try reader.varint() == 0
+        else { return nil }
+        return Double(bitPattern: try bits(&reader))
+    }
+
     private static func bits(_ reader: inout ColumnReader) throws(ChunkError) -> UInt64 {
         let offset = reader.offset
         let byte = try reader.byte()
