@@ -108,28 +108,17 @@ final class StoredSelection: Sendable {
         return tables.hasLabels(in: .temporality) ? nil : times
     }
 
-    /// Lets the waits for the memory of some series overlap: they are not read in the order of the block.
-    func prefetch(_ indices: some Collection<Int>) {
-        guard summarized.isEmpty, !floats.isEmpty else { return }
-        for index in indices {
-            floats.prefetch(index)
-            series.prefetch(index)
-        }
-        for index in indices {
-            if let floats = floats[index] { samples?.prefetch(floats) }
-        }
+    /// Asks the processor for the position of a series' samples or summary, and perhaps for its labels.
+    func prefetchPosition(_ index: Int, withLabels: Bool) {
+        if !summarized.isEmpty { summarized.prefetch(index) }
+        if !floats.isEmpty { floats.prefetch(index) }
+        if withLabels { series.prefetch(index) }
     }
 
-    /// Does the same for the position of a summary and for the labels.
-    func prefetchPosition(_ index: Int) {
-        guard !summarized.isEmpty else { return }
-        summarized.prefetch(index)
-        series.prefetch(index)
-    }
-
-    /// Does the same for its bytes; best some time after the position.
-    func prefetchSummary(_ index: Int) {
-        if !summarized.isEmpty { summarized[index]?.prefetch() }
+    /// Does the same for its first bytes; best some time after the position.
+    func prefetchBytes(_ index: Int) {
+        if !summarized.isEmpty, let position = summarized[index] { return position.prefetch() }
+        if !floats.isEmpty, let floats = floats[index] { samples?.prefetch(floats) }
     }
 
     /// Appends the samples that the summary of a series keeps; returns false if its samples have to be decoded.

@@ -15,7 +15,6 @@ extension FetchedSeries {
     }
 
     func read(_ index: Int, in windows: SampleWindows, into columns: inout SampleColumns) throws {
-        if index.isMultiple(of: Self.prefetchCount) { prefetch(from: index) }
         var omitted: [OmittedSamples] = []
         try read(index, Need(windows: windows), into: &columns, &omitted)
         // Samples in blocks were left out when they were decoded.
@@ -30,8 +29,6 @@ extension FetchedSeries {
         omitted: inout [OmittedSamples]
     ) throws {
         omitted.removeAll(keepingCapacity: true)
-        if index.isMultiple(of: Self.prefetchCount / 2) { prefetchSummaries(from: index) }
-        if index.isMultiple(of: Self.prefetchCount) { prefetch(from: index) }
         try read(index, Need(windows: windows, fact: fact), into: &columns, &omitted)
         if needsSums, fact == .nothing, !omitted.isEmpty, !columns.hasExactSums {
             omitted.removeAll(keepingCapacity: true)
@@ -50,20 +47,21 @@ extension FetchedSeries {
         var mayOmit = true
     }
 
-    /// So many series are prefetched together.
+    /// So many parts are prefetched together.
     private static let prefetchCount = 16
 
-    private func prefetchSummaries(from index: Int) {
-        let next = parts[range(of: index).lowerBound...].prefix(Self.prefetchCount)
-            .lazy.filter { Int($0.place) < stored.count }
-        for part in next { stored[Int(part.place)].prefetchPosition(Int(part.index)) }
-        for part in next { stored[Int(part.place)].prefetchSummary(Int(part.index)) }
-    }
-
-    /// Prefetches what the first block has of the next series; a merged day has no other.
-    private func prefetch(from index: Int) {
-        let next = parts[range(of: index).lowerBound...].prefix(Self.prefetchCount)
-        stored.first?.prefetch(next.lazy.filter { $0.place == 0 }.map { Int($0.index) })
+    /// Lets the waits for the memory of the next parts overlap, because they are not read in the order of their blocks.
+    private func prefetch(from first: Int) {
+        let next = first..<min(first + Self.prefetchCount, parts.count)
+        for number in next where Int(parts[number].place) < stored.count {
+            let part = parts[number]
+            let isNewest =
+                number + 1 == parts.count || parts[number + 1].fingerprint != part.fingerprint
+            stored[Int(part.place)].prefetchPosition(Int(part.index), withLabels: isNewest)
+        }
+        for number in next where Int(parts[number].place) < stored.count {
+            stored[Int(parts[number].place)].prefetchBytes(Int(parts[number].index))
+        }
     }
 
     private func read(
@@ -79,6 +77,7 @@ extension FetchedSeries {
         var size = DecodedSize()
         defer { size.release(from: memory) }
         for number in range(of: index) {
+            if number.isMultiple(of: Self.prefetchCount), !stored.isEmpty { prefetch(from: number) }
             let part = parts[number]
             let place = Int(part.place) - stored.count
             if place >= 0 {
