@@ -55,6 +55,56 @@ public enum HistogramChunk {
         }
         out.fillStarts()
     }
+
+    /// Appends the wanted samples and all that matter for resets, and says how many lie between them.
+    ///
+    /// After an error the columns are of no use.
+    ///
+    /// - Parameter wanted: Gets the timestamps, and returns indexes that include the first and the last one.
+    /// - Returns: The number of samples in the chunk.
+    package static func summarize(
+        _ bytes: Span<UInt8>,
+        maximumCount: Int,
+        into out: inout HistogramColumns,
+        _ omitted: inout [OmittedSamples],
+        wanted: (UnsafeBufferPointer<Int64>) -> [Range<Int>]
+    ) throws(ChunkError) -> Int {
+        let parts = try ChunkParts(bytes, kind: .histograms, maximumCount: maximumCount)
+        let first = out.timestamps.count
+        try parts.decodeTimes(bytes, into: &out.timestamps, &out.startTimestamps)
+        guard parts.count > 0 else { return 0 }
+        out.fillStarts()
+        let hasStarts = !out.startTimestamps.isEmpty
+        var kept: KeptRows? = out.timestamps.withUnsafeBufferPointer {
+            KeptRows(wanted(UnsafeBufferPointer(rebasing: $0[first...])), count: parts.count)
+        }
+        if hasStarts {
+            kept?.keep {
+                $0 > 0 && out.startTimestamps[first + $0] != out.startTimestamps[first + $0 - 1]
+            }
+        }
+        try HistogramColumn.decode(
+            bytes.extracting(parts.samples),
+            count: parts.count,
+            keeping: &kept,
+            into: &out.values
+        )
+        var previous = 0
+        for row in 1..<parts.count where kept?[row] == true {
+            if row > previous + 1 {
+                omitted.append(
+                    OmittedSamples(
+                        after: out.timestamps[first + previous],
+                        count: row - previous - 1
+                    )
+                )
+            }
+            previous = row
+        }
+        kept?.filter(&out.timestamps)
+        if hasStarts { kept?.filter(&out.startTimestamps) }
+        return parts.count
+    }
 }
 
 extension Span<Int64> {

@@ -15,7 +15,7 @@ import Testing
         "max_over_time(m[$])",
         "sum_over_time(m[$])", "avg_over_time(m[$])", "count_over_time(m[$])",
         "last_over_time(m[$])", "m offset $",
-        "timestamp(m)", "max_over_time(rate(m[$])[10m:5m])",
+        "timestamp(m)", "histogram_count(rate(m[$]))", "max_over_time(rate(m[$])[10m:5m])",
     ]
 
     @Test(arguments: 1...Effort.quick(4, thorough: 200) as ClosedRange<UInt64>)
@@ -25,7 +25,7 @@ import Testing
         let store = MemoryStore()
         let (late, recent, deleted) = (number(0..<1100), number(0..<1300), number(0..<1200))
         for (index, seconds) in [0..<600, 600..<1200, late..<late + 30].enumerated() {
-            try store.add(number: UInt64(index), (0..<18).map { Self.series($0, seconds, &random) })
+            try store.add(number: UInt64(index), (0..<21).map { Self.series($0, seconds, &random) })
         }
         var settings = QueryingSettings()
         var deletions: [SeriesDeletion] = []
@@ -83,6 +83,7 @@ import Testing
                 found.statistics.totalQueryableSamples == expected.statistics.totalQueryableSamples,
                 "\(name)"
             )
+            #expect(Self.histograms(of: found) == Self.histograms(of: expected), "\(name)")
             if found.statistics.samplesRead < expected.statistics.samplesRead { savings += 1 }
         }
         #expect(savings > Self.calls.count / 2)
@@ -104,12 +105,72 @@ import Testing
         #expect(found.statistics.samplesRead < 250)
     }
 
+    @Test func `long windows build few histograms`() async throws {
+        var random = SeededGenerator(seed: 1)
+        let store = MemoryStore()
+        try store.add(number: 1, [Self.series(18, 0..<2000, &random)])
+        let querier = Querier(FixedDirectory(ingesters: [MemoryIngester()]), store)
+        var request = QueryRequest("rate(m[30m])", at: 1_900_000)
+        let found = try await querier.query(request)
+        request.countsSteps = true
+        #expect(
+            try await querier.query(request).statistics.samplesRead > 8
+                * found.statistics.samplesRead
+        )
+    }
+
+    private static func histograms(of result: QueryResult) -> [String] {
+        guard case .matrix(let series) = result.value else { return [] }
+        return series.map { "\($0.histograms)" }
+    }
+
+    /// Counting histograms, in which now and then one thing changes.
+    private static func histograms(
+        _ seconds: Range<Int64>,
+        endingWithFloat: Bool,
+        _ random: inout SeededGenerator
+    ) -> SampleColumns {
+        var (samples, value, start) = (SampleColumns(), Histogram(), Int64(-5))
+        value.positive = Histogram.Buckets(indexes: [0, 1], counts: [1, 1])
+        for second in seconds {
+            let draw = Int.random(in: 0..<800, using: &random)
+            value.positive.counts[draw % 2] += 1
+            (value.count, value.sum) = (value.count + 1, value.count / 3)
+            switch draw {
+            case 0: value.positive.counts[0] = 0
+            case 1: value.count = 0
+            case 2: value.schema = 1 - value.schema
+            case 3: value.resetHint = value.resetHint == .unknown ? .notReset : .unknown
+            case 4: value.sum = StaleMarker.value
+            case 5: start = 1000 * second - 1
+            default: break
+            }
+            var one = value
+            if draw == 6 || draw == 7 { one.resetHint = draw == 6 ? .reset : .gauge }
+            samples.histograms.append(timestamp: 1000 * second, value: one, start: start)
+        }
+        if endingWithFloat {
+            samples.append(
+                timestamp: 1000 * seconds.upperBound - 1,
+                value: Bool.random(using: &random) ? 1 : StaleMarker.value,
+                start: 0
+            )
+        }
+        return samples
+    }
+
     /// The number chooses among six kinds of values, each without, with few, or with many staleness markers.
+    ///
+    /// Series 18 to 20 have histograms, and the last of them sometimes has floats instead.
     private static func series(
         _ number: Int,
         _ seconds: Range<Int64>,
         _ random: inout SeededGenerator
     ) -> MadeUpDays.Series {
+        let labels: Labels = ["__name__": "m", "n": "\(10 + number)"]
+        if number >= 18, number < 20 || Int.random(in: 0..<8, using: &random) > 0 {
+            return (labels, histograms(seconds, endingWithFloat: number == 19, &random))
+        }
         var (samples, value) = (SampleColumns(), 1.0)
         let jitter: Int64 = Bool.random(using: &random) ? 0 : 900
         for second in seconds {
@@ -122,7 +183,7 @@ import Testing
             case 4: if draw < 6 { value = [0, -0.0, 0.1, -3, .nan, .infinity][draw] }
             default: break
             }
-            let isStale = Int.random(in: 0..<300, using: &random) < [0, 2, 12][number / 6]
+            let isStale = Int.random(in: 0..<300, using: &random) < [0, 2, 12][number / 6 % 3]
             samples.append(
                 timestamp: 1000 * second + .random(in: 0...jitter, using: &random),
                 value: isStale ? StaleMarker.value : value,
@@ -137,6 +198,6 @@ import Testing
             let restart: Int64 = number < 8 ? 599_950 : 900_000
             samples.startTimestamps = samples.timestamps.map { $0 > restart ? restart : -5 }
         }
-        return (["__name__": "m", "n": "\(10 + number)"], samples)
+        return (labels, samples)
     }
 }

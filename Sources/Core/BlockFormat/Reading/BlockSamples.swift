@@ -244,14 +244,18 @@ public struct BlockSamples: Sendable {
     ///   - range: Histograms outside of it are left out; nil keeps all.
     ///   - mayGrow: Called with the bytes of the floats before they are decoded, and with those of each chunk of
     ///     histograms before the next one is. If it returns false, the call throws ``BlockFormatError/cancelled``.
+    ///   - kept: The times around which histograms are needed; nil for all.
+    /// - Returns: The histograms that were omitted between these times.
+    @discardableResult
     package func decode(
         _ series: BlockSeries,
         needed: NeededValues,
         histogramsIn range: TimeRange?,
+        keeping kept: KeptTimes? = nil,
         isCancelled: () -> Bool,
         mayGrow: (Int) -> Bool,
         into columns: inout SampleColumns
-    ) throws(BlockFormatError) {
+    ) throws(BlockFormatError) -> [OmittedSamples] {
         let floatSize = SampleColumns.floatSize + (series.startColumns.isEmpty ? 0 : 8)
         guard mayGrow(floatSize * series.floatCount) else { throw .cancelled }
         let floats = columns.timestamps.count
@@ -264,12 +268,15 @@ public struct BlockSamples: Sendable {
         )
         guard !series.startColumns.isEmpty || !series.histogramChunks.isEmpty else {
             columns.fillStarts()
-            return
+            return []
         }
+        let omitted: [OmittedSamples]
         let histogramCount = columns.histograms.timestamps.count
         do throws(BlockFormatError) {
             try decodeStarts(series.startColumns, from: floats, into: &columns)
-            try decodeHistograms(of: series, into: &columns.histograms) { histograms, start in
+            omitted = try decodeHistograms(of: series, keeping: kept, into: &columns.histograms) {
+                histograms,
+                start in
                 if let range { histograms.keep(range, from: start) }
                 return mayGrow(histograms.memorySize(from: start))
             } isCancelled: {
@@ -280,6 +287,7 @@ public struct BlockSamples: Sendable {
             throw error
         }
         columns.fillStarts()
+        return omitted
     }
 
     /// Appends the start timestamps of the floats, beginning with number `first`.
@@ -308,30 +316,40 @@ public struct BlockSamples: Sendable {
     }
 
     /// - Parameter take: Called after each chunk with the index of its first histogram; returns whether to go on.
+    @discardableResult
     func decodeHistograms(
         of series: BlockSeries,
+        keeping kept: KeptTimes? = nil,
         into columns: inout HistogramColumns,
         take: (inout HistogramColumns, _ start: Int) -> Bool,
         isCancelled: () -> Bool
-    ) throws(BlockFormatError) {
-        var rest = series.histogramCount
+    ) throws(BlockFormatError) -> [OmittedSamples] {
+        var (rest, omitted) = (series.histogramCount, [OmittedSamples]())
         for chunk in series.histogramChunks {
             if chunk > series.histogramChunks.lowerBound, isCancelled() { throw .cancelled }
             let bytes = try histograms.column(chunk)
             let start = columns.timestamps.count
             do throws(ChunkError) {
-                try HistogramChunk.decode(
-                    bytes.span,
-                    maximumCount: min(rest, BlockLayout.histogramsPerChunk),
-                    into: &columns
-                )
+                let most = min(rest, BlockLayout.histogramsPerChunk)
+                if let kept {
+                    rest -= try HistogramChunk.summarize(
+                        bytes.span,
+                        maximumCount: most,
+                        into: &columns,
+                        &omitted,
+                        wanted: kept.indexes
+                    )
+                } else {
+                    try HistogramChunk.decode(bytes.span, maximumCount: most, into: &columns)
+                    rest -= columns.timestamps.count - start
+                }
             } catch {
                 throw histograms.damage(of: chunk, error)
             }
-            rest -= columns.timestamps.count - start
             guard take(&columns, start) else { throw .cancelled }
         }
         guard rest == 0 else { throw .missingHistograms(row: series.row, count: rest) }
+        return omitted
     }
 
     func appendTimestamps(_ column: Int, count: Int, to out: inout [Int64]) throws(BlockFormatError)

@@ -3,16 +3,30 @@ package import MetricsModel
 /// The times around which one query needs the samples of one block; see `docs/decisions/summaries.md`.
 package final class KeptTimes: Sendable {
     package let needs: SummaryUse.Needs
+    /// false if a series has both kinds of samples, because a list of omitted samples has only one kind.
+    package let omitsFloats: Bool
     /// Ascending by start; the samples in each are kept, with two before and one after it.
     private let ranges: [TimeRange]
 
     /// - Parameters:
     ///   - edges: The last times of windows, and the last times before them.
     ///   - whole: A time in which other samples are merged in, or some are hidden, so that none may be omitted.
-    package init(edges: [Int64], whole: TimeRange, needs: SummaryUse.Needs) {
+    package init(edges: [Int64], whole: TimeRange, needs: SummaryUse.Needs, omitsFloats: Bool) {
+        self.omitsFloats = omitsFloats
         let points = edges.map { TimeRange(start: $0 + 1, end: $0 + 1) }
         ranges = whole.isEmpty ? points : (points + [whole]).sorted { $0.start < $1.start }
         self.needs = needs
+    }
+
+    /// Whether a reader needs to know no more of omitted histograms than their number.
+    package func omitsHistograms(for fact: SummaryFact?) -> Bool {
+        fact == nil || fact == .counter || fact == .nothing && !needs.contains(.sums)
+    }
+
+    func indexes(in times: UnsafeBufferPointer<Int64>) -> [Range<Int>] {
+        Array(unsafeUninitializedCapacity: capacity) { found, count in
+            count = find(in: ColumnTimes(times), into: found)
+        }
     }
 
     /// The most ranges that ``find(in:into:)`` writes.

@@ -16,10 +16,23 @@ extension HistogramColumn {
         count: Int,
         into out: inout [Histogram]
     ) throws(ChunkError) {
+        var all: KeptRows?
+        try decode(bytes, count: count, keeping: &all, into: &out)
+    }
+
+    /// Appends only some histograms, unless `kept` is nil.
+    ///
+    /// - Parameter kept: Also gets the rows around each fall of a count, staleness marker, and change of layout or hint.
+    static func decode(
+        _ bytes: Span<UInt8>,
+        count: Int,
+        keeping kept: inout KeptRows?,
+        into out: inout [Histogram]
+    ) throws(ChunkError) {
         let histograms = try bytes.withUnsafeBytes {
             (input) throws(ChunkError) -> [Histogram] in
             var reader = ColumnReader(input)
-            let histograms = try decode(&reader, count: count)
+            let histograms = try decode(&reader, count: count, keeping: &kept)
             try reader.finish()
             return histograms
         }
@@ -28,7 +41,8 @@ extension HistogramColumn {
 
     private static func decode(
         _ reader: inout ColumnReader,
-        count: Int
+        count: Int,
+        keeping kept: inout KeptRows?
     ) throws(ChunkError) -> [Histogram] {
         let header = try reader.byte()
         guard header &>> 4 == version else {
@@ -43,12 +57,22 @@ extension HistogramColumn {
         let zeroCounts = try column(&reader, count: count)
         let counts = try column(&reader, count: count)
         let sums = try column(&reader, count: count)
-        var histograms: [Histogram] = []
-        histograms.reserveCapacity(count)
+        var runs: [(first: Int, buckets: BucketCounts)] = []
         for (layout, length) in layouts {
+            let first = runs.last.map { $0.first + $0.buckets.rows } ?? 0
             let buckets = try bucketCounts(&reader, layout, count: length)
-            for row in 0..<length {
-                let index = histograms.count
+            kept?.keep(around: first)
+            kept?.keepFalls(in: buckets.values, rows: first..<first + length)
+            runs.append((first, buckets))
+        }
+        kept?.keepFalls(in: zeroCounts + counts, rows: 0..<count)
+        kept?.keep { hints[$0] == .reset || hints[$0] != hints[max(0, $0 - 1)] || sums[$0].isNaN }
+        var histograms: [Histogram] = []
+        if kept == nil { histograms.reserveCapacity(count) }
+        for (first, buckets) in runs {
+            let layout = buckets.layout
+            for row in 0..<buckets.rows where kept?[first + row] ?? true {
+                let index = first + row
                 histograms.append(
                     Histogram(
                         schema: layout.schema,

@@ -54,7 +54,7 @@ public protocol SeriesSource: Sendable {
     ///
     /// - Parameters:
     ///   - windows: If there are any, floats between them may be left out without notice.
-    ///   - omitted: Replaced by what summaries have omitted, in order of time; empty if there are histograms.
+    ///   - omitted: Replaced by what summaries have omitted, in order of time: histograms if the series has any, else floats.
     func read(
         _ index: Int,
         summarizing fact: SummaryFact,

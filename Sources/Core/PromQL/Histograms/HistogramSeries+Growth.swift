@@ -73,7 +73,8 @@ extension HistogramSeries {
         let sampled = HistogramWindow.seconds(from: sampledFrom, to: lastTime)
         let average =
             window.count > 1
-            ? HistogramWindow.seconds(from: firstTime, to: lastTime) / Double(window.count - 1) : 0
+            ? HistogramWindow.seconds(from: firstTime, to: lastTime)
+                / Double(window.count + window.omittedCount - 1) : 0
         let threshold = average * 1.1
         var toStart = 0.0
         if sampledFrom == firstTime {

@@ -11,6 +11,8 @@ struct HistogramWindow {
     let start: Int64
     /// Milliseconds, included.
     let end: Int64
+    /// The number of samples between these that were omitted.
+    var omittedCount = 0
 
     var first: Int { indexes.lowerBound }
     var last: Int { indexes.upperBound - 1 }

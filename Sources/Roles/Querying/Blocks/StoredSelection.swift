@@ -96,12 +96,13 @@ final class StoredSelection: Sendable {
     private static let samplesPerKept = 32
     /// The samples of most of a day at intervals of 30 s.
     private static let fewestForPairs = 2000
-    /// With fewer samples for each edge, leaving some out saves no time.
+    /// With fewer floats for each edge, or half as many histograms, leaving some out saves no time.
     private static let samplesPerEdge = 16
 
     /// The edges of a query in the block, if it pays to read only the samples around them.
     func edges(of use: SummaryUse) -> [Int64]? {
-        let count = series.reduce(0) { $0 + $1.floatCount } / max(1, series.count)
+        let count =
+            series.reduce(0) { $0 + $1.floatCount + 2 * $1.histogramCount } / max(1, series.count)
         let (directory, limit) = (location.directory, count / Self.samplesPerEdge - 2)
         guard let times = use.times(from: directory.minTime, to: directory.maxTime, limit: limit)
         else { return nil }
@@ -155,7 +156,8 @@ final class StoredSelection: Sendable {
         _ omitted: inout [OmittedSamples]
     ) throws(QueryError) -> Bool {
         let plain = floats[index]
-        guard plain == nil ? series[index].histogramCount == 0 : windows?.areShort != true,
+        guard kept.omitsFloats,
+            plain == nil ? series[index].histogramCount == 0 : windows?.areShort != true,
             case let floats = plain ?? series[index].floats, floats.count <= Self.manyFloats
         else { return false }
         do throws(BlockFormatError) {
@@ -183,16 +185,20 @@ final class StoredSelection: Sendable {
     ///   - windows: If there are any, floats outside of them may be left out.
     ///   - range: Samples outside of it may be left out; nil keeps all.
     ///   - mayGrow: Is told the bytes that the columns grow by, and can cancel the call.
+    ///   - kept: The times around which histograms are needed; nil for all.
+    /// - Returns: The histograms that were omitted between these times.
     /// - Throws: ``QueryError/damaged(_:)``, ``QueryError/cancelled``.
+    @discardableResult
     func decode(
         _ index: Int,
         _ needed: NeededValues,
         in windows: SampleWindows? = nil,
         within range: TimeRange? = nil,
+        keeping kept: KeptTimes? = nil,
         isCancelled: () -> Bool = { false },
         mayGrow: (Int) -> Bool = { _ in true },
         into columns: inout SampleColumns
-    ) throws {
+    ) throws -> [OmittedSamples] {
         guard let samples else {
             preconditionFailure("the samples of series \(index) are not loaded")
         }
@@ -212,12 +218,14 @@ final class StoredSelection: Sendable {
                     let kept = columns.keepFloats(in: range, from: start)
                     _ = mayGrow(SampleColumns.floatSize * (kept - floats.count))
                 }
-                return columns.fillStarts()
+                columns.fillStarts()
+                return []
             }
-            try samples.decode(
+            return try samples.decode(
                 series[index],
                 needed: needed,
                 histogramsIn: range,
+                keeping: kept,
                 isCancelled: isCancelled,
                 mayGrow: mayGrow,
                 into: &columns

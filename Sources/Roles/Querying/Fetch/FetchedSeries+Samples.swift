@@ -100,7 +100,8 @@ extension FetchedSeries {
         let (selection, index) = (stored[Int(part.place)], Int(part.index))
         if try selection.decodeSummary(index, need.fact, into: &columns, &omitted) { return }
         let before = columns.timestamps.count
-        if need.mayOmit, !kept.isEmpty, let times = kept[Int(part.place)],
+        let times = need.mayOmit && !kept.isEmpty ? kept[Int(part.place)] : nil
+        if let times,
             try selection.summarize(
                 index,
                 keeping: times,
@@ -118,11 +119,12 @@ extension FetchedSeries {
         }
         var refusal: MemoryLimitExceeded?
         do {
-            try selection.decode(
+            let histograms = try selection.decode(
                 index,
                 need.values,
                 in: need.windows,
                 within: range,
+                keeping: times?.omitsHistograms(for: need.fact) == true ? times : nil,
                 isCancelled: isCancelled,
                 mayGrow: { bytes in
                     do throws(MemoryLimitExceeded) { try size.grow(by: bytes, in: memory) } catch {
@@ -132,6 +134,7 @@ extension FetchedSeries {
                 },
                 into: &columns
             )
+            if !histograms.isEmpty { omitted += histograms }
         } catch {
             throw refusal ?? error
         }

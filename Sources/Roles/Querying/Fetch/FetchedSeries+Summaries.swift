@@ -27,7 +27,12 @@ extension FetchedSeries {
         loaded.needsSums = use.needs.contains(.sums)
         loaded.kept = zip(edges, needed).map { edges, needed in
             edges.map {
-                KeptTimes(edges: $0, whole: needed.time, needs: use.needs)
+                KeptTimes(
+                    edges: $0,
+                    whole: needed.time,
+                    needs: use.needs,
+                    omitsFloats: !needed.hasMixedKinds
+                )
             }
         }
         guard hasSummaries else { return loaded }
@@ -49,6 +54,8 @@ extension FetchedSeries {
         var allowsSummary: [Bool]
         /// Covers these samples of all series.
         var time: TimeRange
+        /// Whether a series with only floats in the block has histograms elsewhere.
+        var hasMixedKinds = false
 
         mutating func add(_ range: TimeRange, of series: Int) {
             allowsSummary[series] = false
@@ -91,12 +98,10 @@ extension FetchedSeries {
                 needed[Int(part.place)].add(range, of: Int(part.index))
             }
         }
-        var end = Int64.min
+        var (end, hasHistograms) = (Int64.min, false)
         for part in inBlocks {
             let selection = stored[Int(part.place)]
-            guard selection.series[Int(part.index)].histogramCount == 0 else {
-                return forbid(overlapping: .all)
-            }
+            if selection.series[Int(part.index)].histogramCount > 0 { hasHistograms = true }
             if selection.block.range.start < end {
                 forbid(overlapping: selection.block.range, except: part.place)
                 needed[Int(part.place)].add(
@@ -110,13 +115,18 @@ extension FetchedSeries {
             let page = recentItems[Int(part.place) - stored.count]
             var cursor = try page.chunks(at: Int(part.index))
             while let chunk = try page.next(&cursor) {
-                guard page.view(of: chunk).kind != .histograms else {
-                    return forbid(overlapping: .all)
-                }
+                if page.view(of: chunk).kind == .histograms { hasHistograms = true }
                 guard chunk.minTime < end else { continue }
                 forbid(
                     overlapping: TimeRange(start: chunk.minTime, end: min(chunk.maxTime, end) + 1)
                 )
+            }
+        }
+        guard hasHistograms else { return }
+        for part in inBlocks {
+            needed[Int(part.place)].allowsSummary[Int(part.index)] = false
+            if stored[Int(part.place)].series[Int(part.index)].histogramCount == 0 {
+                needed[Int(part.place)].hasMixedKinds = true
             }
         }
     }

@@ -41,6 +41,7 @@ struct MixedWindows {
     func run(omitting omitted: [OmittedSamples], _ memory: EvaluationMemory) throws(EvaluationError)
     {
         memory.column.removeAll()
+        let omitted = weighted(omitted)
         try samples.withFloats { (floats) throws(EvaluationError) in
             runner.begin(floats)
             let starts = function.usesStartTimestamps ? samples.startTimestamps : []
@@ -60,22 +61,33 @@ struct MixedWindows {
                     inside.move(after: bounds.after, through: bounds.through, in: $0)
                 }
                 var own = floats.window(floatRange, from: start, through: end, step: step)
-                own.omittedCount = inside.count
+                own.omittedCount = samples.histograms.isEmpty ? inside.count : 0
                 let window = MixedWindow(
                     floats: own,
                     histograms: histogramRange,
+                    omittedCount: inside.count,
                     growth: growth
                 )
                 try memory.stopCheck.count(
                     floatRange.count + histogramRange.count * StopCheck.histogramWeight
                 )
-                memory.samplesProcessed += floatRange.count + inside.count
+                memory.samplesProcessed += floatRange.count + own.omittedCount + inside.pairCount
                 for index in histogramRange {
                     memory.samplesProcessed += samples.histograms.values[index].budget
                 }
                 if let value = value(window, memory) { memory.column.append(value, at: step) }
             }
             if hasSamples { try function.checkParameters(memory) }
+        }
+    }
+
+    /// Sets the number of pairs of omitted histograms, which no function needs, to their weight in the limit on samples.
+    private func weighted(_ omitted: [OmittedSamples]) -> [OmittedSamples] {
+        omitted.map { run in
+            // They have the layout of their neighbours.
+            let next = histograms.timestamps.partitioningIndex { $0 > run.after }
+            let weight = next < histograms.values.count ? histograms.values[next].budget : 0
+            return OmittedSamples(after: run.after, count: run.count, pairCount: weight * run.count)
         }
     }
 
@@ -114,7 +126,7 @@ struct MixedWindows {
                 && floats.timestamps[floats.count - 1] > times[histograms.upperBound - 1])
         func seconds(_ time: Int64) -> SampleValue { .float(Double(time) / 1000) }
         switch fact {
-        case .count: return .float(Double(floats.count + histograms.count))
+        case .count: return .float(Double(floats.count + histograms.count + window.omittedCount))
         case .presence: return .float(1)
         case .first:
             return firstIsFloat
@@ -227,7 +239,8 @@ struct MixedWindows {
         let part = HistogramWindow(
             indexes: window.histograms,
             start: window.floats.start,
-            end: window.floats.end
+            end: window.floats.end,
+            omittedCount: window.omittedCount
         )
         let outcome: HistogramOutcome
         switch function.computation {
@@ -281,6 +294,8 @@ struct MixedWindows {
 private struct MixedWindow {
     let floats: Window
     let histograms: Range<Int>
+    /// The omitted histograms if the series has any, and otherwise the omitted floats.
+    let omittedCount: Int
     let growth: StartedGrowth
 }
 

@@ -1,0 +1,37 @@
+/// Which histograms of a chunk are built; building one takes far longer than decoding its counts.
+struct KeptRows {
+    private var isKept: [Bool]
+
+    init(_ ranges: [Range<Int>], count: Int) {
+        isKept = Array(repeating: false, count: count)
+        for row in ranges.joined() { isKept[row] = true }
+    }
+
+    subscript(row: Int) -> Bool { isKept[row] }
+
+    /// Keeps a row, the pair before it and the row after it.
+    mutating func keep(around row: Int) {
+        for near in (row - 2..<row + 2).clamped(to: isKept.indices) { isKept[near] = true }
+    }
+
+    mutating func keep(aroundRowsWhere isSpecial: (Int) -> Bool) {
+        for row in isKept.indices where isSpecial(row) { keep(around: row) }
+    }
+
+    /// - Parameter columns: One after the other, each with a value for each of the rows.
+    mutating func keepFalls(in columns: [Double], rows: Range<Int>) {
+        for start in stride(from: 0, to: columns.count, by: rows.count) {
+            for index in start + 1..<start + rows.count
+            where !(columns[index] >= columns[index - 1]) {
+                keep(around: rows.lowerBound + index - start)
+            }
+        }
+    }
+
+    /// Removes the elements of the other rows from the end of a list.
+    func filter(_ list: inout [Int64]) {
+        let first = list.count - isKept.count
+        let kept = isKept.indices.filter { isKept[$0] }.map { list[first + $0] }
+        list.replaceSubrange(first..., with: kept)
+    }
+}
