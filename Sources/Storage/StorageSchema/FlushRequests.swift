@@ -9,6 +9,8 @@ package struct FlushRequests: Sendable {
     /// Ingesters may still have samples of the tenant.
     package struct Failure: Error, CustomStringConvertible {
         package let description: String
+        /// Whether they can only be in the log of a single `engram` that does not run.
+        package var isSingleStopped = false
     }
 
     static let leasePrefix = "flushes/"
@@ -25,7 +27,15 @@ package struct FlushRequests: Sendable {
     /// Returns when all samples of a tenant that were acknowledged before the call are in blocks.
     package func flush(_ tenant: TenantID) async throws {
         let hasMembers = try await store.members().contains(where: \.mayHoldSamples)
-        guard try await store.singleLogMayHaveSamples() || hasMembers else { return }
+        if !hasMembers {
+            guard let isClosed = try await store.isUnflushedLogClosed() else { return }
+            if isClosed {
+                throw Failure(
+                    description: "engram has stopped without a flush",
+                    isSingleStopped: true
+                )
+            }
+        }
         let id = "\(UInt64.random(in: 0 ... .max))"
         let request = try await note("asked/\(id)", "\(id) \(tenant)", lasting: Self.acceptanceTime)
         let start = ContinuousClock.now
@@ -39,7 +49,8 @@ package struct FlushRequests: Sendable {
             }
             if notes.isEmpty, .now - start > Self.acceptanceTime {
                 throw Failure(
-                    description: "no engram or querier has answered the request for a flush"
+                    description: "no engram or querier has answered the request for a flush",
+                    isSingleStopped: !hasMembers
                 )
             }
         }

@@ -61,7 +61,7 @@ package enum ImportError: Error, Equatable, CustomStringConvertible {
         case .tooManyLabelNames(let limit): "the series have more than \(limit) label names"
         case .damagedBlock(let id, let cause): "block \(id) in the store is damaged: \(cause)"
         case .notFlushed(let cause):
-            "ingesters may have other samples of these series (\(cause)); start the servers and repeat the import, or give --interleave"
+            "ingesters may have other samples of these series (\(cause)); repeat the import when all servers work, or give --interleave to store it unchecked"
         case .tooManyFailedDays(let count):
             "\(count) days in a row have failed; --start passes over them"
         }

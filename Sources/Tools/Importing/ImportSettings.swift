@@ -25,7 +25,11 @@ package struct ImportSettings: Sendable {
     /// Throws if a tenant with these limits may not write a series; the description of the error is shown.
     package var checkLabels: @Sendable (Labels, TenantLimits) throws -> Void = { _, _ in }
     /// Has the ingesters store all samples of a tenant as blocks, where the import sees them.
-    package var flushIngesters: @Sendable (TenantID) async throws -> Void = { _ in }
+    ///
+    /// Returns the series that stay in the log of a stopped server, with their times.
+    package var flushIngesters: @Sendable (TenantID) async throws -> [Fingerprint: TimeRange] = {
+        _ in [:]
+    }
     /// Returns the matchers of a selector in a deletion request.
     package var parseSelector: @Sendable (String) throws -> [LabelMatcher]
     /// The size and compression of blocks, and the leases of days.

@@ -126,7 +126,7 @@ package final class Importer {
         progress: @escaping (Double) -> Void
     ) async throws {
         let failuresBefore = report.failures
-        if let warning = try await live.flush(for: day, at: now()) { tell(.note(warning)) }
+        try await live.flush(for: day, at: now())
         let bounds = try await StoredBounds(of: day, in: store)
         let intake = DayIntake(day, settings, bounds: bounds) { self.tell(.failure($0)) }
         (metadata.day, context.leftOut) = (metadata.all, ImportCounts())
@@ -147,6 +147,7 @@ package final class Importer {
             metadata: metadata.day?.entries ?? [],
             settings: settings,
             store: store,
+            logged: live.logged,
             lease: try await lease(of: day),
             now: now()
         )
@@ -169,6 +170,14 @@ package final class Importer {
                 .failure(
                     "series such as \(labels) are left out where the store has other samples of the same time; give "
                         + "--add-label for another source, --fill-gaps for a replica, or --interleave to mix them"
+                )
+            )
+        }
+        if let labels = writer.unchecked {
+            tell(
+                .failure(
+                    "series such as \(labels) are left out, because the log of the stopped server has them for the same time; "
+                        + "start it and repeat the import"
                 )
             )
         }
@@ -212,6 +221,7 @@ package final class Importer {
     }
 
     private static func concernsOneDay(_ error: any Error) -> Bool {
+        if case ImportError.notFlushed = error { return false }
         if case StoreError.leaseLost = error { return true }
         return
             !(error is StoreError || error is TemporaryFile.Failure || error is CancellationError)

@@ -308,14 +308,14 @@ struct ImporterTests {
         }
     }
 
-    @Test func `without a flush, recent days fail and old ones get a warning`() async throws {
+    @Test func `without a flush, samples are stored only if they may be mixed`() async throws {
         try await ImportRig.with { rig throws in
             rig.settings.flushIngesters = { _ in throw StoreError.corrupt("nobody answers") }
-            let report = try await rig.run([
-                ImportRig.hourly(up, 0..<2), ImportRig.hourly(up, 240..<243),
-            ])
-            #expect((report.counts.samples, report.failedDays) == (2, 1))
-            #expect(rig.events.count { "\($0)".contains("nobody answers") } == 2)
+            await #expect(throws: ImportError.self) {
+                try await rig.run([ImportRig.hourly(up, 0..<2)])
+            }
+            rig.settings.interleaves = true
+            #expect(try await rig.run([ImportRig.hourly(up, 0..<2)]).counts.samples == 2)
         }
     }
 

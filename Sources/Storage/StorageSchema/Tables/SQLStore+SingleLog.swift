@@ -73,15 +73,15 @@ extension SQLStore {
         }
     }
 
-    /// Whether a single `engram` runs, or has ended without a flush.
-    func singleLogMayHaveSamples() async throws -> Bool {
+    /// Whether the single `engram` has stopped in order; nil if there is none, or if it has flushed all samples before.
+    func isUnflushedLogClosed() async throws -> Bool? {
         try await read(.cluster) { connection in
-            try !connection.query(
+            try connection.query(
                 """
-                select 1 from cluster
+                select log_closed_at from cluster
                 where log_id is not null and (log_closed_at is null or log_stored_through < log_closed_at)
                 """
-            ) { try $0.integer(0) }.isEmpty
+            ) { try $0.optionalInteger(0) != nil }.first
         }
     }
 }

@@ -9,7 +9,6 @@ internal import MetricsModel
 internal import OTLP
 internal import PromQL
 internal import PrometheusAPI
-internal import StorageSchema
 
 /// `engram import`.
 struct ImportCommand: AsyncParsableCommand {
@@ -205,7 +204,7 @@ struct ImportCommand: AsyncParsableCommand {
                 "Warning: --fill-gaps leaves out the last ten minutes, unless you give --end\n"
             )
         }
-        settings.flushIngesters = { [flushes = target.flushes] in try await flushes?.flush($0) }
+        settings.flushIngesters = target.flush
         settings.selectors = match
         settings.addedLabels = Labels(try addedLabels)
         settings.droppedLabels = dropLabel

@@ -2,8 +2,11 @@ internal import Assembly
 internal import ClusterInterface
 internal import Compaction
 internal import ConfigurationText
+internal import Glibc
 internal import Importing
 internal import Limits
+internal import LocalFiles
+internal import MetricsModel
 internal import Services
 internal import Settings
 internal import StorageSchema
@@ -17,7 +20,9 @@ struct ImportTarget {
     /// Whether requests name a tenant.
     let hasTenants: Bool
     /// Nil if there is no store yet.
-    fileprivate(set) var flushes: FlushRequests?
+    fileprivate var flushes: FlushRequests?
+    /// Where a single `engram` with this configuration has its log.
+    private let logPath: String
 
     fileprivate init(_ store: (any ImportStore)?, _ settings: ServiceSettings, limits: LimitsTable)
     {
@@ -25,6 +30,19 @@ struct ImportTarget {
         self.limits = limits
         compaction = settings.roles.compactor
         hasTenants = settings.auth.mode != .none
+        logPath = settings.roles.directory + "/" + BackupManifest.logFolder
+    }
+
+    /// See `ImportSettings.flushIngesters`.
+    @Sendable func flush(_ tenant: TenantID) async throws -> [Fingerprint: TimeRange] {
+        do {
+            try await flushes?.flush(tenant)
+        } catch let failure as FlushRequests.Failure
+            where failure.isSingleStopped && access(logPath + "/lock", F_OK) == 0
+        {
+            return try LoggedSeries.times(of: tenant, inLogAt: logPath)
+        }
+        return [:]
     }
 }
 

@@ -13,6 +13,8 @@ struct DayWriter {
     let settings: ImportSettings
     /// Nil in a dry run without a store.
     let store: (any ImportStore)?
+    /// See ``LiveSamples/logged``.
+    let logged: [Fingerprint: TimeRange]
     /// Nil in a dry run.
     var lease: DayLease?
     /// Milliseconds since the Unix epoch.
@@ -21,6 +23,8 @@ struct DayWriter {
     private(set) var counts = ImportCounts()
     /// The first series that is left out because the store has it from another source.
     private(set) var conflict: Labels?
+    /// The first series that is left out because it cannot be compared with the samples in a log.
+    private(set) var unchecked: Labels?
     /// The first counter that seems to have had several senders in the source itself.
     private(set) var mixture: Labels?
     /// The day in the store with the new blocks.
@@ -81,6 +85,12 @@ struct DayWriter {
             let samples = newSamples(of: series, known: known.part(in: day.taken))
             let exemplars = newExemplars(series.exemplars, known: knownExemplars, beside: samples)
             guard !samples.isEmpty else { continue }
+            let fingerprint = Fingerprint(seed: seed, labels: series.labels)
+            if let range = logged[fingerprint], samples.count(in: range) > 0 {
+                unchecked = unchecked ?? series.labels
+                counts.conflicting += samples.count
+                continue
+            }
             if mixture == nil, samples.jumpsBetweenCounters, !series.labels.areOfDeltas,
                 samples.values.isEmpty
                     || ReplicaMerge(series.labels, range: day.taken).isNamedAsCounter
@@ -89,7 +99,7 @@ struct DayWriter {
             }
             try builder.add(
                 labels: series.labels,
-                fingerprint: Fingerprint(seed: seed, labels: series.labels),
+                fingerprint: fingerprint,
                 samples: samples,
                 exemplars: exemplars
             )

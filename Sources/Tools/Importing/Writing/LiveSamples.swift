@@ -6,33 +6,25 @@ struct LiveSamples {
     private let settings: ImportSettings
     /// The last flush; its time is in milliseconds since the Unix epoch.
     private var last: (tenant: TenantID, time: Int64)?
-    private var failure: String?
+    /// The times of the last tenant's series that the log of a stopped server has.
+    private(set) var logged: [Fingerprint: TimeRange] = [:]
 
     /// After so many milliseconds, a flush is repeated for a day that senders may still write to.
     private static let freshTime: Int64 = 10_000
 
     init(_ settings: ImportSettings) { self.settings = settings }
 
-    /// - Returns: A warning, if the flush fails but ingesters are unlikely to have samples of the day.
-    /// - Throws: If the flush fails for a recent day.
-    mutating func flush(for day: ImportDay, at now: Int64) async throws -> String? {
+    /// - Throws: ``ImportError/notFlushed(cause:)``.
+    mutating func flush(for day: ImportDay, at now: Int64) async throws {
+        guard !settings.interleaves else { return }
         let isRecent =
             now - day.taken.end < max(SourceDay.milliseconds, day.limits.lateWindowMilliseconds)
-        let isDue =
-            last.map { $0.tenant != day.tenant || isRecent && now - $0.time > Self.freshTime }
-            ?? true
-        // Each attempt waits for a server, so one that has failed is repeated only if the day depends on it.
-        if isDue, failure == nil || isRecent {
-            (last, failure) = ((day.tenant, now), nil)
-            do { try await settings.flushIngesters(day.tenant) } catch {
-                try Task.checkCancellation()
-                failure = "\(error)"
-            }
+        if let last, last.tenant == day.tenant, !isRecent || now - last.time <= Self.freshTime {
+            return
         }
-        guard let failure else { return nil }
-        guard !isRecent || settings.interleaves else {
-            throw ImportError.notFlushed(cause: failure)
+        do { logged = try await settings.flushIngesters(day.tenant) } catch {
+            throw ImportError.notFlushed(cause: "\(error)")
         }
-        return "the source is not compared with samples that only ingesters have: \(failure)"
+        last = (day.tenant, now)
     }
 }

@@ -131,13 +131,21 @@ extension IntegrationTests.ImportTests {
         #expect(try engram.queries().samples("moved", times[0]...end).first?.values?.count == 73)
     }
 
-    @Test func `another source is not mixed with samples that only an ingester has`() throws {
+    @Test(arguments: [false, true])
+    func `another source is not mixed with samples that only an ingester has`(
+        isStopped: Bool
+    ) throws {
         let engram = try EngramProcess.single()
         let times = (0..<Int64(40)).map { [now = Moment.now] in now - 700_000 + $0 * 15_000 }
         var request = WriteRequestEncoder()
         for time in times { request.add(["__name__": "c_total"], timestamp: time, value: 1e6) }
         try #require(try engram.send(.push(request)).status == 204)
         try engram.folder.write(times.map { "c_total 1 \($0 + 7000)\n" }.joined(), to: "other.txt")
+        if isStopped { #expect(try engram.stop() == 0) }
+        #expect(
+            try run([engram.folder.file("other.txt"), "--add-label", "a=b"], into: engram).status
+                == 0
+        )
         for flags in [["--dry-run"], []] {
             let result = try run([engram.folder.file("other.txt")] + flags, into: engram)
             #expect(result.status == 1 && result.text.contains("another source"), "\(result.text)")

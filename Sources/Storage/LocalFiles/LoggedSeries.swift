@@ -1,0 +1,39 @@
+internal import ClusterInterface
+package import MetricsModel
+internal import WriteAheadLog
+
+/// Tells which series the log of a stopped server has, without changing it.
+package enum LoggedSeries {
+    /// The time from the first to the last sample of each series of a tenant.
+    package static func times(
+        of tenant: TenantID,
+        inLogAt path: String
+    ) throws -> [Fingerprint: TimeRange] {
+        let directory = try LogDirectory(path)
+        defer { directory.release() }
+        var times: [Fingerprint: TimeRange] = [:]
+        for segment in try directory.segments() {
+            var series: [UInt32: Fingerprint] = [:]
+            func note(_ reference: UInt32, _ time: Int64) {
+                guard let fingerprint = series[reference], time < .max else { return }
+                let range = TimeRange(start: time, end: time + 1)
+                times[fingerprint] = times[fingerprint]?.union(range) ?? range
+            }
+            // The server will skip damaged records too.
+            _ = try LogReplay.run(
+                from: LogPosition(segment: segment, offset: 0),
+                of: directory,
+                .posix
+            ) { record, _ in
+                try Task.checkCancellation()
+                guard case .samples(let samples) = record, samples.tenant == tenant else { return }
+                for one in samples.definitions { series[one.reference] = one.fingerprint }
+                for (reference, time) in zip(samples.references, samples.timestamps) {
+                    note(reference, time)
+                }
+                for one in samples.others { note(one.reference, one.timestamp) }
+            }
+        }
+        return times
+    }
+}
