@@ -40,7 +40,10 @@ struct Folder {
     /// The names of its blocks; those of unfinished and half removed ones have a suffix such as `.tmp`.
     var blockNames: [String] { names.filter(BlockLayout.isBlockName) }
 
-    var hasLog: Bool { names.contains(PrometheusLog.folderName) }
+    /// Whether it has a log, or what only a server with a log leaves.
+    var hasLog: Bool {
+        [PrometheusLog.folderName, "wbl", "chunks_head"].contains(where: names.contains)
+    }
 
     /// Whether it has the files of a block itself.
     var isBlock: Bool {

@@ -17,6 +17,8 @@ struct LogReplay {
     private(set) var metadata: Set<MetricMetadata> = []
     /// Samples of series that no record has defined.
     private(set) var orphanCount = 0
+    /// The highest reference among those of them that came out of order.
+    private var highestLateOrphan: UInt64 = 0
     private(set) var hasTooMuchMetadata = false
     private let spill: SampleSpill
     private let endOfBlocks: Int64
@@ -39,6 +41,9 @@ struct LogReplay {
         self.endOfBlocks = endOfBlocks
         self.range = range
     }
+
+    /// Whether out-of-order samples belong to a series that is newer than all in the log; references only grow.
+    var lacksNewestSeries: Bool { highestLateOrphan > byReference.keys.max() ?? 0 }
 
     /// The time up to which blocks and log have samples.
     var newestTime: Int64 { series.reduce(endOfBlocks) { max($0, $1.newest ?? .min) } }
@@ -95,6 +100,7 @@ struct LogReplay {
         guard isLate || time >= endOfBlocks else { return nil }
         guard let index = byReference[reference] else {
             if range.contains(time) { orphanCount += 1 }
+            if isLate { highestLateOrphan = max(highestLateOrphan, reference) }
             return nil
         }
         if !isLate {

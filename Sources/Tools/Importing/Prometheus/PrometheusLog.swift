@@ -46,6 +46,8 @@ struct PrometheusLog {
             // A whole log may have some, of series that its server has dropped.
             if try LogSegments(path: path).lacksBeginning {
                 context.fail(text + "; it lacks its checkpoint")
+            } else if replay.lacksNewestSeries {
+                context.fail(text + "; it lacks its newest part")
             } else {
                 context.note(text)
             }

@@ -137,4 +137,11 @@ import Testing
         try folder.write("chunks_head/000001", file + [UInt8](repeating: 0, count: 100))
         #expect(try FolderContent(folder.url).failures.count == failures)
     }
+
+    @Test(arguments: [false, true])
+    func `late samples of a series after the end of the log are a failure`(hasLog: Bool) throws {
+        if hasLog { try write("wal/00000000", up, floats(10)) }
+        try write("wbl/00000000", floats(3, of: 2))
+        #expect(try FolderContent(folder.url).failures.count == 1)
+    }
 }
