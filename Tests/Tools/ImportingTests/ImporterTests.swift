@@ -297,6 +297,8 @@ struct ImporterTests {
             other.samples.values = other.samples.values.map { -$0 - 1 }
             let counts = try await rig.run([other]).counts
             #expect(counts.samples == 0 && counts.conflicting == 2)
+            other.samples.truncate(floats: 11, histograms: 0)
+            #expect(try await rig.run([other]).failures == 1)
         }
     }
 

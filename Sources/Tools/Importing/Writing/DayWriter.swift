@@ -91,12 +91,7 @@ struct DayWriter {
                 counts.conflicting += samples.count
                 continue
             }
-            if mixture == nil, samples.jumpsBetweenCounters, !series.labels.areOfDeltas,
-                samples.values.isEmpty
-                    || ReplicaMerge(series.labels, range: day.taken).isNamedAsCounter
-            {
-                mixture = series.labels
-            }
+            if mixture == nil, isMixture(samples, of: series.labels) { mixture = series.labels }
             try builder.add(
                 labels: series.labels,
                 fingerprint: fingerprint,
@@ -146,18 +141,25 @@ struct DayWriter {
         return samples
     }
 
+    /// A gauge that drifts upwards looks like many counters, so other names may have only two.
+    private func isMixture(_ samples: SampleColumns, of labels: Labels) -> Bool {
+        let isCounter =
+            samples.values.isEmpty || ReplicaMerge(labels, range: day.taken).isNamedAsCounter
+        return samples.jumpsBetweenCounters(atMost: isCounter ? 32 : 2) && !labels.areOfDeltas
+    }
+
     /// Whether more samples lie between stored ones, outside of gaps, than at the times of stored ones, or these differ.
     private func isOfOtherSource(
         _ series: SortedSeries.Series,
         _ unknown: SampleColumns,
         than known: SampleColumns
     ) -> Bool {
+        if !known.isEmpty, Self.contradicts(series.replicas[0], known) { return true }
         guard !unknown.isEmpty, !series.labels.areOfDeltas, case let times = known.allTimestamps,
             let first = times.first, let last = times.last
         else { return false }
         let span = TimeRange(start: first, end: last)
         let shared = series.replicas[0].count - unknown.count
-        if Self.contradicts(series.replicas[0], known) { return true }
         guard unknown.count(in: span) > shared else { return false }
         let filling = ReplicaMerge(series.labels, range: day.taken).additions(
             to: known,
