@@ -271,13 +271,17 @@ struct ProcessChecks {
                 decoding: (series.labels["attribute"] ?? "").utf8.filter { 0x20..<0x7f ~= $0 },
                 as: UTF8.self
             )
+            let separation =
+                attribute.isEmpty
+                ? "Give each process its own service.instance.id."
+                : "Add \(attribute) to limits.otelPromoteResourceAttributes."
             return Problem(
                 .warning,
                 "Several senders write to one series of the tenant \(series.labels["tenant"] ?? ""), so its rates are wrong; "
                     + "/api/v1/discarded of \(name) names it.",
-                remedy: attribute.isEmpty
-                    ? "Give each process its own service.instance.id."
-                    : "Add \(attribute) to limits.otelPromoteResourceAttributes.",
+                remedy: series.labels["senders"] == "jobs"
+                    ? "Let short jobs send deltas, or enable the feature use-start-timestamps."
+                    : separation,
                 page: "docs/otlp.md#names-and-labels"
             )
         }

@@ -1,22 +1,29 @@
 internal import MetricsModel
 internal import RemoteWrite
 
-/// Chooses one of the first points of a resource by its hash, so that senders of the same series choose the same one.
+/// Chooses a few of the first points of a resource by their hashes, so that senders of the same series choose the same.
 struct SampleChoice {
-    /// The most resources of a request for which a point is chosen.
-    static let maximumResources = 64
+    /// No points of further resources are chosen once a request has so many.
+    static let maximumSamples = 128
+    private static let count = 4
 
-    private(set) var chosen: SenderSample?
-    private var lowestHash = UInt64.max
-    private var remaining = 64
+    /// Those with the lowest hashes, ascending.
+    private(set) var chosen: [(hash: UInt64, sample: SenderSample)] = []
+    private var remaining = 256
 
     @inline(__always)
     mutating func offer(_ key: Bytes, time: Int64, start: Int64) {
         guard remaining > 0 else { return }
         remaining -= 1
         let hash = key.fingerprint(seed: 0).low
-        guard hash < lowestHash, key.count <= 4096 else { return }
-        lowestHash = hash
-        chosen = SenderSample(labels: Labels(unchecked: Array(key)), time: time, start: start)
+        let place = chosen.firstIndex { $0.hash >= hash } ?? chosen.count
+        guard place < Self.count, place == chosen.count || chosen[place].hash != hash,
+            key.count <= 4096
+        else { return }
+        if chosen.count == Self.count { chosen.removeLast() }
+        chosen.insert(
+            (hash, SenderSample(labels: Labels(unchecked: Array(key)), time: time, start: start)),
+            at: place
+        )
     }
 }

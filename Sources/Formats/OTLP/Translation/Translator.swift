@@ -82,7 +82,7 @@ struct Translator: ~Copyable {
         }
         span = nil
         choice =
-            options.marksSenders && counts.senders.count < SampleChoice.maximumResources
+            options.marksSenders && counts.senders.count < SampleChoice.maximumSamples
             ? SampleChoice() : nil
         // Clients from before version 0.15 of the protocol have their scopes in field 1000.
         for scopeField: UInt32 in [2, 1000] {
@@ -97,9 +97,12 @@ struct Translator: ~Copyable {
             }
             if hasScopes { break }
         }
-        if var sample = choice?.chosen {
-            sample.attributes = resource.attributeBytes()
-            counts.senders.append(sample)
+        if let chosen = choice?.chosen, !chosen.isEmpty {
+            let attributes = resource.attributeBytes()
+            for var sample in chosen.map(\.sample) {
+                sample.attributes = attributes
+                counts.senders.append(sample)
+            }
         }
         if refusal == nil, let span { try addTargetInfo(during: span) }
     }

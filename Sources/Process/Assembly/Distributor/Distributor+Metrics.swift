@@ -31,6 +31,7 @@ extension Distributor {
                     MetricFamily.Series(
                         labels: [
                             MetricLabel("attribute", $0.attribute ?? ""),
+                            MetricLabel("senders", $0.isOfJobs ? "jobs" : "concurrent"),
                             MetricLabel("tenant", $0.tenant.name),
                         ],
                         value: .double(1)

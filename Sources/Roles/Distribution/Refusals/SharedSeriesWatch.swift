@@ -15,12 +15,13 @@ package struct SharedSeries: Sendable {
     /// An attribute in which the resources differ; nil if only the start timestamps do.
     package let attribute: String?
     /// Whether each sender has sent only one total, so that the series shows no growth.
-    let isOfJobs: Bool
+    package let isOfJobs: Bool
     let time: Int64
 
     var fault: String {
         guard !isOfJobs else {
-            return "each sample of this series comes from a new process, so its rates are wrong; "
+            return
+                "one short process after the other writes to this series, so its rates are wrong; "
                 + "let short jobs send deltas, or enable the feature use-start-timestamps"
         }
         return "several senders write to this series, so its values and rates are wrong; "
@@ -38,7 +39,7 @@ final class SharedSeriesWatch: Sendable {
         let span: SenderSpan
         /// Hashes of the recent senders, the last one at the end.
         let senders: [UInt64]
-        /// How many samples in a row have begun to count after the sample before.
+        /// How many short-lived senders in a row have begun to count after the sample before.
         let restarts: Int
         /// When the series was last queued for a comparison with other distributors.
         let queuedAt: Int64
@@ -48,6 +49,8 @@ final class SharedSeriesWatch: Sendable {
     private static let maximumFindings = 100
     /// So many restarts in a row are taken for short jobs.
     private static let jobCount = 3
+    /// A job may send several totals within so many milliseconds.
+    private static let jobTime: Int64 = 30_000
     /// How long a finding is shown, in milliseconds.
     private static let shownTime: Int64 = 900_000
     /// The milliseconds between two comparisons of a series.
@@ -71,7 +74,10 @@ final class SharedSeriesWatch: Sendable {
         guard sample.time >= known?.last.time ?? .min else { return nil }
         var span = SenderSpan(sample, series: key, seed)
         var (restarts, queuedAt) = (0, known?.queuedAt ?? 0)
-        if let known, known.span.sender == span.sender { span.first = known.span.first }
+        if let known, known.span.sender == span.sender {
+            span.first = known.span.first
+            if span.last &- span.first < Self.jobTime { restarts = known.restarts }
+        }
         if let known, known.last.time < sample.start, sample.start < sample.time {
             restarts = known.restarts + 1
         }

@@ -36,12 +36,10 @@ import Testing
     @Test func `short jobs that share a series are told to send deltas`() {
         let node = TestNode()
         let distributor = Distributor(settings: node.distribution, ring: node)
-        let warnings = (0..<Int64(4)).map { run in
-            distributor.check(
-                [Self.sample(of: "h", at: 60 * run, start: 60 * run - 2)],
-                of: .anonymous,
-                at: TestNode.now
-            )
+        let warnings = (0..<Int64(4)).map { (run: Int64) in
+            let start = 60 * run
+            let samples = [start + 2, start + 3].map { Self.sample(of: "h", at: $0, start: start) }
+            return distributor.check(samples, of: .anonymous, at: TestNode.now)
         }
         #expect(warnings.map { $0?.contains("send deltas") } == [nil, nil, nil, true])
     }
