@@ -56,7 +56,7 @@ package enum StoreURL: Sendable, Hashable, CustomStringConvertible {
     private static func maskedParameter(_ parameter: Substring) -> String {
         guard let equals = parameter.firstIndex(of: "=") else { return String(parameter) }
         let name = percentDecoded(parameter[..<equals]).lowercased()
-        let holdsSecret = ["password", "secret", "scram_"].contains { name.contains($0) }
+        let holdsSecret = ["password", "secret", "scram_", "token"].contains { name.contains($0) }
         return holdsSecret ? "\(parameter[...equals])***" : String(parameter)
     }
 

@@ -143,7 +143,7 @@ struct ImportCommand: AsyncParsableCommand {
     }
 
     /// A URL may have a password.
-    private var shownSource: String { isURL ? "the source" : source }
+    private var shownSource: String { isURL || source.contains(/:.*@/) ? "the source" : source }
 
     private var isURL: Bool { source.lowercased().starts(with: /https?:\/\//) }
 

@@ -79,7 +79,9 @@ struct ServerOptions: ParsableArguments {
     /// Reads the value of an option.
     static func server(_ text: String, _ option: String) throws -> ServerURL {
         guard let server = ServerURL(text) else {
-            throw ValidationError("\(option): \"\(text)\" is not a URL such as http://HOST:PORT")
+            // It may have a password.
+            let shown = text.replacing(/.*@/, with: "***@")
+            throw ValidationError("\(option): \"\(shown)\" is not a URL such as http://HOST:PORT")
         }
         return server
     }
