@@ -21,7 +21,7 @@ extension Head {
         lookup.countLookup()
         let through = lookup.completeThrough(key)
         if through > .min, timestamp <= through {
-            return lookup.value(at: timestamp, key).map { .digest($0) }
+            return lookup.value(at: timestamp, key)
         }
         if record.pointee.sampleCount > 0, timestamp >= record.pointee.firstTimestamp {
             let found = record.withSamples(in: chunks.arena) { timestamps, values in
@@ -41,21 +41,29 @@ extension Head {
     }
 
     private mutating func closedValue(at timestamp: Int64, _ key: SampleLookup.Key) -> KnownValue? {
-        var (decodedCount, passedCount) = (0, 0)
+        var (decodedCount, passedCount, sampleCount) = (0, 0, 0)
         var value: KnownValue?
         var chunk = newestChunk(of: key.series)
         // No chunk crosses the border of a window.
         while value == nil, let (found, header) = chunk, header.minTime >= key.window {
             if header.minTime <= timestamp, timestamp <= header.maxTime {
-                value = lookup.value(at: timestamp, in: header, of: key.series) {
+                value = lookup.value(
+                    at: timestamp,
+                    in: (key.series, header.minTime, header.maxTime, Int(header.count))
+                ) {
                     chunks.encoded(found)
                 }
                 decodedCount += 1
+                sampleCount += Int(header.count)
             }
             passedCount += 1
             chunk = self.chunk(header.older)
         }
         let costly = Self.costlyLookup
+        // Only a series far longer than a scraped one earns room like this, so all such lookups together stay linear.
+        if case let work = passedCount + sampleCount / 16, work >= costly.passedCount {
+            lookup.countLookup(weight: work / 4)
+        }
         if decodedCount >= costly.decodedCount || passedCount >= costly.passedCount {
             extendTable(key)
         }
@@ -69,16 +77,22 @@ extension Head {
             start: through > .min ? through + 1 : key.window,
             end: settings.windowEnd(ofStart: key.window)
         )
-        var room = lookup.room
-        var chunk = newestChunk(of: key.series)
-        while room >= 0, let (_, header) = chunk, header.minTime >= key.window {
-            // A chunk of few histograms takes at least as long to decode as any other, and may have megabytes.
+        guard lookup.room > 0 else { return }
+        var (headers, chunk) = ([ClosedChunks.Header](), newestChunk(of: key.series))
+        while let (_, header) = chunk, header.minTime >= key.window {
             if header.maxTime >= missing.start, header.minTime < missing.end {
-                room -= max(Int(header.count), settings.samplesPerChunk, Int(header.size) / 16)
+                headers.append(header)
             }
             chunk = self.chunk(header.older)
         }
-        guard room >= 0 else { return }
+        // A chunk of few histograms takes at least as long to decode as any other, and may have megabytes.
+        var counts = headers.map { [least = settings.samplesPerChunk] in
+            max(Int($0.count), least, Int($0.size) / 16)
+        }
+        for index in lookup.separate(headers.map { ($0.minTime, $0.maxTime) }, key) {
+            counts[index] = SampleLookup.entryCount(ofCopy: Int(headers[index].size))
+        }
+        guard counts.reduce(0, +) <= lookup.room else { return }
         let newest = min(records[key.series].pointee.newest, missing.end - 1)
         let found = chunks(of: key.series, in: missing)
         lookup.extend(key, through: newest, with: found)

@@ -13,10 +13,21 @@ struct SampleLookup {
         let window: Int64
     }
 
+    /// Chunks that agree in all of this have the same samples, unless some were removed.
+    typealias ChunkName = (series: UInt32, minTime: Int64, maxTime: Int64, count: Int)
+
     private struct Table {
         /// The table has all samples up to this timestamp.
         var through = Int64.min
+        /// Copies of chunks that do not overlap each other, ascending; a binary search finds the right one.
+        var chunks: [EncodedChunk] = []
+        var chunkEnds: [Int64] = []
+        /// The size of the copies, in entries.
+        var copiedCount = 0
+        /// The samples of all other chunks.
         var values: [Int64: Digest] = [:]
+
+        var entryCount: Int { copiedCount + values.count }
     }
 
     /// The bits of a float, or a hash of a histogram.
@@ -34,7 +45,7 @@ struct SampleLookup {
     private var entryCount = 0
     private var lookupCount = 0
     /// The chunk that was decoded last; a request that is sent again asks for all of its samples in turn.
-    private var chunk: (series: UInt32, minTime: Int64, count: Int)?
+    private var chunk: ChunkName?
     private var samples = SampleColumns()
 
     /// The approximate number of bytes allocated.
@@ -46,10 +57,34 @@ struct SampleLookup {
     /// The timestamp up to which the table of a window has all samples; the earliest time without a table.
     func completeThrough(_ key: Key) -> Int64 { tables[key]?.through ?? .min }
 
-    mutating func countLookup() { lookupCount += 1 }
+    /// - Parameter weight: More than 1 for a lookup that has taken as long as making so many entries would.
+    mutating func countLookup(weight: Int = 1) { lookupCount += weight }
+
+    /// The entries that a copy of a chunk of so many bytes counts as.
+    static func entryCount(ofCopy size: Int) -> Int { 2 + size / entrySize }
+
+    /// The indexes of as many chunks as possible that overlap neither each other nor the copies of a table, in order of time.
+    func separate(_ times: [(first: Int64, last: Int64)], _ key: Key) -> [Int] {
+        var end = tables[key]?.chunkEnds.last ?? .min
+        return times.indices.sorted { times[$0].last < times[$1].last }.filter { index in
+            guard times[index].first > end else { return false }
+            end = times[index].last
+            return true
+        }
+    }
 
     /// - Precondition: The timestamp is not after ``completeThrough(_:)``.
-    func value(at timestamp: Int64, _ key: Key) -> Digest? { tables[key]?.values[timestamp] }
+    mutating func value(at timestamp: Int64, _ key: Key) -> KnownValue? {
+        guard let table = tables[key] else { return nil }
+        if let digest = table.values[timestamp] { return .digest(digest) }
+        let index = table.chunkEnds.position(of: timestamp)
+        guard index < table.chunks.count, case let copy = table.chunks[index],
+            copy.minTime <= timestamp
+        else { return nil }
+        return value(at: timestamp, in: (key.series, copy.minTime, copy.maxTime, copy.count)) {
+            copy
+        }
+    }
 
     /// Adds a late sample, if a table covers its time.
     mutating func add(_ value: @autoclosure () -> Digest, at timestamp: Int64, _ key: Key) {
@@ -62,7 +97,7 @@ struct SampleLookup {
 
     /// Forgets the samples of a window, because some of them were removed.
     mutating func forget(_ key: Key) {
-        entryCount -= tables.removeValue(forKey: key)?.values.count ?? 0
+        entryCount -= tables.removeValue(forKey: key)?.entryCount ?? 0
         chunk = nil
     }
 
@@ -70,10 +105,16 @@ struct SampleLookup {
     ///
     /// - Parameter chunks: Have all samples of the window that the table lacks.
     mutating func extend(_ key: Key, through end: Int64, with chunks: [EncodedChunk]) {
+        let copied = separate(chunks.map { ($0.minTime, $0.maxTime) }, key)
         var table = tables.removeValue(forKey: key) ?? Table()
-        entryCount -= table.values.count
+        entryCount -= table.entryCount
+        for index in copied {
+            table.chunks.append(chunks[index])
+            table.chunkEnds.append(chunks[index].maxTime)
+            table.copiedCount += Self.entryCount(ofCopy: chunks[index].bytes.count)
+        }
         var samples = SampleColumns()
-        for chunk in chunks {
+        for chunk in Set(chunks.indices).subtracting(copied).map({ chunks[$0] }) {
             samples.removeAll()
             OwnChunks.decode(chunk, into: &samples)
             for (time, value) in zip(samples.timestamps, samples.values) {
@@ -84,19 +125,16 @@ struct SampleLookup {
             }
         }
         table.through = end
-        entryCount += table.values.count
+        entryCount += table.entryCount
         tables[key] = table
     }
 
-    /// The value that a closed chunk has at a timestamp.
+    /// The value that a chunk has at a timestamp.
     mutating func value(
         at timestamp: Int64,
-        in header: ClosedChunks.Header,
-        of series: UInt32,
+        in wanted: ChunkName,
         encoded: () -> EncodedChunk
     ) -> KnownValue? {
-        // A sample is in only one chunk, and a merged chunk has more samples than its first part.
-        let wanted = (series, header.minTime, Int(header.count))
         if chunk.map({ $0 != wanted }) ?? true {
             samples.removeAll()
             OwnChunks.decode(encoded(), into: &samples)

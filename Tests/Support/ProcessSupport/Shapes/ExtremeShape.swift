@@ -8,7 +8,7 @@ import TestSupport
 package struct ExtremeShape {
     package enum Dimension: String, CaseIterable, Sendable {
         case labelNames, valueLength, buckets, bucketIndexes, samples, shuffledSamples, exemplars
-        case metadata, steps, matchers, alerts, histogramSeries, sharedValues, escapes
+        case metadata, steps, matchers, alerts, histogramSeries, sharedValues, escapes, gaps
 
         /// A size far above real use that the default limits allow.
         package var largeSize: Int {
@@ -17,7 +17,7 @@ package struct ExtremeShape {
             case .valueLength, .histogramSeries: 2000
             case .buckets: 16_000
             case .bucketIndexes, .metadata, .matchers, .sharedValues, .escapes: 5000
-            case .samples, .steps: 1_000_000
+            case .samples, .steps, .gaps: 1_000_000
             case .shuffledSamples: 500_000
             case .exemplars: 50_000
             }
@@ -70,6 +70,10 @@ package struct ExtremeShape {
         case .bucketIndexes: addHistograms(spans: Self.scatteredSpans(size))
         case .samples: addFloats([], at: times(size))
         case .shuffledSamples: addFloats([], at: times(size).shuffled(using: &random))
+        case .gaps:
+            // Half of the samples arrive in order, and the others later between them.
+            let all = times(size).shuffled(using: &random)
+            addFloats([], at: all[..<(size / 2)].sorted() + all[(size / 2)...])
         case .exemplars: addExemplars()
         case .metadata: addMetadata()
         case .alerts: for number in 0..<size { addFloats([("n", "\(number)")]) }
