@@ -10,6 +10,32 @@ import Testing
 @Suite struct GroupEvaluatorTests {
     private static let minute: Int64 = 60_000
 
+    /// Counts samples outside of a query's range as read, as an ingester does if their chunk overlaps it.
+    private struct ChunkReader: ExpressionEvaluator {
+        let tenant: MemoryTenant
+
+        func evaluate(
+            _ expression: String,
+            of id: TenantID,
+            reading sources: [TenantID],
+            at time: Int64
+        ) async throws -> [SampledSeries] {
+            try await tenant.evaluate(expression, of: id, reading: sources, at: time)
+        }
+
+        func result(
+            of expression: String,
+            of id: TenantID,
+            reading sources: [TenantID],
+            at time: Int64
+        ) async throws -> ExpressionResult {
+            ExpressionResult(
+                elements: try await evaluate(expression, of: id, reading: sources, at: time),
+                samplesRead: 5
+            )
+        }
+    }
+
     /// A ruler over `up{job="api"}`, which has a point each minute.
     private struct Bench {
         let tenant: MemoryTenant
@@ -17,6 +43,7 @@ import Testing
         var state = GroupState()
         var settings = RulingSettings()
         var options = EvaluationOptions()
+        var readsWholeChunks = false
 
         var alerts: [Alert] { state.rules.flatMap(\.alerts.active) }
 
@@ -43,9 +70,9 @@ import Testing
             state.adapt(to: group)
             var options = options
             options.isMadeUp = isMadeUp
-            options.newestSent = newest.map { min($0, time) * minute }
+            options.newestSent = newest.map { min($0, time) * minute } ?? options.newestSent
             return try await GroupEvaluator(
-                evaluator: tenant,
+                evaluator: readsWholeChunks ? ChunkReader(tenant: tenant) : tenant,
                 writer: tenant,
                 settings: settings,
                 limits: LimitsTable(defaults: limits),
@@ -183,6 +210,21 @@ import Testing
                 + ($0.annotations["engram_held"].map { ": " + $0 } ?? "")
         }
         #expect(texts == [isHeld ? "A0: an outage has stopped the recording of up" : "A1", "A2"])
+    }
+
+    @Test(arguments: [("0x3 _x8 0", 0), ("0x3 stale _x7 0", 1)])
+    func `a late evaluation tells a gap of a recording from its end`(
+        points: String,
+        ends: Int
+    ) async throws {
+        var bench = try Bench(up: points, "  - {alert: A, expr: up == 0}\n")
+        (bench.options.mayLackRecording, bench.options.newestSent) = (
+            { _ in true }, 12 * Self.minute
+        )
+        bench.readsWholeChunks = true
+        var sent: [AlertNotification] = []
+        for time in 0...11 as ClosedRange<Int64> { sent += try await bench.evaluate(time) }
+        #expect(Set(sent.filter(\.isResolved).map(\.endsAt)).count == ends)
     }
 
     @Test func `an alert is held while its sender is back, but not yet its recording`() async throws

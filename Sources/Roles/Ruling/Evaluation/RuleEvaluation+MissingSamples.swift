@@ -56,10 +56,26 @@ extension RuleEvaluation {
         guard let found = try? await result(of: selector, at: sampleTime) else {
             return state.samplesRead == 0
         }
-        guard found.samplesRead == 0 else { return false }
         let step = 2 * max(interval, Self.silence)
+        if found.samplesRead != 0 {
+            guard found.elements.isEmpty, await isInGap(selector, longerThan: step) else {
+                return false
+            }
+        }
         if let last = state.lackedRecordingAt, slot - last <= step { return true }
         return (try? await result(of: selector, at: sampleTime - step))?.elements.isEmpty != true
+    }
+
+    /// Whether series have had no sample for some time, but have later ones.
+    ///
+    /// A late evaluation then reads the chunk around the gap, whose samples must not be taken for a staleness marker.
+    private func isInGap(_ selector: String, longerThan length: Int64) async -> Bool {
+        let later = max(sampleTime, options.newestSent ?? sampleTime) + interval
+        guard (try? await result(of: selector, at: later))?.elements.isEmpty == false else {
+            return false
+        }
+        let recent = "timestamp(\(selector)) > \((sampleTime - length) / 1000)"
+        return (try? await result(of: recent, at: sampleTime - interval))?.elements.isEmpty != false
     }
 
     private func missingOfSender() async throws -> MissingSamples? {
