@@ -3,6 +3,7 @@ import Foundation
 import MetricsModel
 import QueryScripts
 import RuleScripts
+import Synchronization
 import Testing
 
 @testable import Ruling
@@ -36,6 +37,24 @@ import Testing
         }
     }
 
+    /// Gets the samples only after its first query.
+    private final class LateReader: ExpressionEvaluator {
+        private let tenant: MemoryTenant
+        private let isFirst = Atomic(true)
+
+        init(_ tenant: MemoryTenant) { self.tenant = tenant }
+
+        func evaluate(
+            _ expression: String,
+            of id: TenantID,
+            reading sources: [TenantID],
+            at time: Int64
+        ) async throws -> [SampledSeries] {
+            if isFirst.exchange(false, ordering: .relaxed) { return [] }
+            return try await tenant.evaluate(expression, of: id, reading: sources, at: time)
+        }
+    }
+
     /// A ruler over `up{job="api"}`, which has a point each minute.
     private struct Bench {
         let tenant: MemoryTenant
@@ -43,7 +62,8 @@ import Testing
         var state = GroupState()
         var settings = RulingSettings()
         var options = EvaluationOptions()
-        var readsWholeChunks = false
+        /// Reads in place of the tenant.
+        var reader: (any ExpressionEvaluator)?
 
         var alerts: [Alert] { state.rules.flatMap(\.alerts.active) }
 
@@ -72,7 +92,7 @@ import Testing
             options.isMadeUp = isMadeUp
             options.newestSent = newest.map { min($0, time) * minute } ?? options.newestSent
             return try await GroupEvaluator(
-                evaluator: readsWholeChunks ? ChunkReader(tenant: tenant) : tenant,
+                evaluator: reader ?? tenant,
                 writer: tenant,
                 settings: settings,
                 limits: LimitsTable(defaults: limits),
@@ -221,10 +241,19 @@ import Testing
         (bench.options.mayLackRecording, bench.options.newestSent) = (
             { _ in true }, 12 * Self.minute
         )
-        bench.readsWholeChunks = true
+        bench.reader = ChunkReader(tenant: bench.tenant)
         var sent: [AlertNotification] = []
         for time in 0...11 as ClosedRange<Int64> { sent += try await bench.evaluate(time) }
         #expect(Set(sent.filter(\.isResolved).map(\.endsAt)).count == ends)
+    }
+
+    @Test func `an alert goes on if its recording catches up during the evaluation`() async throws {
+        var bench = try Bench(up: "0x3", "  - {alert: A, expr: up == 0}\n")
+        bench.options.mayLackRecording = { _ in true }
+        _ = try await bench.evaluate(0)
+        bench.reader = LateReader(bench.tenant)
+        _ = try await bench.evaluate(1)
+        #expect(bench.alerts.count == 1)
     }
 
     @Test func `an alert is held while its sender is back, but not yet its recording`() async throws

@@ -18,6 +18,14 @@ extension RuleEvaluation {
             options.mayLackRecording != nil && drafts.contains { !active.contains($0.labels) }
         let isChanging = mayBegin || state.alerts.hasFiringAlert(besides: drafts)
         let hold = isChanging ? try await hold(&state) : nil
+        // The recording may have caught up only after the rule has read it.
+        if isChanging, hold == nil, let mayLack = options.mayLackRecording,
+            rule.selectors.compactMap(\.metric).contains(where: mayLack)
+        {
+            drafts = try await self.drafts(
+                try await result(of: rule.expression, at: sampleTime).elements
+            )
+        }
         // That our own recording is absent is no news about the tenant.
         if let hold, hold.alerts == nil { drafts.removeAll { !active.contains($0.labels) } }
         try state.alerts.update(
