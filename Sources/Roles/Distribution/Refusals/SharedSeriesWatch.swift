@@ -43,6 +43,16 @@ final class SharedSeriesWatch: Sendable {
         let restarts: Int
         /// When the series was last queued for a comparison with other distributors.
         let queuedAt: Int64
+
+        /// Whether a sample comes from a process that has begun to count since the last one.
+        func isRestarted(by next: SenderSample) -> Bool {
+            guard next.start != last.start, last.time <= next.start, next.start <= next.time else {
+                return false
+            }
+            // Some senders set every start to the time of its sample, or of the sample before.
+            let mayMoveStart = next.start == last.time || next.start == next.time
+            return !mayMoveStart || next.attributes != last.attributes || span.first < span.last
+        }
     }
 
     private static let maximumSenders = 32
@@ -78,9 +88,7 @@ final class SharedSeriesWatch: Sendable {
             span.first = known.span.first
             if span.last &- span.first < Self.jobTime { restarts = known.restarts }
         }
-        if let known, known.last.time < sample.start, sample.start < sample.time {
-            restarts = known.restarts + 1
-        }
+        if let known, known.isRestarted(by: sample) { restarts = known.restarts + 1 }
         if abs(now - queuedAt) >= Self.comparisonInterval, queue(key, of: tenant) { queuedAt = now }
         let others = (known?.senders ?? []).filter { $0 != span.sender }.suffix(Self.maximumSenders)
         histories.insert(

@@ -33,12 +33,15 @@ import Testing
         )
     }
 
-    @Test func `short jobs that share a series are told to send deltas`() {
+    @Test(arguments: [0, 2] as [Int64])
+    func `short jobs that share a series are told to send deltas`(delay: Int64) {
         let node = TestNode()
         let distributor = Distributor(settings: node.distribution, ring: node)
         let warnings = (0..<Int64(4)).map { (run: Int64) in
             let start = 60 * run
-            let samples = [start + 2, start + 3].map { Self.sample(of: "h", at: $0, start: start) }
+            let samples = [start + delay, start + 3].map {
+                Self.sample(of: "h", at: $0, start: start)
+            }
             return distributor.check(samples, of: .anonymous, at: TestNode.now)
         }
         #expect(warnings.map { $0?.contains("send deltas") } == [nil, nil, nil, true])
