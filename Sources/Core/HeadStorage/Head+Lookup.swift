@@ -5,6 +5,9 @@ extension Head {
     /// If a lookup decodes or passes so many chunks, the samples of its window are put into a table.
     private static let costlyLookup = (decodedCount: 3, passedCount: 256)
 
+    /// The bytes of the tables for late samples, which take far more than the samples themselves.
+    package var lookupSize: Int { lookup.size }
+
     /// The series' value at a timestamp, if it is known.
     ///
     /// The newest value is known even after its chunk has left memory.

@@ -212,7 +212,12 @@ public final class Ingester: IngesterClient {
             if let cause = log.failureReason {
                 throw .notAcceptingWrites(state: "read only, its log failed: \(cause)")
             }
+            let lookupSize = state.head.lookupSize
             append.runSlice(on: &state.head, segment: log.currentSegment)
+            // Only the head can tell which samples are late.
+            if case let growth = state.head.lookupSize - lookupSize, growth > 0 {
+                tenant.memory.add(growth)
+            }
             if !append.repeated.isEmpty { repeated.withLock { $0.add(append.repeated) } }
             append.stored.note(
                 in: &state.changes,

@@ -24,8 +24,14 @@ final class HeadMemory: Sendable {
         let size =
             series + 4 * batch.timestamps.count + batch.histograms.memorySize()
             + 256 * batch.exemplars.count + 512 * batch.metadata.count
+        return add(size) >= step
+    }
+
+    /// Adds to the estimate, and returns all of it.
+    @discardableResult
+    func add(_ size: Int) -> Int {
         claim.add(size)
-        return growth.add(size, ordering: .relaxed).newValue >= step
+        return growth.add(size, ordering: .relaxed).newValue
     }
 
     func set(_ size: Int) {

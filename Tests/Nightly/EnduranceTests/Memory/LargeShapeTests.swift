@@ -1,3 +1,4 @@
+import Foundation
 import ProcessSupport
 import TestSupport
 import Testing
@@ -8,8 +9,14 @@ extension EnduranceTests {
 }
 
 extension EnduranceTests.LargeShapeTests {
+    /// `ENGRAM_TEST_SHAPE` names a single one.
+    private static let dimensions =
+        ProcessInfo.processInfo.environment["ENGRAM_TEST_SHAPE"]
+        .flatMap { ExtremeShape.Dimension(rawValue: $0) }.map { [$0] }
+        ?? ExtremeShape.Dimension.allCases
+
     /// The work is processor time, which other programs hardly change; a start and the requests themselves are left out.
-    @Test(arguments: ExtremeShape.Dimension.allCases)
+    @Test(arguments: Self.dimensions)
     func `ten times the size is charged, and takes at most twenty times the work`(
         dimension: ExtremeShape.Dimension
     ) throws {
