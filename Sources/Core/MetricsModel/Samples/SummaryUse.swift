@@ -53,7 +53,7 @@ package struct SummaryUse: Sendable, Hashable {
         package static let resets = Needs(rawValue: 1)
         /// The sample before the last one.
         package static let pairs = Needs(rawValue: 2)
-        /// With ``SummaryFact/nothing``, the sum of omitted samples is returned as a sample, as an extreme would be.
+        /// A read for ``SummaryFact/nothing`` returns the sum of omitted samples as one sample.
         ///
         /// Samples are then omitted only from series whose sums are exact in any order.
         package static let sums = Needs(rawValue: 4)

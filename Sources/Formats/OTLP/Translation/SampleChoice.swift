@@ -7,7 +7,7 @@ struct SampleChoice {
     static let maximumSamples = 128
     private static let count = 4
 
-    /// Those with the lowest hashes, ascending.
+    /// The points with the lowest hashes, in ascending order.
     private(set) var chosen: [(hash: UInt64, sample: SenderSample)] = []
     private var remaining = 256
 

@@ -96,7 +96,7 @@ final class StoredSelection: Sendable {
     private static let samplesPerKept = 32
     /// The samples of most of a day at intervals of 30 s.
     private static let fewestForPairs = 2000
-    /// With fewer floats for each edge, or half as many histograms, leaving some out saves no time.
+    /// Omitting samples saves time only if a series has this many floats for each edge; a histogram counts as two.
     private static let samplesPerEdge = 16
 
     /// The edges of a query in the block, if it pays to read only the samples around them.
