@@ -80,8 +80,12 @@ import WriteAheadLog
     @Test func `many tenants share the wait for withdrawals`() async throws {
         let pauses = Counter()
         let fixture = Fixture(share: Self.share) {
-            $0.ingestion.uptime = { Int64(1000 * pauses.count) }
-            $0.ingestion.pause = { _ in pauses.increment() }
+            $0.ingestion.withdrawalTime = 6000
+            $0.ingestion.uptime = { Int64(6000 * pauses.count) }
+            $0.ingestion.pause = {
+                #expect($0 == .seconds(6))
+                pauses.increment()
+            }
         }
         for number in 0..<20 {
             let batch = WriteBatch(

@@ -244,6 +244,8 @@ struct IngesterNode: Sendable {
     ) -> IngestionSettings {
         var ingestion = settings.ingestion
         ingestion.uptime = { [start = clock.uptime] in clock.uptime - start }
+        // A distributor sends a withdrawal only after its slowest replica has answered.
+        ingestion.withdrawalTime += settings.writeTimeout.milliseconds
         ingestion.pause = { try? await clock.sleep($0) }
         ingestion.flushSpread = min(
             ingestion.flushSpread,

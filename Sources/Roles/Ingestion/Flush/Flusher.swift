@@ -44,8 +44,6 @@ struct Flusher: Sendable {
 
     /// Consecutive failures after which the store counts as unavailable; each may have taken as long as its timeout.
     private static let patience = 3
-    /// The milliseconds after a write in which a distributor can still withdraw it; see `docs/decisions/merging.md`.
-    private static let withdrawalTime: Int64 = 1000
 
     /// The flush of one tenant, between its cut and its blocks.
     private struct Begun {
@@ -140,7 +138,7 @@ struct Flusher: Sendable {
                 return nil
             }
             state.pendingCuts.append(id)
-            left = Self.withdrawalTime - max(0, now - state.recent.writtenAt)
+            left = settings.withdrawalTime - max(0, now - state.recent.writtenAt)
             return journal.note(
                 LogRecordEncoder.cutBegun(tenant: tenant.tenant, id: id, before: end)
             )
