@@ -122,7 +122,7 @@ public final class RingWatch: IngesterDirectory {
     /// Reads the ring until the task is cancelled, or until there is a ``conflict``.
     public func run() async {
         // Without the limits, series would go to ingesters outside of their tenant's shard.
-        while !shards.areKnown {
+        while !shards.areUsable {
             guard (try? await clock.sleep(Self.limitsPause)) != nil else { return }
         }
         repeat {

@@ -14,6 +14,10 @@ public final class TenantShards: Sendable {
     private let sizes = Mutex(ShardSizes())
     /// When this process last had each ``digest``, and when it last saw each different one in another process.
     private let digests = Mutex((own: [String: Int64](), foreign: [String: Int64]()))
+    /// The uptime until which the last comparison with other processes holds.
+    private let trustedUntil = Atomic<Int64>(.max)
+    /// Whether other processes may not have noticed the sizes of this one yet.
+    private let areUnannounced = Atomic(false)
     /// How much later than queries writes use a new size, in milliseconds.
     private let delay: Int64
     /// How much later than another process one may learn of a change of ring or limits, in milliseconds.
@@ -42,10 +46,19 @@ public final class TenantShards: Sendable {
         limits.observe { [weak self] in self?.note($0) }
     }
 
-    /// Whether the sizes are known.
-    ///
-    /// Before that, nothing may be written.
+    /// Whether the limits with the sizes have been read.
     package var areKnown: Bool { isRead() }
+
+    /// Whether series may be written by these sizes.
+    package var areUsable: Bool { areKnown && !areUnannounced.load(ordering: .relaxed) }
+
+    /// Says whether other processes have had the time to notice the sizes of this one.
+    package func setAnnounced(_ areAnnounced: Bool) {
+        areUnannounced.store(!areAnnounced, ordering: .relaxed)
+    }
+
+    /// Makes queries ask all ingesters after an uptime, because a process with other sizes may write by then.
+    package func trust(until time: Int64) { trustedUntil.store(time, ordering: .relaxed) }
 
     /// A hash of the sizes of all tenants.
     package var digest: String {
@@ -95,7 +108,7 @@ public final class TenantShards: Sendable {
     ) -> [Int]? {
         // Read before the sizes: if the limit changes after this line, its former size was recorded before.
         let present = limits.limits(for: tenant).ingestionTenantShardSize
-        guard let since = lookBack.since,
+        guard let since = lookBack.since, clock.uptime <= trustedUntil.load(ordering: .relaxed),
             digests.withLock({ $0.foreign.values.allSatisfy { $0 < since } })
         else { return nil }
         let size = sizes.withLock { $0.largest(of: tenant.name, since: since, now: present) }

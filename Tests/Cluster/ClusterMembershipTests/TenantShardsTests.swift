@@ -69,5 +69,7 @@ import Testing
         #expect(
             !shards.compare(with: [writer.digest, former]) && readerCount(since: clock.uptime) == 6
         )
+        shards.trust(until: clock.uptime - 1)
+        #expect(readerCount(since: clock.uptime) == nil)
     }
 }

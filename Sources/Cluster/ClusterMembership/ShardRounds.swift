@@ -1,0 +1,48 @@
+/// Decides from the comparisons of shard sizes when a process may write, and how long its queries may rely on shards.
+///
+/// A comparison holds for two intervals. A process with other sizes waits as long before it writes, so every querier has
+/// either seen its sizes or asks all ingesters anyway.
+package struct ShardRounds {
+    /// A digest stays in the store for so many rounds.
+    package static let leaseRounds = 8
+
+    /// Once this is true, it stays so; later changes of sizes have their own delay in ``TenantShards``.
+    package private(set) var mayWrite = false
+    /// The uptime until which no unknown process with other sizes writes.
+    package private(set) var trustedUntil = Int64.min
+    /// Milliseconds between two rounds.
+    private let interval: Int64
+    private var announcedAt: Int64?
+    /// The digest in the store, and the number of rounds since it was written.
+    private var lease: (digest: String, age: Int)?
+    private var differingRounds = 0
+    /// The rounds that must still succeed after an outage, in which others announce the sizes they have begun with.
+    private var doubtfulRounds = 0
+
+    package init(interval: Int64) { self.interval = interval }
+
+    /// Whether a difference has lasted longer than an ordinary change takes to spread and to leave the store.
+    package var isDifferenceLasting: Bool { differingRounds > Self.leaseRounds + 2 }
+
+    package func mustRenew(_ digest: String) -> Bool {
+        lease.map { $0.digest != digest || $0.age >= Self.leaseRounds / 2 } ?? true
+    }
+
+    /// - Parameter differs: Whether another process has other sizes; nil if the store is away.
+    package mutating func record(_ digest: String, differs: Bool?, during time: ClosedRange<Int64>)
+    {
+        guard let differs else {
+            // Queriers cannot compare during an outage either, so they ask all ingesters.
+            (mayWrite, lease, doubtfulRounds, trustedUntil) = (true, nil, 2, .min)
+            return
+        }
+        if mustRenew(digest) { lease = (digest, 0) }
+        lease?.age += 1
+        let since = announcedAt ?? time.upperBound
+        announcedAt = since
+        mayWrite = mayWrite || !differs || time.upperBound > since + 2 * interval
+        differingRounds = differs ? differingRounds + 1 : 0
+        if doubtfulRounds == 0 { trustedUntil = time.lowerBound + 2 * interval }
+        doubtfulRounds = max(0, doubtfulRounds - 1)
+    }
+}
