@@ -33,6 +33,8 @@ struct Annotation: Hashable, Sendable {
         case forcedMonotonicity
         /// Only Engram has this one; see ``TotalSelectors``.
         case deltasAsTotals
+        /// Only Engram has this one; see ``DeltaWindow/isTooShort``.
+        case shortDeltaWindow
         /// One of the others, as another querier tells it.
         case told(ByteString, isWarning: Bool, hasDetails: Bool)
     }
@@ -65,7 +67,7 @@ struct Annotation: Hashable, Sendable {
         case .invalidQuantile, .invalidRatio, .badBucketLabel, .sortInRangeQuery,
             .incompatibleBuckets, .mixedKinds, .mixedKindsInAggregation, .mixedClassicAndNative,
             .mixedSchemas, .notACounter, .notAGauge, .conflictingResets, .overlappingStartTime,
-            .deltasAsTotals:
+            .deltasAsTotals, .shortDeltaWindow:
             true
         case .possibleNonCounter, .possibleNonCounterType, .incompatibleTypes,
             .forcedMonotonicity, .reconciledBounds, .ignoredHistogramsInRange,
@@ -102,6 +104,10 @@ struct Annotation: Hashable, Sendable {
         case .deltasAsTotals:
             QueryPlan.deltasAsTotals + "; for their growth, apply increase or rate "
                 + "directly to the selector, as in sum(increase(x[5m]))"
+        case .shortDeltaWindow:
+            QueryPlan.deltasAsTotals
+                + ", and a window has only one of them, which covers a longer or shorter time; "
+                + "use a window of at least two of the sender's intervals"
         default: histogramBody
         }
     }

@@ -193,4 +193,50 @@ import Testing
             )
         }
     }
+
+    /// Sends one event a second for ten minutes; the second half comes from the process `successor`.
+    private static func sendSteadily(by client: Client, successor: Int) async throws {
+        for minute in 0..<10 {
+            let time = TestNode.now - Int64(minute * 60_000)
+            _ = try await Report(
+                process: minute < 5 ? successor : 0,
+                birth: 1,
+                time: time,
+                delta: 60,
+                total: 1
+            )
+            .send(by: client)
+        }
+    }
+
+    @Test(arguments: ["irate(d_total[5m])", "rate(d_total[3m])"])
+    func `a sender that replaces another leaves the rate as it is`(query: String) async throws {
+        try await TestNode().serve { client async throws in
+            try await Self.sendSteadily(by: client, successor: 1)
+            let end = TestNode.now / 1000
+            let body = try await client.post(
+                "/api/v1/query_range",
+                "query=round(\(query), 0.001)&start=\(end - 360)&end=\(end)&step=3"
+            ).body
+            #expect(Set(body.matches(of: /\[\d+,"(.*?)"/).map(\.1)) == ["1"], "\(body)")
+        }
+    }
+
+    @Test func `a steady rate has a warning exactly if its window makes it wrong`() async throws {
+        try await TestNode().serve { client async throws in
+            try await Self.sendSteadily(by: client, successor: 0)
+            for window in stride(from: 45, through: 150, by: 15) {
+                for delay in stride(from: Int64(1), to: 45, by: 7) {
+                    let body = try await client.post(
+                        "/api/v1/query",
+                        "query=rate(d_total[\(window)s])&time=\(TestNode.now / 1000 - 60 + delay)"
+                    ).body
+                    #expect(
+                        body.contains(#","1"]"#) != body.contains("warnings"),
+                        "\(window): \(body)"
+                    )
+                }
+            }
+        }
+    }
 }

@@ -7,6 +7,8 @@ struct DeltaGrowth {
     let samples: SampleColumns
     /// The name of the series for annotations.
     let name: String
+    /// Whether the sender is known to have stopped, so that its rate must not be extended to the end of the window.
+    var hasStopped = false
 
     /// Computes the function at all steps.
     func run(_ memory: EvaluationMemory) throws(EvaluationError) {
@@ -36,6 +38,11 @@ struct DeltaGrowth {
         memory.samplesProcessed += floatIndexes?.count ?? 0
         for index in histogramIndexes {
             memory.samplesProcessed += samples.histograms.values[index].budget
+        }
+        if case .growth = function.computation, windows.edges != .anchored,
+            (floats ?? histograms)?.isTooShort == true
+        {
+            memory.annotations.add(Annotation(.shortDeltaWindow), at: function.place)
         }
         switch (floats, histograms) {
         case (nil, nil): return nil
@@ -93,7 +100,8 @@ struct DeltaGrowth {
         guard case .growth(_, let isRate) = function.computation else {
             return window.lastInterval.map { ($0.indexes, $0.seconds) }
         }
-        let seconds = windows.edges == .anchored ? window.seconds : window.coveredSeconds
+        let seconds =
+            windows.edges == .anchored || hasStopped ? window.seconds : window.coveredSeconds
         return (window.indexes, isRate ? seconds : seconds / window.seconds)
     }
 }

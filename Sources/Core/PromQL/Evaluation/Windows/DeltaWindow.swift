@@ -20,6 +20,8 @@ struct DeltaWindow {
 
     /// The part of its length by which an interval may begin too early or too late.
     private static let jitter = 0.1
+    /// Times count as equal if they differ by at most this part of an interval.
+    private static let precision = 0.01
 
     /// Whether a canonical key has the label with the value `delta`.
     static func isMarked(_ key: UnsafeBufferPointer<UInt8>) -> Bool {
@@ -38,6 +40,27 @@ struct DeltaWindow {
     func hasEnded(before time: Int64) -> Bool {
         HistogramWindow.seconds(from: lastTime, to: time) > (1 + Self.jitter)
             * (lastInterval?.seconds ?? .infinity)
+    }
+
+    /// When the sender began to count, if that is inside the window.
+    var birth: Int64? {
+        seconds(of: indexes.lowerBound) != nil && starts[indexes.lowerBound] > start
+            ? starts[indexes.lowerBound] : nil
+    }
+
+    /// Whether another sender has begun after the last sample, and the next sample of this one was due at `time`.
+    func isReplaced(bySenderBornAt birth: Int64, before time: Int64) -> Bool {
+        guard birth > start, let length = lastInterval?.seconds else { return false }
+        return HistogramWindow.seconds(from: birth, to: lastTime) <= Self.precision * length
+            && HistogramWindow.seconds(from: lastTime, to: time) >= (1 - Self.jitter) * length
+    }
+
+    /// Whether the window has one sample, which may be a single event or stand for a steady rate that gives another result.
+    var isTooShort: Bool {
+        guard indexes.count == 1, birth == nil, let length = seconds(of: indexes.lowerBound) else {
+            return false
+        }
+        return seconds < 2 * length && abs(seconds - length) > Self.precision * length
     }
 
     /// The time that the sum of the samples is the growth of.

@@ -18,11 +18,14 @@ struct SenderGrowth {
         var sums = [SampleValue?](repeating: nil, count: steps.count)
         var mixed: Set<Int> = []
         for sender in senders {
-            let growth = try read(sender, memory)
+            var growth = try read(sender, memory)
             for step in steps {
-                if let newest, growth.window(at: step)?.hasEnded(before: newest[step]) == true {
-                    continue
-                }
+                guard let window = growth.window(at: step) else { continue }
+                let (time, birth) = newest[step]
+                growth.hasStopped =
+                    window.hasEnded(before: time)
+                    || window.isReplaced(bySenderBornAt: birth, before: time)
+                if growth.hasStopped, isInstant { continue }
                 guard let value = try growth.value(at: step, memory) else { continue }
                 sums[step] = if let sum = sums[step] { sum.adding(delta: value) } else { value }
                 if sums[step] == nil { mixed.insert(step) }
@@ -38,17 +41,26 @@ struct SenderGrowth {
         }
     }
 
-    /// The last time in each window, for `irate`, in which senders that have stopped do not count; otherwise nil.
+    /// Whether the function is `irate`, in which senders that have stopped do not count.
+    private var isInstant: Bool {
+        if case .growth = function.computation { false } else { true }
+    }
+
+    /// For each window, the time of its last sample and the birth of its youngest sender.
     private func newestTimes(
         of senders: [Int],
         _ memory: EvaluationMemory
-    ) throws(EvaluationError) -> [Int64]? {
-        if case .growth = function.computation { return nil }
-        var newest = [Int64](repeating: .min, count: input.windows.grid.count)
+    ) throws(EvaluationError) -> [(time: Int64, birth: Int64)] {
+        var newest = Array(
+            repeating: (time: Int64.min, birth: Int64.min),
+            count: input.windows.grid.count
+        )
         for sender in senders {
             let growth = try read(sender, memory)
             for step in newest.indices {
-                newest[step] = max(newest[step], growth.window(at: step)?.lastTime ?? .min)
+                guard let window = growth.window(at: step) else { continue }
+                newest[step].time = max(newest[step].time, window.lastTime)
+                newest[step].birth = max(newest[step].birth, window.birth ?? .min)
             }
         }
         return newest
