@@ -9,6 +9,8 @@ package struct SenderSample: Sendable, Equatable {
     package var start: Int64
     /// The attributes of the resource in the form of a series key, but in the order sent.
     package var attributes: [UInt8] = []
+    /// The number of the period for which the series is watched; nil if it always is.
+    package var period: Int64?
 
     package init(labels: Labels, time: Int64, start: Int64) {
         (self.labels, self.time, self.start) = (labels, time, start)

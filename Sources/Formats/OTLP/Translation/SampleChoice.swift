@@ -1,29 +1,58 @@
 internal import MetricsModel
 internal import RemoteWrite
 
-/// Chooses a few of the first points of a resource by their hashes, so that senders of the same series choose the same.
+/// Chooses a few points of a resource by their hashes, so that senders of the same series choose the same.
+///
+/// Half of the choice is always the same, which finds senders that write rarely. The other half changes with the time
+/// of the points, so that each series is chosen sooner or later.
 struct SampleChoice {
-    /// No points of further resources are chosen once a request has so many.
-    static let maximumSamples = 128
-    private static let count = 4
+    /// The points with the lowest ranks so far, in ascending order.
+    private struct Ranking {
+        var entries: [(rank: UInt64, sample: SenderSample)] = []
 
-    /// The points with the lowest hashes, in ascending order.
-    private(set) var chosen: [(hash: UInt64, sample: SenderSample)] = []
-    private var remaining = 256
+        @inline(__always)
+        mutating func offer(rank: UInt64, _ sample: @autoclosure () -> SenderSample) {
+            guard entries.count < count || rank < entries[count - 1].rank else { return }
+            let place = entries.firstIndex { $0.rank >= rank } ?? entries.count
+            guard place == entries.count || entries[place].rank != rank else { return }
+            if entries.count == count { entries.removeLast() }
+            entries.insert((rank, sample()), at: place)
+        }
+    }
+
+    /// No points of further resources are chosen once a request has so many.
+    static let maximumSamples = 256
+    private static let count = 4
+    /// The milliseconds for which the changing half stays the same: several exports of a usual sender.
+    private static let periodLength: Int64 = 240_000
+
+    private var fixed = Ranking()
+    private var changing = Ranking()
+
+    var chosen: [SenderSample] {
+        let samples = fixed.entries.map(\.sample)
+        return samples
+            + changing.entries.map(\.sample).filter { new in
+                !samples.contains { $0.labels == new.labels }
+            }
+    }
 
     @inline(__always)
     mutating func offer(_ key: Bytes, time: Int64, start: Int64) {
-        guard remaining > 0 else { return }
-        remaining -= 1
-        let hash = key.fingerprint(seed: 0).low
-        let place = chosen.firstIndex { $0.hash >= hash } ?? chosen.count
-        guard place < Self.count, place == chosen.count || chosen[place].hash != hash,
-            key.count <= 4096
-        else { return }
-        if chosen.count == Self.count { chosen.removeLast() }
-        chosen.insert(
-            (hash, SenderSample(labels: Labels(unchecked: Array(key)), time: time, start: start)),
-            at: place
-        )
+        guard key.count <= 4096 else { return }
+        let (hash, period) = (key.fingerprint(seed: 0), time / Self.periodLength)
+        func sample(in period: Int64?) -> SenderSample {
+            var sample = SenderSample(
+                labels: Labels(unchecked: Array(key)),
+                time: time,
+                start: start
+            )
+            sample.period = period
+            return sample
+        }
+        fixed.offer(rank: hash.low, sample(in: nil))
+        // Steps of the golden ratio move the lowest rank evenly over all hashes.
+        let shift = UInt64(bitPattern: period) &* 0x9E37_79B9_7F4A_7C15
+        changing.offer(rank: hash.high &+ shift, sample(in: period))
     }
 }

@@ -99,7 +99,7 @@ struct Translator: ~Copyable {
         }
         if let chosen = choice?.chosen, !chosen.isEmpty {
             let attributes = resource.attributeBytes()
-            for var sample in chosen.map(\.sample) {
+            for var sample in chosen {
                 sample.attributes = attributes
                 counts.senders.append(sample)
             }

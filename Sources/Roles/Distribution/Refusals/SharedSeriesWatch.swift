@@ -89,6 +89,8 @@ final class SharedSeriesWatch: Sendable {
             if span.last &- span.first < Self.jobTime { restarts = known.restarts }
         }
         if let known, known.isRestarted(by: sample) { restarts = known.restarts + 1 }
+        // The sender before may have lived long while its series was not watched.
+        if sample.period != known?.last.period { restarts = 0 }
         if abs(now - queuedAt) >= Self.comparisonInterval, queue(key, of: tenant) { queuedAt = now }
         let others = (known?.senders ?? []).filter { $0 != span.sender }.suffix(Self.maximumSenders)
         histories.insert(

@@ -239,4 +239,29 @@ import Testing
             }
         }
     }
+
+    @Test(arguments: ["a", "b", "c"])
+    func `senders that share one series of many are named in the end`(shared: String) async throws {
+        try await TestNode().serve { client async throws in
+            var answer = ""
+            for turn in 0..<Int64(120) where !answer.contains("add process.pid") {
+                let time = TestNode.now + (turn / 2 - 60) * 240_000
+                let metrics = ((0..<40).map { "own\(turn % 2)_\($0)" } + [shared]).map {
+                    #"{"name":"\#($0)","gauge":{"dataPoints":[{"timeUnixNano":\#(time)000000,"asInt":1}]}}"#
+                }
+                let json = """
+                    {"resourceMetrics":[{"resource":{"attributes":[{"key":"process.pid","value":{"intValue":\(turn % 2)}}]},
+                     "scopeMetrics":[{"metrics":[\(metrics.joined(separator: ","))]}]}]}
+                    """
+                answer = try await client.send(
+                    .post,
+                    "/otlp/v1/metrics",
+                    body: ByteBuffer(string: json)
+                ) {
+                    $0[.contentType] = "application/json"
+                }.body
+            }
+            #expect(answer.contains("add process.pid"))
+        }
+    }
 }
