@@ -1,4 +1,4 @@
-"""Writes days of a mesh whose pods are replaced daily, with a scrape every 15 s."""
+"""Writes days of a mesh whose pods are replaced daily, with a scrape every 15 s or a multiple of it."""
 
 import functools
 import struct
@@ -23,29 +23,30 @@ STALE = struct.unpack("<d", struct.pack("<Q", 0x7FF0000000000002))[0]
 SAMPLE = np.dtype([("head", "V3"), ("value", "<f8"), ("tag", "u1"), ("time", "V6")])
 
 
-def requests(pods: int, start: int, days: int) -> Iterator[bytes]:
-    """The remote-write bodies in order of time; `start` is in milliseconds."""
+def requests(pods: int, start: int, days: int, every: int) -> Iterator[bytes]:
+    """The remote-write bodies in order of time; `start` is in milliseconds, and one of `every` scrapes is kept."""
     for first in range(0, days * SCRAPES_PER_DAY, TOGETHER):
-        yield bytes(snappy.compress_raw(b"".join(part for pod in range(pods) for part in scrapes(pod, first, start))))
+        parts = (part for pod in range(pods) for part in scrapes(pod, first, start, every))
+        yield bytes(snappy.compress_raw(b"".join(parts)))
 
 
-def scrapes(pod: int, first: int, start: int) -> Iterator[bytes]:
+def scrapes(pod: int, first: int, start: int, every: int) -> Iterator[bytes]:
     """The series of a request that belong to one pod."""
     generation, age = divmod(first + pod * 7 * TOGETHER, SCRAPES_PER_DAY)
-    values = life(pod, generation % 5)[:, age : age + TOGETHER]
-    numbers = np.arange(first, first + TOGETHER)
+    values = life(pod, generation % 5)[:, age + every - 1 : age + TOGETHER : every]
+    numbers = np.arange(first + every - 1, first + TOGETHER, every)
     # Prometheus keeps to its schedule, but for a scrape in fifty.
     times = start + numbers * INTERVAL + pod * 7919 % 14_000 + ((numbers * numbers + pod) % 53 == 0) * (numbers % 17)
     samples = np.empty(values.shape, SAMPLE)
     samples["head"], samples["value"], samples["tag"] = np.void(b"\x12\x10\x09"), values, 0x10
     samples["time"] = (times[:, None] >> np.arange(0, 42, 7) & 127 | [128] * 5 + [0]).astype(np.uint8).view("V6")[:, 0]
-    for head, row in zip(heads(pod, generation), samples, strict=True):
+    for head, row in zip(heads(pod, generation, len(numbers)), samples, strict=True):
         yield head
         yield row.tobytes()
 
 
 @functools.lru_cache(maxsize=1024)
-def heads(pod: int, generation: int) -> list[bytes]:
+def heads(pod: int, generation: int, count: int) -> list[bytes]:
     """For each series of a pod, the bytes before its samples."""
     service = f"service-{pod // PODS_PER_SERVICE}"
     common = {
@@ -66,7 +67,7 @@ def heads(pod: int, generation: int) -> list[bytes]:
     own += [{"__name__": "envoy_server_memory_allocated"}, {"__name__": "up"}]
     pairs = [sorted((common | one).items()) for one in own]
     labels = [b"".join(field(1, field(1, k.encode()) + field(2, v.encode())) for k, v in one) for one in pairs]
-    return [b"\x0a" + varint(len(one) + TOGETHER * SAMPLE.itemsize) + one for one in labels]
+    return [b"\x0a" + varint(len(one) + count * SAMPLE.itemsize) + one for one in labels]
 
 
 @functools.cache

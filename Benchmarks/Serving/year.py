@@ -69,6 +69,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--days", type=int, default=365)
     parser.add_argument("--pods", type=int, default=20, help="at a time, with 27 series each")
+    parser.add_argument("--interval", type=int, default=15, choices=[15, 30, 60], help="seconds between scrapes")
     parser.add_argument("--only", default="", help="a part of the titles of the questions to ask")
     options = parser.parse_args()
     QUESTIONS[:] = [question for question in QUESTIONS if options.only in question.title]
@@ -79,7 +80,7 @@ def main() -> None:
     baseline = os.environ.get("BASELINE")
     engram.command[0] = baseline or str(PROGRAM)
     with engram:
-        write(engram, options.pods, start, options.days)
+        write(engram, options.pods, start, options.days, options.interval)
         engram.command.remove("--compactor-interval=10s")
         if baseline:
             costs["baseline"] = [measure(engram, question, start, end) for question in QUESTIONS]
@@ -88,16 +89,16 @@ def main() -> None:
     for peer in peers.others("victoria-metrics"):
         peer.command += ["-search.maxSamplesPerQuery=0", "-search.maxQueryDuration=10m", "-loggerLevel=ERROR"]
         with peer:
-            write(peer, options.pods, start, options.days)
+            write(peer, options.pods, start, options.days, options.interval)
             costs[peer.name] = [measure(peer, question, start, end) for question in QUESTIONS]
     show(costs)
 
 
-def write(peer: peers.Peer, pods: int, start: int, days: int) -> None:
+def write(peer: peers.Peer, pods: int, start: int, days: int, interval: int) -> None:
     """Returns when the samples are stored and merged."""
     client = connect(peer)
     per_day = replaced_pods.SCRAPES_PER_DAY // replaced_pods.TOGETHER
-    for number, body in enumerate(replaced_pods.requests(pods, start * 1000, days)):
+    for number, body in enumerate(replaced_pods.requests(pods, start * 1000, days, interval // 15)):
         if number % (30 * per_day) == 0:
             print(f"{peer.name}: day {number // per_day + 1} of {days}", flush=True)
         client.request(peer.writes.removeprefix(peer.url), body)
