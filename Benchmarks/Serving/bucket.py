@@ -3,7 +3,7 @@
     make bench NAME=bucket
     Benchmarks/Serving/run bucket --days 4 --series 2000
 
-The bucket is a MinIO behind a proxy that delays each request. The service has a tenth of the series, with a sample a
+The bucket is a MinIO behind a proxy that delays each request. Each query has a tenth of the series, with a sample a
 minute. The process restarts before each query, and the answer must equal the one from the database.
 """
 
@@ -30,7 +30,8 @@ DAY = 24 * 3600
 # Scrapes are numbered every 15 s; each request has 120 of every fourth.
 EVERY, TOGETHER = 4, 120
 KEY, SECRET = "benchmark", "not-a-secret"
-QUERY = 'sum by (service) (rate(requests_total{operation=~"operation-0[01]"}[5m]))'
+# Blocks are sorted by labels, so the series of a pod are neighbours, and those of an operation are not.
+MATCHERS = {"neighbouring pods": 'pod=~".*0[0-9]"', "two operations of each pod": 'operation=~"operation-0[01]"'}
 
 
 def main() -> None:
@@ -41,15 +42,19 @@ def main() -> None:
     options = parser.parse_args()
     end = int(time.time()) // DAY * DAY - 2 * DAY
     start = end - options.days * DAY
-    parameters = {"query": QUERY, "start": start, "end": end, "step": 3600, "nocache": 1}
-    path = "/prometheus/api/v1/query_range?" + urllib.parse.urlencode(parameters)
+    times = urllib.parse.urlencode({"start": start, "end": end, "step": 3600, "nocache": 1})
+    paths = {
+        title: f"/prometheus/api/v1/query_range?{times}&query="
+        + urllib.parse.quote(f"sum by (service) (rate(requests_total{{{matcher}}}[5m]))")
+        for title, matcher in MATCHERS.items()
+    }
     arguments = ["--limits-max-series=0", "--compactor-interval=24h", "--telemetry-self-monitoring-interval=0"]
     with minio() as port, delayed(port, options.delay) as proxy, Server(arguments) as server:
         for first in range(0, options.days * DAY // 15, EVERY * TOGETHER):
             scrape(server, options.series, range(first, first + EVERY * TOGETHER, EVERY), start * 1000)
         server.client().request("/ingester/flush", b"")
         while_stopped(server, "compact")
-        expected = measure(server, path, "database")
+        expected = {title: measure(server, path, f"{title}, database") for title, path in paths.items()}
         bucket = [
             "--store-objects=s3://blocks",
             f"--objects-endpoint=http://127.0.0.1:{proxy}",
@@ -59,10 +64,13 @@ def main() -> None:
         ]
         server.arguments += bucket
         while_stopped(server, "blocks", "move", *bucket)
+        # Queries wait for the first sweep, which the restarts would interrupt.
+        while_stopped(server, "blocks", "sweep", *bucket)
         if server.command("blocks", "list", "--json").count('"object"') != options.days:
             raise RuntimeError("not every day is one block in the bucket")
-        if measure(server, path, f"bucket with {options.delay * 1000:.0f} ms") != expected:
-            raise RuntimeError("the answer from the bucket differs")
+        for title, path in paths.items():
+            if measure(server, path, f"{title}, bucket with {options.delay * 1000:.0f} ms") != expected[title]:
+                raise RuntimeError("the answer from the bucket differs")
 
 
 def while_stopped(server: Server, *command: str) -> None:
@@ -81,7 +89,7 @@ def measure(server: Server, path: str, place: str) -> object:
         seconds.append(client.request(path))
     result = json.loads(client.answer)["data"]["result"]
     if not result:
-        raise RuntimeError(f"{QUERY} finds nothing")
+        raise RuntimeError(f"{place}: the query finds nothing")
     client.request("/metrics")
     lines = [line for line in client.answer.decode().splitlines() if 'operation="read"' in line]
     reads, size = (
