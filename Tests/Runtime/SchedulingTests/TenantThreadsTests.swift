@@ -18,7 +18,12 @@ import Testing
     }
 
     @Test func `a tenant does not wait for the long work of another one`() async throws {
-        let threads = TenantThreads(cores: 1, threads: OwnThreads(), use: TenantUse())
+        let threads = TenantThreads(
+            cores: 1,
+            threads: OwnThreads(),
+            spareThreads: OwnThreads(),
+            use: TenantUse()
+        )
         let (begun, isOver) = (Flag(), Semaphore())
         try await withThrowingTaskGroup(of: Void.self) { group in
             for _ in 0..<10 {
@@ -51,7 +56,12 @@ import Testing
     @Test func `everything runs, and no more of a tenant at the same time than there are cores`()
         async
     {
-        let threads = TenantThreads(cores: 2, threads: OwnThreads(), use: TenantUse())
+        let threads = TenantThreads(
+            cores: 2,
+            threads: OwnThreads(),
+            spareThreads: OwnThreads(),
+            use: TenantUse()
+        )
         let counts = Counts()
         await withTaskGroup(of: Void.self) { group in
             for _ in 0..<50 {

@@ -19,8 +19,12 @@ final class ThreadPools: ProcessThreads {
     }
 
     func startForTenants(cores: Int, use: TenantUse) -> (any: Executors, shortWork: Executors) {
-        let pool = start(count: cores, spare: TenantThreads.spareCount)
-        let threads = TenantThreads(cores: cores, threads: pool, use: use)
+        let threads = TenantThreads(
+            cores: cores,
+            threads: start(count: cores, spare: 0),
+            spareThreads: start(count: TenantThreads.spareCount, spare: 0),
+            use: use
+        )
         return (threads.executor, threads.executorBesideOthers)
     }
 

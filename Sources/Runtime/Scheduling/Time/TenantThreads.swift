@@ -15,6 +15,9 @@ package final class TenantThreads: Sendable {
     }
 
     private let threads: any WorkerPool
+    private let spareThreads: any WorkerPool
+    /// How many of ``threads`` have no work.
+    private let freeCount: Atomic<Int>
     private let use: TenantUse
     private let queue: Mutex<TenantQueue<Part>>
     /// The threads whose part has not added another one yet, with its tenant.
@@ -24,9 +27,15 @@ package final class TenantThreads: Sendable {
     /// Tenants that can compute at the same time, beyond one for each core.
     package static let spareCount = 14
 
-    /// - Parameter threads: One for each core, and ``spareCount`` more.
-    package init(cores: Int, threads: any WorkerPool, use: TenantUse) {
+    /// - Parameters:
+    ///   - threads: One for each core.
+    ///   - spareThreads: ``spareCount`` more. They are a pool of their own, because a pool wakes its threads in turn,
+    ///     and each would find its stack and its allocator outside the processor's caches.
+    package init(cores: Int, threads: any WorkerPool, spareThreads: any WorkerPool, use: TenantUse)
+    {
         self.threads = threads
+        self.spareThreads = spareThreads
+        freeCount = Atomic(cores)
         self.use = use
         queue = Mutex(TenantQueue(softLimit: cores, hardLimit: cores + Self.spareCount))
     }
@@ -50,7 +59,14 @@ package final class TenantThreads: Sendable {
         // A part that adds another one mostly ends right after, and waking a thread takes longer than waiting for that.
         guard !takeSuccessor(of: executor.tenant), let first = next() else { return }
         // A pool that has stopped runs it on this thread: a task has to end.
-        threads.submit { _ in self.run(first) }
+        guard freeCount.subtract(1, ordering: .relaxed).oldValue > 0 else {
+            freeCount.add(1, ordering: .relaxed)
+            return spareThreads.submit { _ in self.run(first) }
+        }
+        threads.submit { _ in
+            self.run(first)
+            self.freeCount.add(1, ordering: .relaxed)
+        }
     }
 
     /// Runs a part, and then others that wait.
