@@ -22,7 +22,7 @@ package struct RoleBuilder: Sendable {
     /// Says where the requests of a tenant run.
     package let executors: ProcessThreads.Executors
     /// Says where writes of ordinary size run.
-    let shortWorkExecutors: ProcessThreads.Executors
+    package let shortWorkExecutors: ProcessThreads.Executors
     /// Knows the resident memory only if the owner of the process tells it.
     package let ledger: MemoryLedger
     let retention: @Sendable (TenantID) -> RetentionPolicy?

@@ -36,6 +36,7 @@ extension ServiceProcess {
             admission: node.gaps,
             positions: store.positions,
             executors: builder.executors,
+            shortWorkExecutors: builder.shortWorkExecutors,
             accounts: node.ingester.answerAccount,
             address: settings.rpc.listen.bound().description,
             settings: transport

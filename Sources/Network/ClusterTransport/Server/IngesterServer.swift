@@ -11,6 +11,7 @@ public final class IngesterServer: Sendable {
     ///   - positions: Knows the position of the database, which each answer tells.
     ///   - executors: Where the calls for a tenant run, so that they do not hold up other tenants; nil for the default
     ///     executor.
+    ///   - shortWorkExecutors: Where small writes run; nil for the thread of their connection.
     ///   - accounts: Makes the account for one answer, which lasts until the answer was sent.
     ///   - address: `host:port`. The host is an address of this machine, or empty for all; port 0 chooses a free port.
     /// - Throws: ``TransportError/invalidAddress(_:)``, ``TransportError/unprotected(peer:)``.
@@ -19,6 +20,7 @@ public final class IngesterServer: Sendable {
         admission: (any CallAdmission)? = nil,
         positions: (any PositionExchange)? = nil,
         executors: @escaping @Sendable (TenantID) -> (any TaskExecutor)? = { _ in nil },
+        shortWorkExecutors: @escaping @Sendable (TenantID) -> (any TaskExecutor)? = { _ in nil },
         accounts: @escaping @Sendable (TenantID) -> AnswerMemory.Account = { _ in { _ in } },
         address: String,
         settings: TransportSettings = .init()
@@ -29,6 +31,7 @@ public final class IngesterServer: Sendable {
                 admission: admission,
                 positions: positions,
                 executors: executors,
+                shortWorkExecutors: shortWorkExecutors,
                 accounts: accounts,
                 settings: settings,
                 draining: draining

@@ -10,6 +10,8 @@ struct IngesterService: CallService {
     var positions: (any PositionExchange)?
     /// Where the calls for a tenant run.
     let executors: @Sendable (TenantID) -> (any TaskExecutor)?
+    /// Where small writes run; nil for the thread of their connection.
+    var shortWorkExecutors: @Sendable (TenantID) -> (any TaskExecutor)? = { _ in nil }
     /// Makes the account for one answer.
     var accounts: @Sendable (TenantID) -> AnswerMemory.Account = { _ in { _ in } }
     let settings: TransportSettings
@@ -42,6 +44,7 @@ struct IngesterService: CallService {
                 takesTraces: takesTraces,
                 sendsReceipts: headers.contains(name: IngesterMethod.withdrawalsHeader),
                 executors: executors,
+                shortWorkExecutors: shortWorkExecutors,
                 maximumConcurrentWrites: settings.maximumConcurrentWrites,
                 maximumSize: settings.maximumPendingBytes,
                 draining: draining

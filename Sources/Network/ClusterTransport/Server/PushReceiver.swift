@@ -13,12 +13,17 @@ struct PushReceiver: Sendable {
     let sendsReceipts: Bool
     /// Where the batches of a tenant are stored.
     let executors: @Sendable (TenantID) -> (any TaskExecutor)?
+    /// The same for small batches; nil for the thread of the connection, which saves waking two other threads.
+    let shortWorkExecutors: @Sendable (TenantID) -> (any TaskExecutor)?
     /// Maximum number of batches of this stream that are processed at the same time; no more are read meanwhile.
     let maximumConcurrentWrites: Int
     /// The same for their bytes; a single batch may be larger.
     let maximumSize: Int
     /// Set when the client has to stop sending.
     let draining: StopSignal
+
+    /// The bytes of a batch that is stored within about a millisecond.
+    private static let smallSize = 128 << 10
 
     /// Answers each batch, in any order, until the client ends the request.
     ///
@@ -56,7 +61,10 @@ struct PushReceiver: Sendable {
                 nextTrace = TraceHeaders()
                 running += 1
                 runningSize += size
-                let executor = executors(message.batch.tenant) ?? globalConcurrentExecutor
+                let tenant = message.batch.tenant
+                let executor =
+                    size <= Self.smallSize
+                    ? shortWorkExecutors(tenant) : executors(tenant) ?? globalConcurrentExecutor
                 group.addTask(executorPreference: executor) {
                     try await call.send(Payload(await reply(to: message, in: trace)))
                     return size
