@@ -57,6 +57,7 @@ let core = layer("Core") {
     fast("HashRing", [])
     fast("PromQL", ["CHashing", "MetricsModel"])
     plain("JSONCoding", ["MetricsModel"])
+    fast("Traffic", ["JSONCoding", "MetricsModel", "PromQL"])
     plain("AccessControl", ["CCrypto", "JSONCoding", "MetricsModel"])
     tests("MetricsModelTests", ["MetricsModel"])
     tests("ChunkCodingTests", ["ChunkCoding", "MetricsModel"], exclude: ["Golden"])

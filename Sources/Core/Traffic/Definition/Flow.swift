@@ -1,0 +1,72 @@
+internal import MetricsModel
+
+/// Requests with the same ends and the same response; a value is empty if it is not known.
+struct Flow: Sendable {
+    enum Outcome: String {
+        case success
+        /// These requests count as successes.
+        case clientError = "client_error"
+        case failure
+    }
+
+    /// One end of a request.
+    struct End: Sendable {
+        var name = ""
+        var namespace = ""
+        var cluster = ""
+        /// What the versions of a workload have in common.
+        var app = ""
+    }
+
+    var caller = End()
+    var callee = End()
+    var version = ""
+    /// The host that the caller has addressed.
+    var host = ""
+    /// The name of a span, or the direction of bytes.
+    var operation = ""
+    var response = ResponseCode("")
+    var outcome = Outcome.success
+    /// The kind of proxy whose report counts.
+    var reporter = ""
+    /// Only ``Measure/attempts`` have a pod and a node.
+    var pod = ""
+    var node = ""
+
+    private static let fields:
+        [(name: String, path: any WritableKeyPath<Flow, String> & Sendable)] = [
+            ("app", \Flow.callee.app), ("caller", \Flow.caller.name),
+            ("caller_app", \Flow.caller.app),
+            ("caller_cluster", \Flow.caller.cluster), ("caller_namespace", \Flow.caller.namespace),
+            ("cluster", \Flow.callee.cluster), ("code", \Flow.response.text), ("host", \Flow.host),
+            ("namespace", \Flow.callee.namespace), ("node", \Flow.node),
+            ("operation", \Flow.operation),
+            ("pod", \Flow.pod), ("reporter", \Flow.reporter), ("version", \Flow.version),
+            ("workload", \Flow.callee.name),
+        ]
+
+    static let labelNames = fields.map(\.name) + ["outcome"]
+
+    init() {}
+
+    init(_ labels: Labels) {
+        for (name, path) in Self.fields { self[keyPath: path] = labels.first(of: name) }
+        outcome = Outcome(rawValue: labels.first(of: "outcome")) ?? .success
+    }
+
+    var labels: Labels {
+        Labels(
+            Self.fields.map { ($0.name, self[keyPath: $0.path]) } + [("outcome", outcome.rawValue)]
+        )
+    }
+}
+
+extension Labels {
+    /// The value of the first of these labels that has one other than `unknown`; otherwise the empty text.
+    func first(of names: String...) -> String {
+        for name in names {
+            if let value = value(of: name), value != "unknown" { return value }
+        }
+        return ""
+    }
+}

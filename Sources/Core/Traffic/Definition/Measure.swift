@@ -1,0 +1,20 @@
+/// What is counted; the raw value is the name of its metric after `engram:`.
+package enum Measure: String, CaseIterable, Sendable {
+    /// Each request once, with the result that its caller got.
+    case requests
+    /// The requests that each pod has answered, including those that were then retried.
+    case attempts
+    case connections
+    case failedConnections = "failed_connections"
+    case tcpBytes = "tcp_bytes"
+    case durations = "request_seconds_bucket"
+    case durationSum = "request_seconds_sum"
+    case requestSizes = "request_bytes_bucket"
+    case responseSizes = "response_bytes_bucket"
+
+    static let prefix = "engram:"
+
+    var metricName: String { Self.prefix + rawValue }
+
+    var hasBuckets: Bool { self == .durations || self == .requestSizes || self == .responseSizes }
+}

@@ -1,0 +1,142 @@
+internal import MetricsModel
+
+/// One family of metrics about requests.
+///
+/// Kinds are never added up, because they may count the same requests.
+package enum MetricKind: Sendable, Equatable {
+    case istio
+    /// The rates of `deploy/rules/istio.yml`.
+    case recordedRates
+    /// The sums of counters that Istio's recipe for federation records.
+    case federatedSums
+    /// Span metrics, by the name of their counter.
+    case spans(String)
+    case httpServers
+    case serviceGraph
+
+    /// The label of a selector that names the kind.
+    static let label = "kind"
+
+    package init?(id: String) {
+        let named: [MetricKind] = [
+            .istio, .recordedRates, .federatedSums, .httpServers, .serviceGraph,
+        ]
+        if let kind = named.first(where: { $0.id == id }) {
+            self = kind
+        } else if Self.spanPrefix(of: id) != nil {
+            self = .spans(id)
+        } else {
+            return nil
+        }
+    }
+
+    var id: String { names.id }
+
+    var title: String { names.title }
+
+    var isOfIstio: Bool { [.istio, .recordedRates, .federatedSums].contains(self) }
+
+    var hasCallers: Bool { isOfIstio || self == .serviceGraph }
+
+    /// What a reader of its numbers has to know.
+    var remark: String? {
+        let sampled =
+            "From spans: if they are sampled, the rates are too low, and with tail sampling the failures too high."
+        return switch self {
+        case .istio, .federatedSums, .httpServers: nil
+        case .recordedRates:
+            "These numbers come from recorded rates, which miss the first requests of each series. "
+                + "Their durations have no caller and no cluster."
+        case .spans: sampled + " Only server and consumer spans count."
+        case .serviceGraph: sampled
+        }
+    }
+
+    /// The stored metrics of a measure; where several report the same requests, the first one counts.
+    func metrics(of measure: Measure) -> [StoredMetric] {
+        isOfIstio ? istioMetrics(of: measure) : telemetryMetrics(of: measure)
+    }
+
+    /// What a series counts; nil if that is not part of the measure.
+    func report(of labels: Labels, for measure: Measure) -> SeriesReport? {
+        guard var report = isOfIstio ? istioReport(labels, measure) : telemetryReport(labels) else {
+            return nil
+        }
+        guard measure == .attempts else { return report }
+        report.flow.pod = labels.first(
+            of: "pod",
+            "pod_name",
+            "kubernetes_pod_name",
+            "k8s_pod_name",
+            "k8s.pod.name",
+            "instance"
+        )
+        report.flow.node = labels.first(
+            of: "node",
+            "kubernetes_node",
+            "k8s_node_name",
+            "k8s.node.name"
+        )
+        return report
+    }
+
+    /// Lists of matchers that together find the stored series behind some flows, each series once.
+    func storedMatchers(for matchers: [LabelMatcher]) throws -> [[LabelMatcher]] {
+        // A flow has an empty value where the series has `unknown`.
+        let usable = matchers.filter {
+            !$0.matchesEmpty && !Self.unlistedHosts.contains(where: $0.matches)
+        }
+        var scope: [LabelMatcher] = []
+        if isOfIstio, let names = usable.first(where: { $0.name == "namespace" })?.literals,
+            names.joined().allSatisfy({ $0.isLetter || $0.isNumber || $0 == "-" })
+        {
+            let pattern = (names + ["unknown", ""]).joined(separator: "|")
+            scope = [
+                try LabelMatcher(
+                    name: "destination_workload_namespace",
+                    operation: .matches,
+                    value: pattern
+                )
+            ]
+        }
+        for (label, names) in storedLabels {
+            guard let matcher = usable.first(where: { $0.name == label }) else { continue }
+            return try names.indices.map { index in
+                [
+                    try LabelMatcher(
+                        name: names[index],
+                        operation: matcher.operation,
+                        value: matcher.value
+                    )
+                ]
+                    + names[..<index].map { LabelMatcher(name: $0, equals: "") } + scope
+            }
+        }
+        return [scope]
+    }
+
+    /// For some labels of flows, the labels of series that they come from; the first one that a series has counts.
+    private var storedLabels: [(String, [String])] {
+        switch self {
+        case .istio, .recordedRates, .federatedSums:
+            [
+                ("workload", ["destination_workload", "destination_canonical_service"]),
+                ("caller", ["source_workload", "source_canonical_service"]),
+            ]
+        case .spans: [("workload", ["service_name", "service.name", "service"])]
+        case .httpServers: []
+        case .serviceGraph: [("workload", ["server"]), ("caller", ["client"])]
+        }
+    }
+
+    private var names: (id: String, title: String) {
+        switch self {
+        case .istio: ("istio", "Istio")
+        case .recordedRates: ("recorded", "Recordings of Istio")
+        case .federatedSums: ("federated", "Federated sums of Istio")
+        case .spans(let counter): (counter, "Spans: \(counter)")
+        case .httpServers: ("http", "HTTP servers")
+        case .serviceGraph: ("graph", "Service graph")
+        }
+    }
+}
