@@ -1,0 +1,33 @@
+internal import Glibc
+internal import MetricsModel
+internal import PromQL
+
+/// The observations above one bound and up to another; unlike Prometheus' buckets, those of different layouts can be added.
+struct Bucket: Hashable, Comparable, Sendable {
+    let lower: Double
+    let upper: Double
+
+    /// Stands for all events of a measure without buckets.
+    static let whole = Bucket(lower: 0, upper: .infinity)
+
+    static func < (left: Bucket, right: Bucket) -> Bool {
+        (left.upper, left.lower) < (right.upper, right.lower)
+    }
+
+    /// The share of its observations up to a value, if they are spread evenly.
+    func share(upTo value: Double) -> Double {
+        value >= upper ? 1 : value <= lower ? 0 : (value - lower) / (upper - lower)
+    }
+}
+
+extension Bucket {
+    /// Exponential buckets are widened to four for each doubling, which keeps recordings small.
+    init(_ bucket: HistogramBucket, of histogram: Histogram, unit: Double) {
+        var (lower, upper) = (max(0, bucket.lower), max(0, bucket.upper))
+        if histogram.schema > 2, lower > 0 {
+            let index = (4 * log2(upper) - 1e-6).rounded(.up)
+            (lower, upper) = (exp2((index - 1) / 4), exp2(index / 4))
+        }
+        self.init(lower: lower / unit, upper: upper / unit)
+    }
+}

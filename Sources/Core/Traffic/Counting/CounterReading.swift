@@ -1,0 +1,128 @@
+internal import MetricsModel
+internal import PromQL
+
+/// The samples of one counter from all its HA replicas; one value is reused for many counters.
+struct CounterReading {
+    struct Point {
+        let time: Int64
+        /// The value of a float, or the count of a histogram.
+        let value: Double
+        /// The index in ``histograms``; −1 for a float.
+        let histogram: Int32
+        let replica: Int16
+        /// Whether a summary has omitted the samples before this one.
+        var followsOmitted: Bool
+    }
+
+    /// After a longer pause, a series counts as having ended; in milliseconds.
+    static let longestPause = 15 * Slots.minute
+    /// The clocks of two replicas may differ by so many milliseconds.
+    private static let clockSkew: Int64 = 30_000
+
+    private(set) var points: [Point] = []
+    private(set) var histograms: [Histogram] = []
+    /// The scrape interval in milliseconds; nil if no two samples tell it.
+    private(set) var interval: Int64?
+    private var columns = SampleColumns()
+    private var omitted: [OmittedSamples] = []
+    private let memory: MemoryAccount
+
+    init(in memory: MemoryAccount) { self.memory = memory.part() }
+
+    mutating func read(
+        _ replicas: [Int],
+        of source: any SeriesSource,
+        within range: TimeRange
+    ) throws {
+        points.removeAll(keepingCapacity: true)
+        histograms.removeAll(keepingCapacity: true)
+        interval = nil
+        var size = 0
+        for (replica, series) in replicas.enumerated() {
+            try source.read(
+                series,
+                summarizing: .counter,
+                in: nil,
+                into: &columns,
+                omitted: &omitted
+            )
+            size += columns.histograms.values.reduce(64 * columns.values.count) {
+                $0 + 256 + 12 * $1.positive.counts.count
+            }
+            if size > memory.current { try memory.charge(size - memory.current) }
+            let first = points.count
+            append(as: Int16(truncatingIfNeeded: replica), within: range)
+            interval = usualDistance(from: first) ?? interval
+        }
+        if replicas.count > 1 { joinReplicas() }
+    }
+
+    /// Whether the point begins the series, or follows a pause.
+    func beginsRun(_ index: Int) -> Bool {
+        index == 0
+            || points[index].time - points[index - 1].time > Self.longestPause
+                && !points[index].followsOmitted
+    }
+
+    private mutating func append(as replica: Int16, within range: TimeRange) {
+        let isNative = !columns.histograms.isEmpty
+        let times = isNative ? columns.histograms.timestamps : columns.timestamps
+        var run = 0
+        for (index, time) in times.enumerated() {
+            var followsOmitted = false
+            while run < omitted.count, omitted[run].after < time {
+                (run, followsOmitted) = (run + 1, true)
+            }
+            let value = isNative ? columns.histograms.values[index].count : columns.values[index]
+            // Staleness markers fail the first test too.
+            guard value >= 0, value < 1e30, range.contains(time),
+                !isNative || !columns.histograms.values[index].isStaleMarker
+            else { continue }
+            if isNative { histograms.append(columns.histograms.values[index]) }
+            points.append(
+                Point(
+                    time: time,
+                    value: value,
+                    histogram: isNative ? Int32(truncatingIfNeeded: histograms.count - 1) : -1,
+                    replica: replica,
+                    followsOmitted: followsOmitted
+                )
+            )
+        }
+    }
+
+    /// The median of the first three distances between neighbouring samples, since a scrape may be missed.
+    private func usualDistance(from first: Int) -> Int64? {
+        var (count, sum, shortest, longest): (Int, Int64, Int64, Int64) = (0, 0, .max, 0)
+        for index in (first..<points.count).dropFirst()
+        where !points[index].followsOmitted && !beginsRun(index) {
+            let distance = points[index].time - points[index - 1].time
+            (count, sum, shortest, longest) = (
+                count + 1, sum + distance, min(shortest, distance), max(longest, distance)
+            )
+            if count == 3 { return sum - shortest - longest }
+        }
+        return count > 0 ? shortest : nil
+    }
+
+    /// Replicas scrape the same counter, so their samples are one series, except where their clocks disagree.
+    private mutating func joinReplicas() {
+        points.sort { $0.time < $1.time }
+        var count = 0
+        for index in points.indices {
+            var point = points[index]
+            if count > 0, case let last = points[count - 1] {
+                let distance = point.time - last.time
+                if last.replica != point.replica,
+                    distance == 0 || point.value < last.value && distance <= Self.clockSkew
+                {
+                    continue
+                }
+                if distance <= interval ?? 0 { point.followsOmitted = false }
+            }
+            points[count] = point
+            count += 1
+        }
+        points.removeLast(points.count - count)
+    }
+}

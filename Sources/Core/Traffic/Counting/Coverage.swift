@@ -1,0 +1,45 @@
+/// The times for which there are samples, in milliseconds.
+struct Coverage: Sendable {
+    /// Ascending, and without overlap.
+    private(set) var spans: [ClosedRange<Int64>] = []
+
+    var isEmpty: Bool { spans.isEmpty }
+
+    mutating func add(_ span: ClosedRange<Int64>) {
+        let touched = overlapping(span)
+        let first = min(span.lowerBound, touched.first?.lowerBound ?? .max)
+        let last = max(span.upperBound, touched.last?.upperBound ?? .min)
+        spans.replaceSubrange(touched.indices, with: CollectionOfOne(first...last))
+    }
+
+    mutating func add(_ other: Coverage) { for span in other.spans { add(span) } }
+
+    func contains(_ time: Int64) -> Bool { !overlapping(time...time).isEmpty }
+
+    /// The covered milliseconds of a span.
+    func length(within span: ClosedRange<Int64>) -> Int64 {
+        overlapping(span).reduce(0) { $0 + $1.clamped(to: span).length }
+    }
+
+    private func overlapping(_ span: ClosedRange<Int64>) -> ArraySlice<ClosedRange<Int64>> {
+        spans[spans.firstIndex(from: { $0.upperBound >= span.lowerBound })...].prefix {
+            $0.lowerBound <= span.upperBound
+        }
+    }
+}
+
+extension ClosedRange<Int64> {
+    var length: Int64 { upperBound - lowerBound }
+}
+
+extension Array {
+    /// The first index whose element passes a test that all later ones pass too; `count` if there is none.
+    func firstIndex(from test: (Element) -> Bool) -> Int {
+        var (low, high) = (0, count)
+        while low < high {
+            let middle = (low + high) / 2
+            if test(self[middle]) { high = middle } else { low = middle + 1 }
+        }
+        return low
+    }
+}

@@ -1,0 +1,76 @@
+internal import MetricsModel
+internal import PromQL
+
+/// One counter or histogram of one process, with the series of all its buckets and HA replicas.
+struct Instrument: Sendable {
+    /// The series of one bucket; a counter and a native histogram have a single one with an infinite bound.
+    struct Part: Sendable {
+        let bound: Double
+        /// Indexes in the source.
+        var replicas: [Int]
+    }
+
+    /// The usual labels by which the replicas of a Prometheus differ.
+    static let replicaLabels = ["prometheus_replica", "__replica__", "replica", "receive_replica"]
+
+    let source: any SeriesSource
+    let labels: Labels
+    /// By ascending bound, so the last one counts all events.
+    private(set) var parts: [Part] = []
+
+    /// The process that was scraped.
+    var target: Labels { labels.keeping(Self.targetLabels) }
+
+    var isOfDeltas: Bool { labels.value(of: "__temporality__") == "delta" }
+
+    private static let targetLabels = LabelNameSet([
+        "__tenant_id__", "cluster", "instance", "job", "namespace", "pod",
+    ])
+
+    /// Groups the series of a metric.
+    static func all(
+        in source: any SeriesSource,
+        _ memory: MemoryAccount,
+        check: () throws -> Void
+    ) throws -> [Instrument] {
+        let names = source.keys(LabelProjection(dropping: LabelNameSet(replicaLabels + ["le"])))
+        let bounds = source.keys(LabelProjection(keeping: LabelNameSet(["le"])))
+        var (instruments, indexes, key) = ([Instrument](), [Fingerprint: Int](), [UInt8]())
+        var numbers: [Fingerprint: Double] = [:]
+        let seed = TenantSeed(.anonymous)
+        func hash(_ keys: any SeriesKeys, _ series: Int) -> Fingerprint {
+            key.removeAll(keepingCapacity: true)
+            keys.append(series, to: &key)
+            return key.withUnsafeBytes { Fingerprint(seed: seed, key: $0) }
+        }
+        try memory.charge(128 * source.count)
+        for series in 0..<source.count {
+            if series.isMultiple(of: 256) { try check() }
+            let text = hash(bounds, series)
+            let bound =
+                numbers[text] ?? Labels(unchecked: key).value(of: "le").map { Double($0) ?? .nan }
+                ?? .infinity
+            numbers[text] = bound
+            guard bound >= 0 else { continue }
+            let name = hash(names, series)
+            let index = indexes[name] ?? instruments.count
+            if index == instruments.count {
+                try memory.charge(1024 + 4 * key.count)
+                indexes[name] = index
+                instruments.append(Instrument(source: source, labels: Labels(unchecked: key)))
+            }
+            instruments[index].add(series, bound: bound)
+        }
+        return instruments
+    }
+
+    /// Senders write the same bound as `100` or as `100.0`; such series are joined as replicas are.
+    private mutating func add(_ series: Int, bound: Double) {
+        let place = parts.firstIndex(from: { $0.bound >= bound })
+        if place < parts.count, parts[place].bound == bound {
+            parts[place].replicas.append(series)
+        } else {
+            parts.insert(Part(bound: bound, replicas: [series]), at: place)
+        }
+    }
+}

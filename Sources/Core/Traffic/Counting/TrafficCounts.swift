@@ -1,0 +1,95 @@
+internal import MetricsModel
+internal import PromQL
+
+/// The events of one flow in each slot.
+struct FlowCounts: Sendable {
+    /// See ``Flow/labels``.
+    let labels: Labels
+    var coverage = Coverage()
+    /// Only buckets with events have a row.
+    var rows: [Bucket: [Double]] = [:]
+
+    /// The events of a measure without buckets; empty if there are none.
+    var values: [Double] { rows[.whole] ?? [] }
+}
+
+/// The events of one measure, by flow and slot.
+struct TrafficCounts: Sendable {
+    let slots: Slots
+    private(set) var flows: [FlowCounts] = []
+    /// The times from the first to the last sample of all series.
+    var sampled = Coverage()
+    /// The longest scrape interval, in milliseconds.
+    var interval: Int64 = 0
+    /// Sentences that say why numbers may be wrong.
+    var doubts: Set<ByteString> = []
+    /// Whether the first value of a series was left out, because it may be old.
+    var hasUnexplainedBirths = false
+    private var indexes: [Labels: Int] = [:]
+    private let memory: MemoryAccount
+
+    init(_ slots: Slots, in memory: MemoryAccount) {
+        (self.slots, self.memory) = (slots, memory.part())
+    }
+
+    subscript(labels: Labels) -> FlowCounts? { indexes[labels].map { flows[$0] } }
+
+    /// Returns the index of a flow, which is added if it is new.
+    mutating func flow(_ labels: Labels, covering coverage: Coverage) throws -> Int {
+        let index = indexes[labels] ?? flows.count
+        if index == flows.count {
+            try memory.charge(1024 + 3 * labels.key.count)
+            indexes[labels] = index
+            flows.append(FlowCounts(labels: labels))
+        }
+        try memory.charge(16 * coverage.spans.count)
+        flows[index].coverage.add(coverage)
+        return index
+    }
+
+    /// - Parameter first: The slot of the first value.
+    mutating func add(
+        _ values: [Double],
+        to flow: Int,
+        _ bucket: Bucket = .whole,
+        from first: Int = 0
+    ) throws {
+        guard values.contains(where: { $0 != 0 }) else { return }
+        try change(flow, bucket) { $0.add(values, from: first) }
+    }
+
+    mutating func change(_ flow: Int, _ bucket: Bucket, _ body: (inout [Double]) -> Void) throws {
+        let count = slots.count
+        if flows[flow].rows[bucket] == nil { try memory.charge(8 * count + 96) }
+        body(&flows[flow].rows[bucket, default: Array(repeating: 0, count: count)])
+    }
+
+    /// Adds the counts of a part of the range.
+    mutating func add(_ part: TrafficCounts) throws {
+        let first = slots.indices(in: part.slots.range).lowerBound
+        for counts in part.flows {
+            let flow = try flow(counts.labels, covering: counts.coverage)
+            for (bucket, values) in counts.rows {
+                // Series that should fit together may not, such as buckets of which one has missed a reset.
+                try change(flow, bucket) { row in
+                    for (slot, value) in values.enumerated() where value > 0 && value.isFinite {
+                        row[first + slot] += value
+                    }
+                }
+            }
+        }
+        sampled.add(part.sampled)
+        interval = max(interval, part.interval)
+        doubts.formUnion(part.doubts)
+    }
+}
+
+extension [Double] {
+    mutating func add(_ values: [Double], from first: Int = 0) {
+        for index in values.indices { self[first + index] += values[index] }
+    }
+}
+
+extension Sequence<Double> {
+    var sum: Double { reduce(0, +) }
+}

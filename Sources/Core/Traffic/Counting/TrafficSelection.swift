@@ -1,0 +1,9 @@
+internal import MetricsModel
+
+/// Which events are counted.
+struct TrafficSelection: Sendable {
+    let kind: MetricKind
+    let measure: Measure
+    /// For the labels of a ``Flow``.
+    var matchers: [LabelMatcher] = []
+}
