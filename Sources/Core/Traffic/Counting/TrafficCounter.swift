@@ -1,0 +1,117 @@
+internal import MetricsModel
+internal import PromQL
+
+/// Counts any range, a few days at a time: from recordings where there are some, and otherwise from the series as sent.
+struct TrafficCounter: Sendable {
+    let storage: any TrafficStorage
+
+    /// A range up to this length is counted from the series as sent while these exist, because they are more exact.
+    private static let shortRange = 6 * Slots.hour
+    /// The next part of a range is twice as long if the last one took fewer bytes.
+    private static let smallPartSize = 24 << 20
+
+    /// Refuses ranges whose times could overflow, or whose days would take long even if they are empty.
+    static func check(_ range: ClosedRange<Int64>) throws {
+        guard range.lowerBound > -(1 << 50), range.upperBound < 1 << 50,
+            (1...3700 * Slots.day).contains(range.length)
+        else {
+            throw TrafficError(
+                "the range for counting requests must be longer than 0, and at most ten years long"
+            )
+        }
+    }
+
+    func count(_ selection: TrafficSelection, in slots: Slots) async throws -> TrafficCounts {
+        let range = slots.range
+        try Self.check(range)
+        var sent: TrafficCounts?
+        if range.length <= Self.shortRange { sent = try await countSent(selection, in: slots) }
+        if let sent, sent.sampled.contains(range.lowerBound) { return sent }
+        let recordings = Recordings(storage: storage)
+        let recorded = try await recordings.times(of: selection, within: range)
+        if let sent, recorded.isEmpty { return sent }
+        var (counts, start) = (TrafficCounts(slots, in: storage.memory), range.lowerBound)
+        for span in recorded + [range.upperBound...range.upperBound] {
+            try await add(start...span.lowerBound, to: &counts) {
+                try await countPart(selection, $0, $1)
+            }
+            try await add(span, to: &counts) { try await recordings.count(selection, $0, $1) }
+            start = span.upperBound
+        }
+        return counts
+    }
+
+    /// Counts without recordings.
+    func countSent(_ selection: TrafficSelection, in slots: Slots) async throws -> TrafficCounts {
+        var counts = TrafficCounts(slots, in: storage.memory)
+        try await add(slots.range, to: &counts) { try await countPart(selection, $0, $1) }
+        return counts
+    }
+
+    private func add(
+        _ range: ClosedRange<Int64>,
+        to counts: inout TrafficCounts,
+        _ count: (Slots, MemoryAccount) async throws -> TrafficCounts
+    ) async throws {
+        var (start, days) = (range.lowerBound, Int64(1))
+        while start < range.upperBound {
+            let isLast = range.upperBound - start <= Self.shortRange
+            let end =
+                isLast
+                ? range.upperBound
+                : min(range.upperBound, start.roundedDown(to: Slots.day) + days * Slots.day)
+            let memory = storage.memory.part()
+            let part = try await count(counts.slots.cut(to: start...end), memory)
+            try counts.add(part)
+            // An empty part says nothing about the size of the next one.
+            days =
+                memory.peak < Self.smallPartSize && !part.flows.isEmpty
+                ? min(2 * days, 16) : max(1, days / 2)
+            start = end
+        }
+    }
+
+    private func countPart(
+        _ selection: TrafficSelection,
+        _ slots: Slots,
+        _ memory: MemoryAccount
+    ) async throws -> TrafficCounts {
+        let matchers = try selection.kind.storedMatchers(for: selection.matchers)
+        let counts = try await count(selection, from: matchers, slots, memory)
+        // Only its calls to other workloads may show that a pod was scraped before. All buckets would take too long.
+        guard counts.hasUnexplainedBirths, matchers != [[]],
+            Mesh.volumes.contains(selection.measure)
+        else { return counts }
+        return try await count(selection, from: [[]], slots, memory)
+    }
+
+    private func count(
+        _ selection: TrafficSelection,
+        from selectors: [[LabelMatcher]],
+        _ slots: Slots,
+        _ memory: MemoryAccount
+    ) async throws -> TrafficCounts {
+        let edges = slots.edges.compactMap {
+            SummaryUse.Edges(firstEnd: $0, lastEnd: $0, count: 1, windowLength: nil)
+        }
+        var sources: [(StoredMetric, [any SeriesSource])] = []
+        for metric in selection.kind.metrics(of: selection.measure) {
+            var parts: [any SeriesSource] = []
+            for matchers in selectors {
+                let source = try await storage.series(
+                    [.metric(metric.name)] + matchers,
+                    in: SeriesCounting.range(for: slots),
+                    use: metric.form == .rate ? nil : SummaryUse(edges: edges, needs: .resets),
+                    memory: memory
+                )
+                if source.count > 0 { parts.append(source) }
+            }
+            if !parts.isEmpty { sources.append((metric, parts)) }
+        }
+        guard !sources.isEmpty else { return TrafficCounts(slots, in: memory) }
+        return try await storage.compute { [sources] check in
+            var counting = SeriesCounting(selection, slots, in: memory)
+            return try counting.run(sources, check: check)
+        }
+    }
+}

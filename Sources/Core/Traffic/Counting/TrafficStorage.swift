@@ -1,0 +1,41 @@
+package import MetricsModel
+package import PromQL
+
+/// The stored series that one request may read.
+package protocol TrafficStorage: Sendable {
+    var memory: MemoryAccount { get }
+    /// Whether the request sees all series of exactly one tenant; recordings are sums of just these.
+    var isWholeTenant: Bool { get }
+
+    /// - Parameter use: nil if all samples are needed.
+    func series(
+        _ matchers: [LabelMatcher],
+        in range: TimeRange,
+        use: SummaryUse?,
+        memory: MemoryAccount
+    ) async throws -> any SeriesSource
+
+    func values(
+        of label: String,
+        matching matchers: [LabelMatcher],
+        in range: TimeRange
+    ) async throws -> [String]
+
+    /// Runs long work in the time slices of the tenant; the work calls its argument often.
+    func compute<Value: Sendable>(
+        _ work: @escaping @Sendable (_ check: () throws -> Void) throws -> Value
+    ) async throws -> Value
+}
+
+/// A request for traffic is invalid, or too large.
+package struct TrafficError: Error, CustomStringConvertible {
+    package let description: String
+
+    init(_ description: String) { self.description = description }
+}
+
+extension LabelMatcher {
+    static func metric(_ name: String) -> LabelMatcher {
+        LabelMatcher(name: Labels.metricName, equals: name)
+    }
+}

@@ -1,0 +1,135 @@
+internal import MetricsModel
+internal import PromQL
+
+/// Reads the recorded counts of a mesh; `docs/decisions/services.md` has their form.
+struct Recordings: Sendable {
+    let storage: any TrafficStorage
+
+    /// Each sample has the events of so many milliseconds before it.
+    static let interval = 5 * Slots.minute
+    static let measures: [Measure] = [
+        .requests, .connections, .failedConnections, .tcpBytes, .durations, .durationSum,
+    ]
+    /// This metric has a sample at the end of each hour that is recorded in full.
+    static let hoursName = "engram:recorded:hours"
+    static let passLabel = "pass"
+    /// The labels for the bounds of a ``Bucket``; `le` would say that buckets are cumulative.
+    static let boundLabels = (lower: "above", upper: "up_to")
+
+    static func name(of measure: Measure) -> String { "engram:recorded:" + measure.rawValue }
+
+    /// The parts of a range that are recorded, in their order.
+    func times(
+        of selection: TrafficSelection,
+        within range: ClosedRange<Int64>
+    ) async throws -> [ClosedRange<Int64>] {
+        guard storage.isWholeTenant, selection.kind == .istio,
+            Self.measures.contains(selection.measure)
+        else { return [] }
+        var recorded = Coverage()
+        for end in try await hours(
+            of: .first,
+            in: TimeRange(start: range.lowerBound + 1, end: range.upperBound + Slots.hour)
+        ) {
+            recorded.add((end - Slots.hour...end).clamped(to: range))
+        }
+        return recorded.spans
+    }
+
+    /// The ends of the hours that a pass has recorded.
+    func hours(of pass: RecordingPass, in range: TimeRange) async throws -> [Int64] {
+        let matchers = [
+            .metric(Self.hoursName), LabelMatcher(name: Self.passLabel, equals: pass.rawValue),
+        ]
+        let source = try await storage.series(
+            matchers,
+            in: range,
+            use: nil,
+            memory: storage.memory.part()
+        )
+        var columns = SampleColumns()
+        if source.count > 0 { try source.read(0, into: &columns) }
+        return columns.timestamps.filter { range.contains($0) && $0.isMultiple(of: Slots.hour) }
+    }
+
+    func count(
+        _ selection: TrafficSelection,
+        _ slots: Slots,
+        _ memory: MemoryAccount
+    ) async throws -> TrafficCounts {
+        let range = TimeRange(
+            start: slots.range.lowerBound + 1,
+            end: slots.range.upperBound + Self.interval
+        )
+        let source = try await storage.series(
+            [.metric(Self.name(of: selection.measure))] + selection.matchers,
+            in: range,
+            use: nil,
+            memory: memory
+        )
+        return try await storage.compute { check in
+            var (counts, columns) = (TrafficCounts(slots, in: memory), SampleColumns())
+            let names = LabelNameSet(Flow.labelNames)
+            counts.interval = Self.interval
+            for series in 0..<source.count {
+                try check()
+                try source.read(series, into: &columns)
+                let (labels, coverage) = (
+                    source.labels(at: series), Self.coverage(columns.timestamps, in: range)
+                )
+                guard !coverage.isEmpty, let bucket = Self.bucket(labels) else { continue }
+                counts.sampled.add(coverage)
+                let flow = try counts.flow(labels.keeping(names), covering: coverage)
+                try counts.change(flow, bucket) {
+                    Self.spread(columns, in: range, over: slots.edges, into: &$0)
+                }
+            }
+            return counts
+        }
+    }
+
+    private static func bucket(_ labels: Labels) -> Bucket? {
+        guard let upper = labels.value(of: boundLabels.upper) else { return .whole }
+        guard let lower = Double(labels.first(of: boundLabels.lower)), let upper = Double(upper),
+            0 <= lower, lower <= upper
+        else { return nil }
+        return Bucket(lower: lower, upper: upper)
+    }
+
+    private static func coverage(_ times: [Int64], in range: TimeRange) -> Coverage {
+        var (coverage, run) = (Coverage(), ClosedRange<Int64>?.none)
+        for time in times where range.contains(time) {
+            if let last = run, time - last.upperBound > CounterReading.longestPause {
+                coverage.add(last)
+                run = nil
+            }
+            run = (run?.lowerBound ?? time - interval)...time
+        }
+        if let run { coverage.add(run) }
+        return coverage
+    }
+
+    /// A sample whose interval has an edge inside is divided by time.
+    private static func spread(
+        _ columns: SampleColumns,
+        in range: TimeRange,
+        over edges: [Int64],
+        into row: inout [Double]
+    ) {
+        var slot = 0
+        for (end, value) in zip(columns.timestamps, columns.values)
+        where range.contains(end) && value > 0 {
+            let start = end - interval
+            while edges[slot + 1] <= start { slot += 1 }
+            guard start < edges[slot] || end > edges[slot + 1] else {
+                row[slot] += value
+                continue
+            }
+            for slot in (slot..<row.count).prefix(while: { edges[$0] < end }) {
+                row[slot] +=
+                    value * Double(min(end, edges[slot + 1]) - max(start, edges[slot]))
+                    / Double(interval)
+            }
+        }
+    }
+}
