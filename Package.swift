@@ -157,7 +157,7 @@ let roles = layer("Roles") {
         "Querying",
         [
             "BlockFormat", "ChunkCoding", "ClusterInterface", "Machine", "MetricsModel", "PromQL",
-            "Scheduling", "Telemetry", metrics,
+            "Scheduling", "Telemetry", "Traffic", metrics,
         ]
     )
     fast(

@@ -84,7 +84,7 @@ public final class Querier: Sendable {
             in: ledger
         )
         admission = AdmissionStage(settings: settings, metricUse: metricUse)
-        fetch = FetchStage(settings, cores: evaluationWorkers.count, use: use)
+        fetch = FetchStage(admission, cores: evaluationWorkers.count, use: use)
         let shards = ShardStage(fetch: fetch, metrics: metrics, clock: clock)
         stages = ResultsCacheStage(
             SplitStage(shards: shards, cores: evaluationWorkers.count),

@@ -13,6 +13,7 @@ final class QueryingMetrics: Sendable {
         case exemplars
         case metadata
         case cardinality
+        case services
         case remoteRead = "remote_read"
         /// Of a query that another querier has divided.
         case part

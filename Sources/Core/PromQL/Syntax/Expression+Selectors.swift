@@ -23,7 +23,7 @@ extension Expression {
     }
 
     /// Whether the expression or a part of it passes a test.
-    func contains(_ test: (Expression) -> Bool) -> Bool {
+    package func contains(_ test: (Expression) -> Bool) -> Bool {
         if test(self) { return true }
         return switch self {
         case .number, .string, .vectorSelector, .matrixSelector: false

@@ -4,6 +4,7 @@ internal import MetricsModel
 internal import PromQL
 internal import Scheduling
 internal import Telemetry
+internal import Traffic
 
 /// The answer of a read, with what it may lack.
 package struct ReadAnswer<Value: Sendable>: Sendable {
@@ -316,6 +317,7 @@ extension QueryError {
         if let error = error as? MemoryLimitExceeded {
             return QueryError.evaluation(.outOfMemory(error))
         }
+        if let error = error as? TrafficError { return QueryError.badData(error.description) }
         return switch error as? SchedulingError {
         case .cancelled: QueryError.cancelled
         case .tooManyWaiting(let limit): QueryError.tooManyWaiting(limit: limit)

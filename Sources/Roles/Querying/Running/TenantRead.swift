@@ -62,6 +62,11 @@ final class TenantRead: Sendable {
         return selections(matchers, in: range, fetcher)
     }
 
+    /// Options for a fetch whose warnings become those of this request.
+    var fetchOptions: TenantSelection.Options {
+        .init(notes: fetcher.notes, partial: fetcher.partial)
+    }
+
     /// Reads blocks as they are stored, for requests about their size.
     ///
     /// - Throws: ``QueryError/badData(_:)`` if a token hides some series.

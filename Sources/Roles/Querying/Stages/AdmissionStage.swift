@@ -2,6 +2,7 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
 internal import Scheduling
+internal import Traffic
 
 /// The first stage: a query is parsed and planned, and the limits of its tenants decide whether it runs.
 struct AdmissionStage: Sendable {
@@ -11,6 +12,7 @@ struct AdmissionStage: Sendable {
     func admit(_ request: QueryRequest, _ read: TenantRead) throws -> PlannedQuery {
         let start = ContinuousClock.now
         let plan = try plan(request, read)
+        if plan.countsTraffic { try TrafficMetric.checkUses(in: plan.expression) }
         let range = plan.selectors.reduce(TimeRange(start: 0, end: 0)) { $0.union($1.range) }
         try read.applyRejections(reading: range.isEmpty ? nil : range)
         recordUse(of: plan.selectors.map(\.matchers), by: read)

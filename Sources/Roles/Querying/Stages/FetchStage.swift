@@ -4,6 +4,7 @@ internal import PromQL
 internal import Scheduling
 internal import Synchronization
 internal import Telemetry
+internal import Traffic
 
 /// The fourth stage: the series of all selectors are fetched from ingesters and blocks, and handed to the evaluation.
 struct FetchStage: Sendable {
@@ -28,10 +29,11 @@ struct FetchStage: Sendable {
     let limiter: ConcurrencyLimiter
     /// The same for fetches that may wait for a bucket; others must not wait for them.
     private let bucketLimiter: ConcurrencyLimiter
+    private let admission: AdmissionStage
     private let evaluation = EvaluationStage()
 
-    init(_ settings: QueryingSettings, cores: Int, use: TenantUse) {
-        self.settings = settings
+    init(_ admission: AdmissionStage, cores: Int, use: TenantUse) {
+        (self.admission, settings) = (admission, admission.settings)
         limiter = ConcurrencyLimiter(count: max(4, 2 * cores), use: use)
         bucketLimiter = ConcurrencyLimiter(count: max(16, 2 * cores), use: use)
     }
@@ -115,9 +117,10 @@ struct FetchStage: Sendable {
         }
         let limiter = mayBeMoved == true ? bucketLimiter : limiter
         let fetch = { try await self.fetchAll(query, scope, options, memory) }
-        // Only few queries of rules run, so all of them may fetch.
+        // Only few queries of rules run, so all of them may fetch. Counting traffic computes between its fetches, and
+        // would hold the limiter for all that time.
         let found =
-            request.isForRule
+            request.isForRule || query.plan.countsTraffic
             ? try await fetch() : try await limiter.run(for: query.read.scheduled.tenant, fetch)
         let sources = found.map(\.source)
         var summary = FetchSummary(
@@ -126,6 +129,9 @@ struct FetchStage: Sendable {
             warnings: (options.notes?.all ?? []) + (options.partial?.warnings ?? []),
             lacksIngester: options.notes?.lacksIngester ?? false
         )
+        for case let counted as CountedTraffic in sources {
+            summary.add(FetchSummary(warnings: counted.warnings))
+        }
         if request.isForRule, query.plan.passesOnDeltas(of: sources) {
             summary.warnings.append(TenantQuerier.recordedDeltas)
         }
@@ -169,7 +175,10 @@ struct FetchStage: Sendable {
             }
             guard query.request.isTraced else { return (source, nil) }
             let time = FetchTime(time: .now - start, memory: memory)
-            return (source is CountedGroups ? source : TracedSeries(source), time)
+            return (
+                source is CountedGroups || source is CountedTraffic ? source : TracedSeries(source),
+                time
+            )
         }
         if selectors.count == 1 { return [try await source(0)] }
         return try await withThrowingTaskGroup(of: (Int, Source).self) { group in
@@ -194,6 +203,16 @@ struct FetchStage: Sendable {
     ) async throws -> any SizedSource {
         try await traced("fetch") { span in
             span?.set("engram.selector", selector.matchers.selectorText)
+            if let metric = TrafficMetric(selector.matchers) {
+                let storage = TrafficRead(
+                    read: read,
+                    admission: admission,
+                    memory: memory,
+                    options: options
+                )
+                let (series, warnings) = try await metric.series(for: selector, from: storage)
+                return CountedTraffic(series: series, warnings: warnings)
+            }
             let selections = read.selections(selector.matchers, in: selector.range)
             let source: any SizedSource
             if let labels = selector.countedBy,

@@ -1,4 +1,5 @@
 internal import PromQL
+internal import Traffic
 
 /// An admitted query, or some of its steps, on the way through the stages.
 struct PlannedQuery: Sendable {
@@ -15,9 +16,10 @@ struct PlannedQuery: Sendable {
         plan.isDivisible && isPlain
     }
 
-    /// Whether it reads series, and its answer needs neither the samples of each step nor the ingesters that were missing.
+    /// Whether it reads only stored series, and its answer needs neither the samples of each step nor the ingesters that were missing.
     var isPlain: Bool {
         !plan.selectors.isEmpty && !request.countsSteps && !request.allowsPartial
+            && !plan.countsTraffic
     }
 
     /// - Parameter steps: Milliseconds.
@@ -35,4 +37,9 @@ struct PlannedQuery: Sendable {
         query.start = .now
         return query
     }
+}
+
+extension QueryPlan {
+    /// Whether it has a ``TrafficMetric``, which reads other series and times than its selector names.
+    var countsTraffic: Bool { selectors.contains { TrafficMetric($0.matchers) != nil } }
 }

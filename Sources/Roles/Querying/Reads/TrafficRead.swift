@@ -1,0 +1,79 @@
+internal import ClusterInterface
+package import MetricsModel
+internal import PromQL
+package import Traffic
+
+/// Gives the counting of traffic the series of one request, within all its limits.
+struct TrafficRead: TrafficStorage {
+    let read: TenantRead
+    let admission: AdmissionStage
+    let memory: MemoryAccount
+    /// nil for those of the read.
+    var options: TenantSelection.Options?
+
+    var isWholeTenant: Bool { read.tenants.tenants.count == 1 && read.tenants.visible.isEmpty }
+
+    func series(
+        _ matchers: [LabelMatcher],
+        in range: TimeRange,
+        use: SummaryUse?,
+        memory: MemoryAccount
+    ) async throws -> any SeriesSource {
+        try read.check()
+        var options = options ?? read.fetchOptions
+        options.summaryUse = use
+        admission.recordUse(of: [matchers], by: read)
+        let source = try await read.selections(matchers, in: range).samples(options, memory: memory)
+        read.willRead(source.size)
+        try read.checkSize(seriesCount: source.seriesCount, sampleCount: read.samples)
+        return source
+    }
+
+    func values(
+        of label: String,
+        matching matchers: [LabelMatcher],
+        in range: TimeRange
+    ) async throws -> [String] {
+        var values: [String] = []
+        for selection in read.selections(matchers, in: range) {
+            values += try await selection.labelValues(label)
+        }
+        return values
+    }
+
+    func compute<Value: Sendable>(
+        _ work: @escaping @Sendable (_ check: () throws -> Void) throws -> Value
+    ) async throws -> Value {
+        try await read.compute(size: read.samples) { try work(read.giveWay) }
+    }
+}
+
+/// The series of a ``TrafficMetric``.
+struct CountedTraffic: SizedSource {
+    let series: [SeriesSamples]
+    let warnings: [String]
+
+    var count: Int { series.count }
+
+    var size: Int { series.reduce(0) { $0 + $1.samples.count } }
+
+    func labels(at index: Int) -> Labels { series[index].labels }
+
+    func read(_ index: Int, into columns: inout SampleColumns) { columns = series[index].samples }
+}
+
+extension Querier {
+    /// Runs work that counts traffic as one request of the tenants.
+    ///
+    /// - Parameter purpose: What lists and logs show in place of a query.
+    package func readTraffic<Value: Sendable>(
+        of tenants: TenantSet,
+        in range: TimeRange,
+        for purpose: String,
+        _ body: @escaping @Sendable (any TrafficStorage) async throws -> Value
+    ) async throws -> ReadAnswer<Value> {
+        try await gate.run(QuerySubject(.services, tenants, purpose, in: range)) { read in
+            try await body(TrafficRead(read: read, admission: self.admission, memory: read.memory))
+        }
+    }
+}
