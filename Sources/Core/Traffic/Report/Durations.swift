@@ -1,0 +1,34 @@
+/// The distribution of some requests' durations, in seconds.
+struct Durations {
+    private let buckets: [(bucket: Bucket, count: Double)]
+    let count: Double
+
+    init(_ buckets: [(bucket: Bucket, count: Double)]) {
+        self.buckets = buckets.filter { $0.count > 0 }
+        count = self.buckets.lazy.map(\.count).sum
+    }
+
+    /// The requests that certainly took longer, which are those of whole buckets.
+    func count(above seconds: Double) -> Double {
+        buckets.lazy.filter { $0.bucket.lower >= seconds }.map(\.count).sum
+    }
+
+    /// Interpolates as `histogram_quantile` does; beyond the last bucket, the result is only its lower bound.
+    func quantile(_ share: Double) -> (seconds: Double, isBeyond: Bool)? {
+        guard count > 0 else { return nil }
+        let bounds = (buckets.map(\.bucket.lower) + buckets.map(\.bucket.upper)).filter(\.isFinite)
+            .sorted()
+        let index = bounds.firstIndex(from: { count(upTo: $0) >= share * count })
+        guard index < bounds.count else { return bounds.last.map { ($0, true) } }
+        guard index > 0 else { return (bounds[0], false) }
+        let (lower, upper) = (bounds[index - 1], bounds[index])
+        let below = count(upTo: lower)
+        return (
+            lower + (upper - lower) * (share * count - below) / (count(upTo: upper) - below), false
+        )
+    }
+
+    private func count(upTo seconds: Double) -> Double {
+        buckets.reduce(0) { $0 + $1.count * $1.bucket.share(upTo: seconds) }
+    }
+}

@@ -1,0 +1,122 @@
+/// A time in which too many requests failed, were slow, or got client errors.
+struct Incident: Sendable {
+    enum Kind: String {
+        case failures
+        case slow
+        case clientErrors = "client_errors"
+    }
+
+    /// From this share of failures on, something is failing; ``MeshAlerts`` uses it too.
+    static let failingShare = 0.01
+    static let warningShare = 0.001
+    /// A p99 above so many seconds is slow, whatever is usual.
+    static let slowSeconds = 1.0
+    /// Below so many seconds, a p99 is not slow even if it is four times the usual one.
+    private static let quickSeconds = 0.25
+    /// So many client errors may be a fault of the mesh, such as a wrong policy or a missing route.
+    private static let refusedShare = 0.5
+    /// Fewer bad requests are chance, unless they are too many even for the whole range.
+    private static let fewestEvents = 5.0
+
+    let kind: Kind
+    let time: ClosedRange<Int64>
+    /// The bad requests, and their share of all in that time.
+    let count: Double
+    let share: Double
+    var response: (code: ResponseCode, isOnly: Bool)?
+    /// For slow requests: ``Tally/duration(in:)`` of that time, and the usual one if that is not slow itself.
+    var seconds: (during: Double, usual: Double?)?
+
+    /// Its weight among others, in failed requests.
+    var harm: Double {
+        switch kind {
+        case .failures: count
+        // What is always slow may be meant to be, as a stream is; client errors may be the clients' own.
+        case .slow: count * (seconds?.usual == nil ? 1e-6 : 0.2)
+        case .clientErrors: count * 0.01
+        }
+    }
+
+    static func all(of tally: Tally) -> [Incident] {
+        let slots = tally.timeline.slots
+        let responses = [
+            (Kind.failures, tally.failures, failingShare),
+            (.clientErrors, tally.clientErrors, refusedShare),
+        ]
+        return slow(tally)
+            + responses.flatMap { kind, bad, share in
+                find(kind, bad, of: tally.events, from: share, slots, tally.timeline).map {
+                    incident in
+                    var incident = incident
+                    incident.response = tally.mainResponse(
+                        kind == .failures ? .failure : .clientError,
+                        in: slots.indices(in: incident.time)
+                    )
+                    return incident
+                }
+            }
+    }
+
+    private static func slow(_ tally: Tally) -> [Incident] {
+        let cells = tally.timeline.cells
+        let durations = (0..<cells.count).map { tally.duration(in: $0..<$0 + 1) }
+        let known = durations.compactMap(\.self).sorted()
+        guard let longest = known.last, longest > quickSeconds else { return [] }
+        let usual = known[known.count / 10]
+        let limit = min(slowSeconds, max(quickSeconds, 4 * usual))
+        var all = tally.timeline.byCell(tally.requests)
+        var slow = zip(durations, all).map { $0 ?? 0 > limit ? $1 : 0 }
+        if tally.hasBuckets {
+            let distributions = (0..<cells.count).map { tally.durations(in: $0..<$0 + 1) }
+            (all, slow) = (distributions.map(\.count), distributions.map { $0.count(above: limit) })
+        }
+        return find(.slow, slow, of: all, from: 0.01, cells, tally.timeline).map { incident in
+            var incident = incident
+            incident.seconds = (
+                tally.duration(in: cells.indices(in: incident.time)) ?? limit,
+                usual < limit ? usual : nil
+            )
+            return incident
+        }
+    }
+
+    /// Joins bad slots that follow each other closely.
+    private static func find(
+        _ kind: Kind,
+        _ bad: [Double],
+        of all: [Double],
+        from share: Double,
+        _ slots: Slots,
+        _ timeline: Timeline
+    ) -> [Incident] {
+        var runs: [(slots: Range<Int>, bad: Double, all: Double)] = []
+        for slot in bad.indices where bad[slot] > 0 && bad[slot] >= share * all[slot] {
+            if let last = runs.last,
+                slots.edges[slot] - slots.edges[last.slots.upperBound]
+                    <= max(5 * Slots.minute, timeline.interval),
+                case let sums = (
+                    bad: last.bad + bad[last.slots.upperBound...slot].sum,
+                    all: last.all + all[last.slots.upperBound...slot].sum
+                ),
+                sums.bad >= share * sums.all
+            {
+                runs[runs.count - 1] = (last.slots.lowerBound..<slot + 1, sums.bad, sums.all)
+            } else {
+                runs.append((slot..<slot + 1, bad[slot], all[slot]))
+            }
+        }
+        runs.removeAll { $0.bad < fewestEvents }
+        // Where requests are rare, the bad ones may be far apart and still too many.
+        if case let total = bad.sum, total >= share * all.sum, 2 * runs.map(\.bad).sum < total {
+            runs = [(bad.indices, total, all.sum)]
+        }
+        return runs.map {
+            Incident(
+                kind: kind,
+                time: slots.edges[$0.slots.lowerBound]...slots.edges[$0.slots.upperBound],
+                count: $0.bad,
+                share: min(1, $0.bad / $0.all)
+            )
+        }
+    }
+}

@@ -1,0 +1,173 @@
+internal import MetricsModel
+
+/// The counts of one flow and measure, with its ends.
+final class CountedFlow: Sendable {
+    let flow: Flow
+    let measure: Measure
+    let counts: FlowCounts
+    /// nil if the metrics do not say who calls.
+    let from: Party?
+    let to: Party
+    /// The events in the whole range; 0 for buckets.
+    let total: Double
+
+    fileprivate init(
+        _ flow: Flow,
+        _ measure: Measure,
+        _ counts: FlowCounts,
+        from: Party?,
+        to: Party
+    ) {
+        (self.flow, self.measure, self.counts, self.from, self.to) = (
+            flow, measure, counts, from, to
+        )
+        total = measure.hasBuckets ? 0 : counts.values.sum
+    }
+
+    /// Whether it counts requests, connections or bytes, and not their durations.
+    var isVolume: Bool { Mesh.volumes.contains(measure) }
+
+    var isFailure: Bool {
+        measure == .failedConnections || measure == .requests && flow.outcome == .failure
+    }
+}
+
+extension [CountedFlow] {
+    func total(of measure: Measure) -> Double {
+        reduce(0) { $0 + ($1.measure == measure ? $1.total : 0) }
+    }
+
+    var failures: Double { reduce(0) { $0 + ($1.isFailure ? $1.total : 0) } }
+
+    /// The groups with a value in common, in the order of these values.
+    func grouped(by value: (Flow) -> String) -> [(value: String, flows: [CountedFlow])] {
+        Dictionary(grouping: self) { ByteString(value($0.flow)) }.sorted { $0.key < $1.key }.map {
+            ($0.key.string, $0.value)
+        }
+    }
+}
+
+/// Who calls whom.
+struct Mesh: Sendable {
+    struct Node: Sendable {
+        let party: Party
+        var app = ""
+        var incoming: [CountedFlow] = []
+        var outgoing: [CountedFlow] = []
+
+        /// Whether it is judged by what it sends, because it receives nothing, as a gateway does.
+        var isSender: Bool {
+            let received = incoming.filter(\.isVolume)
+            guard !outgoing.isEmpty, received.allSatisfy({ $0.from?.kind == .unknown }) else {
+                return false
+            }
+            // A gateway may report a few probes of its own.
+            return received.isEmpty
+                || received.total(of: .requests) < 0.01 * outgoing.total(of: .requests)
+        }
+    }
+
+    static let volumes: [Measure] = [.requests, .connections, .failedConnections, .tcpBytes]
+
+    let kind: MetricKind
+    private(set) var nodes: [Party: Node] = [:]
+    /// The known clusters of each party without its cluster.
+    private var clusters: [Party: Set<ByteString>] = [:]
+    /// The flows to workloads by their host.
+    private var served: [ByteString: [CountedFlow]] = [:]
+
+    /// - Parameter counts: Those of the ``volumes``.
+    init(_ kind: MetricKind, _ counts: [(Measure, TrafficCounts)], check: () throws -> Void) throws
+    {
+        self.kind = kind
+        for flow in counts.lazy.flatMap(\.1.flows).map({ Flow($0.labels) }) {
+            try check()
+            for party in [Party(callerOf: flow, kind), Party(calleeOf: flow)]
+            where !party.cluster.isEmpty {
+                clusters[party.inCluster(""), default: []].insert(ByteString(party.cluster))
+            }
+        }
+        for (measure, counts) in counts { try add(counts.flows, of: measure, check: check) }
+    }
+
+    /// The node of a party, which may come from a range in which its cluster was needed to name it.
+    subscript(party: Party) -> Node { nodes[party] ?? nodes[resolved(party)] ?? Node(party: party) }
+
+    mutating func add(_ flows: [FlowCounts], of measure: Measure, check: () throws -> Void) throws {
+        for counts in flows {
+            try check()
+            let one = counted(counts, as: measure)
+            // An idle workload is still there, but a host without traffic only leaves its counters behind.
+            if one.isVolume, one.total > 0 || one.to.kind == .workload {
+                for case (let party?, let app) in [
+                    (one.to, one.flow.callee.app), (one.from, one.flow.caller.app),
+                ]
+                where nodes[party]?.app.isEmpty != false {
+                    nodes[party, default: Node(party: party)].app = app
+                }
+                if one.to.kind == .workload {
+                    served[ByteString(one.flow.host), default: []].append(one)
+                }
+            }
+            guard nodes[one.to]?.incoming.append(one) != nil, let from = one.from else { continue }
+            nodes[from]?.outgoing.append(one)
+        }
+    }
+
+    func counted(_ counts: FlowCounts, as measure: Measure) -> CountedFlow {
+        let flow = Flow(counts.labels)
+        let from = kind.hasCallers ? resolved(Party(callerOf: flow, kind)) : nil
+        return CountedFlow(flow, measure, counts, from: from, to: resolved(Party(calleeOf: flow)))
+    }
+
+    /// The requests to the same host or workload that did reach a known place.
+    ///
+    /// Only failures lack their workload or cluster, so without these even a few would read as 100 %.
+    func peers(of party: Party) -> [CountedFlow] {
+        if party.kind == .service { return served[ByteString(party.name)] ?? [] }
+        guard party.cluster == Party.unknownCluster else { return [] }
+        return (clusters[party.inCluster("")] ?? []).sorted().flatMap {
+            nodes[party.inCluster($0.string)]?.incoming ?? []
+        }
+    }
+
+    /// The hosts of a workload under which some requests reached no workload, as when it has no healthy pod.
+    func hosts(of node: Node) -> [Node] {
+        guard node.party.kind == .workload else { return [] }
+        let own = Set(node.incoming.map { ByteString($0.flow.host) })
+        // After its last pod has gone, only the usual name of a service is left to go by.
+        let usual = "\(node.party.name).\(node.party.namespace)."
+        return nodes.values.filter {
+            $0.party.kind == .service
+                && (own.isEmpty
+                    ? $0.party.name.hasPrefix(usual) : own.contains(ByteString($0.party.name)))
+        }.sorted { $0.party < $1.party }
+    }
+
+    /// The workload and all others of its app.
+    func siblings(of node: Node) -> [Node] {
+        guard !node.app.isEmpty else { return [node] }
+        return nodes.values.filter {
+            $0.app == node.app && $0.party.namespace == node.party.namespace
+        }.sorted { $0.party < $1.party }
+    }
+
+    /// Whether a node only passes on connections whose requests a waypoint reports, and none of them fails.
+    func isWaypoint(_ node: Node) -> Bool {
+        let all = node.incoming + node.outgoing
+        guard all.total(of: .requests) + all.failures == 0 else { return false }
+        let callers = Set(node.incoming.map(\.from))
+        return Set(node.outgoing.map(\.to)).contains {
+            self[$0].incoming.contains {
+                $0.flow.reporter == "waypoint" && callers.contains($0.from)
+            }
+        }
+    }
+
+    /// A party keeps its cluster only if it has a namesake in another one.
+    private func resolved(_ party: Party) -> Party {
+        let anywhere = party.inCluster("")
+        guard clusters[anywhere]?.count ?? 0 > 1 else { return anywhere }
+        return party.cluster.isEmpty ? party.inCluster(Party.unknownCluster) : party
+    }
+}

@@ -1,0 +1,87 @@
+/// The sums of some flows over time.
+///
+/// Its events are requests and failed connections. If there are no requests, they are all connections.
+struct Tally {
+    let flows: [CountedFlow]
+    let timeline: Timeline
+    private(set) var coverage = Coverage()
+    /// These have a value for each slot.
+    private(set) var requests: [Double]
+    private(set) var events: [Double]
+    private(set) var failures: [Double]
+    private(set) var clientErrors: [Double]
+    /// These have a value for each cell.
+    private var buckets: [(key: Bucket, value: [Double])] = []
+    private var seconds: [Double]
+
+    /// - Parameter peers: See ``Mesh/peers(of:)``; they count only as events.
+    init(_ flows: [CountedFlow], beside peers: [CountedFlow] = [], _ timeline: Timeline) {
+        (self.flows, self.timeline) = (flows, timeline)
+        let none = [Double](repeating: 0, count: timeline.slots.count)
+        (requests, events, failures, clientErrors) = (none, none, none, none)
+        let noCells = [Double](repeating: 0, count: timeline.cells.count)
+        seconds = noCells
+        var (rows, opened) = ([Bucket: [Double]](), none)
+        for one in flows {
+            let values = one.counts.values
+            if one.isVolume { coverage.add(one.counts.coverage) }
+            if one.isFailure { failures.add(values) }
+            switch one.measure {
+            case .requests:
+                requests.add(values)
+                if one.flow.outcome == .clientError { clientErrors.add(values) }
+            case .failedConnections: events.add(values)
+            case .connections: opened.add(values)
+            case .durations:
+                for (bucket, row) in one.counts.rows { rows[bucket, default: noCells].add(row) }
+            case .durationSum: seconds.add(values)
+            default: break
+            }
+        }
+        let hasRequests = requests.sum > 0
+        events =
+            hasRequests ? zip(events, requests).map(+) : zip(events, opened).map { max($0, $1) }
+        for peer in peers where peer.measure == (hasRequests ? .requests : .connections) {
+            events.add(peer.counts.values)
+        }
+        buckets = rows.sorted { $0.key < $1.key }
+    }
+
+    var hasBuckets: Bool { !buckets.isEmpty }
+
+    /// What most of its failures are.
+    var noun: String {
+        2 * flows.total(of: .failedConnections) > flows.failures ? "connections" : "requests"
+    }
+
+    func durations(in cells: Range<Int>) -> Durations {
+        Durations(buckets.map { ($0.key, $0.value[cells].sum) })
+    }
+
+    /// The p99 in seconds, or the mean if there are no buckets.
+    func duration(in cells: Range<Int>) -> Double? {
+        guard !hasBuckets else { return durations(in: cells).quantile(0.99)?.seconds }
+        let edges = timeline.cells.edges
+        let count = requests[
+            timeline.slots.indices(in: edges[cells.lowerBound]...edges[cells.upperBound])
+        ].sum
+        return count > 0 && seconds[cells].sum > 0 ? seconds[cells].sum / count : nil
+    }
+
+    /// The most frequent response with an outcome in some slots, and whether nearly all have it.
+    func mainResponse(
+        _ outcome: Flow.Outcome,
+        in slots: Range<Int>
+    ) -> (code: ResponseCode, isOnly: Bool)? {
+        let counted = flows.filter {
+            $0.total > 0 && ($0.isFailure || $0.measure == .requests) && $0.flow.outcome == outcome
+        }
+        let groups = counted.grouped(by: \.response.text).map {
+            ($0.value, $0.flows.map { $0.counts.values[slots].sum }.sum)
+        }
+        guard let (code, count) = groups.max(by: { $0.1 < $1.1 }), count > 0, !code.isEmpty else {
+            return nil
+        }
+        return (ResponseCode(code), count >= 0.99 * groups.map(\.1).sum)
+    }
+}

@@ -1,0 +1,50 @@
+/// How a report divides its range.
+struct Timeline: Sendable {
+    /// For requests and failures, which tell when an incident began.
+    let slots: Slots
+    /// For durations, strips and small graphs; each has whole slots.
+    let cells: Slots
+    /// The part of the range from the first to the last sample, over which rates are taken.
+    let observed: ClosedRange<Int64>
+    /// The longest scrape interval in milliseconds.
+    let interval: Int64
+
+    private static let maximumCells: Int64 = 48
+
+    /// Long ranges are divided on the hour, where blocks have summaries.
+    static func slots(of range: ClosedRange<Int64>) -> Slots {
+        let length = slotLength(of: range)
+        return Slots(range, length: length, origin: length < Slots.hour ? range.upperBound : 0)
+    }
+
+    init(_ slots: Slots, sampled: Coverage, interval: Int64) {
+        let (range, slot) = (slots.range, Self.slotLength(of: slots.range))
+        // Intervals are measured, and so a little longer than they were set.
+        let wanted = max(range.length / Self.maximumCells, interval * 95 / 100, 1)
+        let length = (wanted + slot - 1).roundedDown(to: slot)
+        (self.slots, self.interval) = (slots, interval)
+        cells = Slots(range, length: length, origin: slot < Slots.hour ? range.upperBound : 0)
+        let (first, last) = (
+            sampled.spans.first?.lowerBound ?? range.lowerBound,
+            sampled.spans.last?.upperBound ?? range.upperBound
+        )
+        let seen =
+            (first...(range.upperBound - last > 3 * interval / 2
+            ? last : max(last, range.upperBound))).clamped(to: range)
+        observed = seen.length > 0 ? seen : range
+    }
+
+    /// Something that is so many milliseconds old may still go on.
+    var recent: Int64 { max(2 * Slots.minute, interval) }
+
+    /// Adds up the slots of each cell.
+    func byCell(_ values: [Double]) -> [Double] {
+        (0..<cells.count).map { values[slots.indices(in: cells[$0])].sum }
+    }
+
+    private static func slotLength(of range: ClosedRange<Int64>) -> Int64 {
+        [Slots.minute, 5 * Slots.minute, Slots.hour, 6 * Slots.hour].first {
+            range.length / $0 <= ($0 < Slots.hour ? 900 : 2400)
+        } ?? Slots.day
+    }
+}
