@@ -21,6 +21,12 @@ package protocol TrafficStorage: Sendable {
         in range: TimeRange
     ) async throws -> [String]
 
+    /// The exemplars of matching series; if the range has too many, only those of its end.
+    func exemplars(
+        _ matchers: [LabelMatcher],
+        in range: TimeRange
+    ) async throws -> [(Labels, [Exemplar])]
+
     /// Runs long work in the time slices of the tenant; the work calls its argument often.
     func compute<Value: Sendable>(
         _ work: @escaping @Sendable (_ check: () throws -> Void) throws -> Value

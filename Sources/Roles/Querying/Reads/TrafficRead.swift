@@ -41,6 +41,25 @@ struct TrafficRead: TrafficStorage {
         return values
     }
 
+    func exemplars(
+        _ matchers: [LabelMatcher],
+        in range: TimeRange
+    ) async throws -> [(Labels, [Exemplar])] {
+        var found: [(Labels, [Exemplar])] = []
+        do {
+            for selection in read.selections(matchers, in: range) {
+                found += try await selection.exemplars(limit: admission.settings.maximumExemplars)
+                    .map { ($0.labels, $0.exemplars) }
+            }
+        } catch QueryError.limit where range.end - range.start > 1000 {
+            return try await exemplars(
+                matchers,
+                in: TimeRange(start: range.end - (range.end - range.start) / 8, end: range.end)
+            )
+        }
+        return found
+    }
+
     func compute<Value: Sendable>(
         _ work: @escaping @Sendable (_ check: () throws -> Void) throws -> Value
     ) async throws -> Value {

@@ -1,0 +1,153 @@
+package import JSONCoding
+internal import MetricsModel
+
+/// The health of all workloads in a range, or of one; `docs/mesh.md` describes its JSON.
+package struct ServiceReport: Sendable {
+    /// nil, or one without samples in the range, stands for the first kind that has some.
+    package var kind: MetricKind?
+    /// nil for all workloads.
+    package var party: Party?
+    /// See the key `ui.traceService`.
+    package var traceService = ""
+    private let range: ClosedRange<Int64>
+
+    /// With more versions, those of other workloads get no durations.
+    private static let maximumSiblings = 8
+
+    package init(range: ClosedRange<Int64>) { self.range = range }
+
+    /// Returns the report, and sentences that say why its numbers may be wrong.
+    package func make(
+        from storage: any TrafficStorage
+    ) async throws -> (data: JSON, warnings: [String]) {
+        try TrafficCounter.check(range)
+        let kinds = try await MetricKind.all(
+            in: TimeRange(start: range.lowerBound - 5 * Slots.minute, end: range.upperBound + 1),
+            of: storage
+        )
+        guard let kind = kinds.first(where: { $0 == self.kind }) ?? kinds.first else {
+            return (["kinds": kinds], [])
+        }
+        let (counter, slots) = (TrafficCounter(storage: storage), Timeline.slots(of: range))
+        var (volumes, sampled) = ([(Measure, TrafficCounts)](), Coverage())
+        for measure in Mesh.volumes {
+            let counts = try await counter.count(
+                TrafficSelection(kind: kind, measure: measure),
+                in: slots
+            )
+            volumes.append((measure, counts))
+            sampled.add(counts.sampled)
+        }
+        let timeline = Timeline(
+            slots,
+            sampled: sampled,
+            interval: volumes.map(\.1.interval).max() ?? 0
+        )
+        let doubts = Set(volumes.flatMap(\.1.doubts)).sorted()
+        let mesh = try await storage.compute { [volumes] in try Mesh(kind, volumes, check: $0) }
+        var data = head(mesh, kinds, timeline).appending(
+            try await body(mesh, timeline, hasDoubts: !doubts.isEmpty, counter)
+        )
+        if let party {
+            let leads = TraceLeads(node: mesh[party], mesh: mesh, pattern: traceService)
+            data = data.appending([
+                "traces": try await leads.json(among: kinds, in: timeline.cells, from: storage)
+            ])
+        }
+        // The counts hold the memory of the mesh's flows.
+        extendLifetime(volumes)
+        return (data, doubts)
+    }
+
+    private func head(_ mesh: Mesh, _ kinds: [MetricKind], _ timeline: Timeline) -> JSON {
+        let flows = mesh.nodes.values.lazy.flatMap(\.incoming)
+        let isOneSided = !flows.isEmpty && flows.allSatisfy { $0.flow.reporter == "destination" }
+        let remarks = [
+            mesh.kind.remark,
+            isOneSided
+                ? "These are the requests seen by receivers: those that never arrived are missing."
+                : nil,
+        ]
+        return [
+            "kinds": kinds, "kind": mesh.kind.id, "has_callers": mesh.kind.hasCallers,
+            "remarks": remarks.compactMap(\.self),
+            "start": JSON(time: timeline.observed.lowerBound),
+            "end": JSON(time: timeline.observed.upperBound),
+            "interval": (timeline.interval + 500) / 1000,
+            "cells": timeline.cells.edges.map { JSON(time: $0) },
+        ]
+    }
+
+    private func body(
+        _ mesh: Mesh,
+        _ timeline: Timeline,
+        hasDoubts: Bool,
+        _ counter: TrafficCounter
+    ) async throws -> JSON {
+        let durations = try await durations(in: mesh, timeline.cells, counter)
+        var attempts: TrafficCounts?
+        if let party, party.kind == .workload {
+            let selection = TrafficSelection(
+                kind: mesh.kind,
+                measure: .attempts,
+                matchers: party.matchers(asCaller: false)
+            )
+            attempts = try await counter.count(selection, in: timeline.slots)
+        }
+        return try await counter.storage.compute { [attempts] check in
+            var mesh = mesh
+            var seen: [Measure: Set<Labels>] = [:]
+            for (measure, counts) in durations {
+                try mesh.add(
+                    counts.flows.filter { seen[measure, default: []].insert($0.labels).inserted },
+                    of: measure,
+                    check: check
+                )
+            }
+            return try withoutActuallyEscaping(check) { check in
+                let maker = RowMaker(
+                    mesh: mesh,
+                    timeline: timeline,
+                    memory: counter.storage.memory,
+                    check: check
+                )
+                guard let party else { return try Overview(maker, hasDoubts: hasDoubts).json() }
+                return try WorkloadReport(mesh[party], attempts: attempts?.flows ?? [], maker)
+                    .json()
+            }
+        }
+    }
+
+    /// Buckets have most of the series, so a workload's report reads only those that it shows.
+    private func durations(
+        in mesh: Mesh,
+        _ cells: Slots,
+        _ counter: TrafficCounter
+    ) async throws -> [(Measure, TrafficCounts)] {
+        var selections: [(matchers: [LabelMatcher], flows: [CountedFlow])] = [
+            ([], mesh.nodes.values.flatMap(\.incoming))
+        ]
+        if let node = party.map({ mesh[$0] }) {
+            let others = mesh.siblings(of: node).filter { $0.party != node.party }.prefix(
+                Self.maximumSiblings
+            )
+            selections =
+                ([node] + others).map { ($0.party.matchers(asCaller: false), $0.incoming) }
+                + [(node.party.matchers(asCaller: true), node.outgoing)]
+        }
+        var found: [(Measure, TrafficCounts)] = []
+        for (matchers, flows) in selections {
+            let busy = flows.filter { $0.measure == .requests && $0.total > 0 }
+            for measure in [Measure.durations, .durationSum] where !busy.isEmpty {
+                let counts = try await counter.count(
+                    TrafficSelection(kind: mesh.kind, measure: measure, matchers: matchers),
+                    in: cells
+                )
+                found.append((measure, counts))
+                // Sums give the mean where buckets are dropped.
+                if busy.allSatisfy({ counts[$0.counts.labels]?.rows.isEmpty == false }) { break }
+            }
+        }
+        return found
+    }
+}
