@@ -282,11 +282,10 @@ let network = layer("Network") {
         "PrometheusAPI",
         [
             "AccessControl", "CZlib", "CZstd", "ChunkCoding", "ClusterInterface", "Compaction",
-            "Distribution", "HashRing", "Ingestion", "JSONCoding", "Limits", "MetricsModel",
-            "OTLP", "PromQL", "Querying", "RemoteWrite", "Ruling", "Scheduling", "Telemetry",
-            "TextFormats",
-            "WebInterface", httpTypes, hummingbird, hummingbirdCore, hummingbirdHTTP2, lifecycle,
-            logging, metrics, nioCore, nioHTTP1, nioHTTP2, nioTLS,
+            "Distribution", "HashRing", "Ingestion", "JSONCoding", "Limits", "MetricsModel", "OTLP",
+            "PromQL", "Querying", "RemoteWrite", "Ruling", "Scheduling", "Telemetry", "TextFormats",
+            "Traffic", "WebInterface", httpTypes, hummingbird, hummingbirdCore, hummingbirdHTTP2,
+            lifecycle, logging, metrics, nioCore, nioHTTP1, nioHTTP2, nioTLS,
         ]
     )
     plain(
@@ -491,10 +490,11 @@ let tools = layer("Tools") {
             "AccessControl", "Assembly", "BlockInspection", "CHashing", "CapacityPlanning",
             "ClusterInterface", "Compaction", "ConfigurationText", "Credentials", "Diagnosis",
             "Distribution", "EmbeddedStorage", "Exporting", "HashRing", "Importing", "Ingestion",
-            "JSONCoding", "Limits", "LocalFiles", "Machine", "MetricsModel", "PostgresStorage",
-            "OTLP", "ObjectStorage", "PrometheusAPI", "RemoteReading", "TextFormats",
-            "PromQL", "QueryClient", "QueryScripts", "Querying", "RemoteWrite", "RuleScripts",
-            "Ruling", "Services", "Settings", "StorageSchema", argumentParser, logging,
+            "JSONCoding", "Limits", "LocalFiles", "Machine", "MetricsModel", "OTLP",
+            "ObjectStorage", "PostgresStorage", "PromQL", "PrometheusAPI", "QueryClient",
+            "QueryScripts", "Querying", "RemoteReading", "RemoteWrite", "RuleScripts", "Ruling",
+            "Services", "Settings", "StorageSchema", "TextFormats", "Traffic", argumentParser,
+            logging,
         ]
     )
     tests(

@@ -32,6 +32,12 @@ package enum JSON: Sendable, Equatable {
     /// The members of an object; none for other values.
     package var members: [Member] { if case .object(let members) = self { members } else { [] } }
 
+    /// The elements of an array; none for other values.
+    package var elements: [JSON] { if case .array(let elements) = self { elements } else { [] } }
+
+    /// The member of an object as a string; empty if it is missing or no string.
+    package func text(of name: String) -> String { self[name]?.string ?? "" }
+
     /// The member of an object; nil if there is none.
     package subscript(name: String) -> JSON? {
         members.first { ByteString($0.name) == ByteString(name) }?.value

@@ -53,6 +53,7 @@ extension ServiceProcess {
             now: SystemClock.now
         )
         parts.query = query
+        parts.query?.traceService = settings.ui.traceService
         parts.deletions = DeletionAPI(query, store: store.kind)
         parts.catalog = CatalogAPI(
             catalog: store.kind,

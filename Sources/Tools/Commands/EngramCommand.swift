@@ -8,7 +8,8 @@ public struct EngramCommand: AsyncParsableCommand {
     public static let configuration = CommandConfiguration(
         commandName: "engram",
         subcommands: [
-            ServeCommand.self, DemoCommand.self, QueryCommand.self, StatusCommand.self,
+            ServeCommand.self, DemoCommand.self, QueryCommand.self, ServicesCommand.self,
+            StatusCommand.self,
             CompareCommand.self, ImportCommand.self, ExportCommand.self,
             BlocksCommand.self,
             TenantsCommand.self,

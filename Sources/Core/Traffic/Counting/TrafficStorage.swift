@@ -7,6 +7,9 @@ package protocol TrafficStorage: Sendable {
     /// Whether the request sees all series of exactly one tenant; recordings are sums of just these.
     var isWholeTenant: Bool { get }
 
+    /// Whether the request will have a warning that samples of a range are lost or were not read.
+    func mayLackSamples(in range: TimeRange) async -> Bool
+
     /// - Parameter use: nil if all samples are needed.
     func series(
         _ matchers: [LabelMatcher],

@@ -43,10 +43,11 @@ package struct ServiceReport: Sendable {
             sampled: sampled,
             interval: volumes.map(\.1.interval).max() ?? 0
         )
-        let doubts = Set(volumes.flatMap(\.1.doubts)).sorted()
+        let doubts = Set(volumes.flatMap(\.1.doubts)).sorted().map(\.string)
         let mesh = try await storage.compute { [volumes] in try Mesh(kind, volumes, check: $0) }
+        let isIncomplete = await storage.mayLackSamples(in: SeriesCounting.range(for: slots))
         var data = head(mesh, kinds, timeline).appending(
-            try await body(mesh, timeline, hasDoubts: !doubts.isEmpty, counter)
+            try await body(mesh, timeline, hasDoubts: isIncomplete || !doubts.isEmpty, counter)
         )
         if let party {
             let leads = TraceLeads(node: mesh[party], mesh: mesh, pattern: traceService)

@@ -22,6 +22,8 @@ public struct QueryAPI: Sendable {
 
     /// Whether the server has the configuration API of rules.
     public var canEditRules = false
+    /// See the key `ui.traceService`.
+    package var traceService = "{app}.{namespace}"
 
     static let prefixes = Route.prefixes.map { "\($0)/api/v1" }
 

@@ -76,6 +76,7 @@ extension HTTPServer.Parts {
                 note: "Each querier knows only its own.",
                 query?.runningRoutes
             ),
+            RouteSection("Services", on: [.querier], query?.serviceRoutes),
             RouteSection("Search", on: [.querier], query?.searchRoutes),
             RouteSection(
                 "Cardinality",

@@ -13,6 +13,10 @@ struct TrafficRead: TrafficStorage {
 
     var isWholeTenant: Bool { read.tenants.tenants.count == 1 && read.tenants.visible.isEmpty }
 
+    func mayLackSamples(in range: TimeRange) async -> Bool {
+        await !read.warnings(in: [range]).isEmpty
+    }
+
     func series(
         _ matchers: [LabelMatcher],
         in range: TimeRange,

@@ -110,6 +110,10 @@ final class TenantRead: Sendable {
         let ranges = ranges.withLock { exchange(&$0, with: []) }
         // The querier that asks for a part adds the warnings of the whole query.
         guard !ranges.isEmpty, subject.measured != .part else { return [] }
+        return await warnings(in: ranges)
+    }
+
+    func warnings(in ranges: [TimeRange]) async -> [String] {
         let lost = await gate.lossWarnings(for: tenants, in: ranges)
         return (fetcher.notes?.all ?? []) + (fetcher.partial?.warnings ?? []) + lost
     }

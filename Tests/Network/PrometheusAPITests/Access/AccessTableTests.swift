@@ -58,6 +58,8 @@ import Testing
         read   GET    /prometheus/api/v1/cardinality/metric_use
         read   GET    /prometheus/api/v1/cardinality/days
         read   GET    /prometheus/api/v1/cardinality/bytes
+        read   GET    /prometheus/api/v1/services
+        read   GET    /prometheus/api/v1/services/kinds
         read   GET    /prometheus/api/v1/retention
         read   GET    /prometheus/api/v1/retention/dry_run
         read   GET    /prometheus/api/v1/status/active_queries

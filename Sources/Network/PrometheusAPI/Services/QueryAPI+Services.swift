@@ -1,0 +1,121 @@
+internal import JSONCoding
+internal import MetricsModel
+internal import Querying
+internal import Traffic
+
+/// The health of workloads; see `docs/mesh.md`.
+extension QueryAPI {
+    var serviceRoutes: [Route] {
+        [
+            route(
+                "services",
+                "Reports requests, failures, durations and incidents of all workloads, or of one.",
+                parameters: Self.serviceTimes + [
+                    .init(
+                        "kind",
+                        "the `id` of the metrics to count; the first kind with samples if it is missing or has none"
+                    ),
+                    .init("workload", "only this workload, with its pods, callers and callees"),
+                    .init("namespace", "the namespace of that workload"),
+                    .init(
+                        "cluster",
+                        "its cluster, if another one has a workload with the same names"
+                    ),
+                    .init(
+                        "service",
+                        "in place of `workload`: a host whose requests reach no known workload"
+                    ),
+                    .init(
+                        "passthrough",
+                        "in place of `workload`: `PassthroughCluster` or `BlackHoleCluster`"
+                    ),
+                ],
+                answer:
+                    "`data` is [the report](mesh.md#the-report-as-json); `warnings` say why its numbers may be wrong",
+                services
+            ),
+            route(
+                "services/kinds",
+                "Lists the kinds of metrics about requests that have samples.",
+                parameters: Self.serviceTimes,
+                answer: "`data` lists `id` and `title` of each, the best first",
+                serviceKinds
+            ),
+        ]
+    }
+
+    static let serviceTimes: [Route.Parameter] = [
+        .init("start", "an hour before `end` if it is missing"),
+        .init("end", "now if it is missing or in the future"),
+    ]
+
+    func serviceRange(_ context: APIContext, _ parameters: QueryParameterReader) throws -> TimeRange
+    {
+        let sane: ClosedRange<Int64> = -(1 << 49)...1 << 49
+        let wanted = try parameters.time("end") ?? parameters.now
+        guard sane.contains(wanted) else {
+            throw APIError.badParameter("end", "the time is out of range")
+        }
+        let start = try parameters.time("start") ?? min(wanted, parameters.now) - 3_600_000
+        guard sane.contains(start), start < wanted else {
+            throw APIError.badParameter("start", "it must be a time before end")
+        }
+        let end = start < parameters.now ? min(wanted, parameters.now) : wanted
+        try checkLength(start, end, try context.tenants)
+        return TimeRange(start: start, end: end)
+    }
+
+    @Sendable private func services(
+        _ context: APIContext,
+        _ parameters: QueryParameterReader
+    ) async throws -> JSONBuffer {
+        let range = try serviceRange(context, parameters)
+        var report = ServiceReport(range: range.start...range.end)
+        report.traceService = traceService
+        if let id = parameters.text("kind"), !id.isEmpty {
+            guard let kind = MetricKind(id: id) else {
+                throw APIError(.badData, TrafficError.unknownKind.description)
+            }
+            report.kind = kind
+        }
+        for kind in [Party.Kind.passthrough, .service, .workload] {
+            guard let name = parameters.text(kind.rawValue), !name.isEmpty else { continue }
+            report.party = Party(
+                kind,
+                name: name,
+                namespace: parameters.text("namespace") ?? "",
+                cluster: parameters.text("cluster") ?? ""
+            )
+        }
+        let answer = try await querier.readTraffic(
+            of: try context.tenants,
+            in: range,
+            for: "report of services"
+        ) { [report] storage in
+            let (data, warnings) = try await report.make(from: storage)
+            return (
+                text: try await storage.compute { _ in data.text(escaping: JSONBuffer.isUnsafe) },
+                warnings: warnings
+            )
+        }
+        return .success(
+            .verbatim(answer.value.text),
+            warnings: answer.warnings + answer.value.warnings
+        )
+    }
+
+    @Sendable private func serviceKinds(
+        _ context: APIContext,
+        _ parameters: QueryParameterReader
+    ) async throws -> JSONBuffer {
+        let range = try serviceRange(context, parameters)
+        let answer = try await querier.readTraffic(
+            of: try context.tenants,
+            in: range,
+            for: "kinds of services"
+        ) {
+            try await MetricKind.all(in: range, of: $0)
+        }
+        return .success(answer.value.json, warnings: answer.warnings)
+    }
+}
