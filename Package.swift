@@ -378,9 +378,8 @@ let process = layer("Process") {
         "ServerAssembly",
         [
             "Assembly", "BackgroundWork", "ClusterInterface", "ClusterMembership", "Compaction",
-            "Distribution",
-            "HashRing", "Limits", "Querying", "Ruling", "StorageSchema", "Telemetry", lifecycle,
-            logging,
+            "Distribution", "HashRing", "Limits", "MetricsModel", "PromQL", "Querying", "Ruling",
+            "StorageSchema", "Telemetry", "Traffic", lifecycle, logging,
         ]
     )
     plain(

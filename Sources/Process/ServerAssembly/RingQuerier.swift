@@ -1,5 +1,5 @@
 package import Assembly
-internal import ClusterInterface
+package import ClusterInterface
 package import ClusterMembership
 package import Compaction
 internal import Distribution
@@ -16,6 +16,8 @@ package struct RingQuerier: Sendable {
     /// nil if the process only compacts.
     package private(set) var querier: Querier?
     package private(set) var ruler: Ruler?
+    /// nil if the process evaluates no rules.
+    package private(set) var writer: (any SampleWriter)?
     package private(set) var compactor: Compactor?
     /// The services that have to stop after the servers, and before the transport.
     package private(set) var services: [any Service]
@@ -69,7 +71,7 @@ package struct RingQuerier: Sendable {
                     .knownProcesses(heartbeatTimeout: builder.settings.membership.heartbeatTimeout)
                     .contains { $0.role == .distributor }
             }
-            (ruler, ruleServices) = (own.ruler, [drain] + own.services)
+            (ruler, self.writer, ruleServices) = (own.ruler, writer, [drain] + own.services)
         }
         let compacts = roles.contains(QuerierSettings.compactRole)
         services += server.bucketServices(compacts: compacts)

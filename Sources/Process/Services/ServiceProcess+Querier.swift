@@ -39,6 +39,10 @@ extension ServiceProcess {
             parts.statistics = statisticsAPI(node.watch)
         }
         if let compactor = node.compactor { parts.compactor = CompactorAPI { compactor.status } }
-        return await run(services + server(parts) + node.ruleServices)
+        services += server(parts) + node.ruleServices
+        if let querier = node.querier {
+            services.append(meshRecording(sources, querier, node.writer, statisticsAPI(node.watch)))
+        }
+        return await run(services)
     }
 }

@@ -6,6 +6,7 @@ internal import Limits
 internal import Machine
 internal import MetricsModel
 internal import PrometheusAPI
+internal import Querying
 internal import Ruling
 internal import ServerAssembly
 internal import ServiceLifecycle
@@ -80,5 +81,18 @@ extension ServiceProcess {
             logger: logger
         )
         return RuleSetup(settings: ruling, sources: sources, sink: sender.sink, sender: sender)
+    }
+
+    /// - Parameter writer: nil if only other processes evaluate rules.
+    func meshRecording(
+        _ sources: RuleSources,
+        _ querier: Querier,
+        _ writer: (any SampleWriter)?,
+        _ statistics: TenantStatisticsAPI
+    ) -> any Service {
+        let known = KnownTenants(catalog: store.kind, statistics: statistics)
+        return MeshRecording(builder, rules: sources, querier: querier, writer: writer) {
+            await known.found()
+        }
     }
 }

@@ -29,7 +29,8 @@ extension ServiceProcess {
         addQueries(to: &parts, node.querier, sources, ruler)
         parts.ingester = IngesterAPI(ingester: node.ingester, control: nil)
         parts.ring = RingAPI(members: { [node.member] }, forget: nil, now: SystemClock.now)
-        parts.statistics = TenantStatisticsAPI(replicationFactor: 1, statistics: node.statistics)
+        let statistics = TenantStatisticsAPI(replicationFactor: 1, statistics: node.statistics)
+        parts.statistics = statistics
         parts.compactor = CompactorAPI { node.compactor.status }
 
         var services = shared + assembly.storeServices(hasChecked: node.hasChecked)
@@ -57,7 +58,8 @@ extension ServiceProcess {
                 FeedService(feed, to: node.distributor, limits: limits.table, readiness: readiness)
             )
         }
-        let code = await run(services + rules + [announcement])
+        let recording = meshRecording(sources, node.querier, node.writer, statistics)
+        let code = await run(services + rules + [recording, announcement])
         await node.close()
         return code
     }

@@ -126,6 +126,15 @@ extension TenantLimits {
             "Whether all queries of the tenant fail with status 422, those of its rules too."
         ),
         LimitDefinition(
+            "recordServices",
+            .boolean(\.recordServices),
+            usedBy: [.querier],
+            """
+            Whether Engram [records the traffic](mesh.md#recordings-and-alerts) of the tenant's Istio mesh, including its \
+            past, and alerts on failing and slow workloads.
+            """
+        ),
+        LimitDefinition(
             "tenantWeight",
             .number(\.tenantWeight, 1...1000),
             usedBy: [.distributor, .ingester, .querier],

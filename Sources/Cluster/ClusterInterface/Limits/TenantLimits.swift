@@ -47,6 +47,8 @@ public struct TenantLimits: Sendable, Equatable {
     public var queryRejection = QueryRejection()
     /// Whether all queries are refused, those of the tenant's rules too.
     public var blockReads = false
+    /// Whether the traffic of the tenant's mesh is recorded, and has alerts.
+    package var recordServices = false
     /// The tenant's part of what tenants share is so many times that of a tenant with weight 1.
     public var tenantWeight = 1
     /// Exemplars that each ingester keeps in memory.

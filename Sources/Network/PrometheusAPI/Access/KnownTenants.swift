@@ -1,5 +1,5 @@
 package import ClusterInterface
-internal import MetricsModel
+package import MetricsModel
 
 /// The tenants that have samples in ingesters or in blocks; all requests share one list, which is a few seconds old.
 package actor KnownTenants {
@@ -14,6 +14,12 @@ package actor KnownTenants {
 
     package init(catalog: any BlockCatalog, statistics: TenantStatisticsAPI) {
         (self.catalog, self.statistics) = (catalog, statistics)
+    }
+
+    /// All tenants, or those of the ingesters that answer if the whole list cannot be made.
+    package func found() async -> [TenantID] {
+        if let all = try? await all() { return all }
+        return await statistics.statistics(nil).tenants.map(\.tenant)
     }
 
     func all() async throws -> [TenantID] {

@@ -4,10 +4,13 @@ package import MetricsModel
 package import Scheduling
 internal import Synchronization
 
-/// The rule groups in force: those of the store, and those of a folder, which count more.
+/// The rule groups in force: built-in ones, those of the store, and those of a folder; later ones count more.
 package final class RuleSources: Sendable {
     let stored: StoredRules
     let folder: RuleFolder?
+    private let builtIn = Mutex(
+        (groups: [RuleGroupKey: RuleGroup](), isChanged: false, isAwaited: false)
+    )
     private let ledger: MemoryLedger
     /// What the groups of each tenant hold in the ledger.
     private let claims = Mutex<[TenantID: MemoryClaim]>([:])
@@ -29,7 +32,26 @@ package final class RuleSources: Sendable {
     var snapshot: (groups: [RuleGroupKey: RuleGroup], storedAt: [RuleGroupKey: Int64]) {
         let files = folder?.documents.mapValues(\.group) ?? [:]
         let (groups, storedAt) = stored.snapshot
-        return (groups.merging(files) { _, file in file }, storedAt.filter { files[$0.key] == nil })
+        let all = builtIn.withLock(\.groups).merging(groups) { $1 }.merging(files) { $1 }
+        return (all, storedAt.filter { files[$0.key] == nil })
+    }
+
+    /// Whether all sources have been read once; before that, a missing group would be taken for a removed one.
+    var areRead: Bool { stored.isRead && !builtIn.withLock(\.isAwaited) }
+
+    /// Makes the ruler wait for the first call of ``provide(_:in:to:)``.
+    package func awaitBuiltInGroups() { builtIn.withLock { $0.isAwaited = true } }
+
+    /// Gives the built-in group to these tenants, and takes it from all others.
+    package func provide(_ group: RuleGroup, in namespace: String, to tenants: Set<TenantID>) {
+        let keys = Set(
+            tenants.map { RuleGroupKey(tenant: $0, namespace: namespace, name: group.name) }
+        )
+        builtIn.withLock { builtIn in
+            builtIn.isAwaited = false
+            guard Set(builtIn.groups.keys) != keys else { return }
+            builtIn = (keys.reduce(into: [:]) { $0[$1] = group }, true, false)
+        }
     }
 
     /// Reads changes; what cannot be read stays as it is.
@@ -51,7 +73,10 @@ package final class RuleSources: Sendable {
 
     /// Whether groups have changed since the last call; if so, it logs the stored groups that files hide.
     func takeChange() -> Bool {
-        guard [stored.takeChange(), folder?.takeChange()].contains(true) else { return false }
+        let isProvided = builtIn.withLock { exchange(&$0.isChanged, with: false) }
+        guard [isProvided, stored.takeChange(), folder?.takeChange()].contains(true) else {
+            return false
+        }
         let groups = stored.snapshot.groups
         for key in (folder?.documents ?? [:]).keys where groups[key] != nil {
             logger.warning(

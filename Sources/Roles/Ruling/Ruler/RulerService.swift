@@ -96,7 +96,7 @@ package struct RulerService: Service {
                 await sources.poll()
                 if !sources.stored.isRead { restoreGroups() }
             }
-            guard sources.stored.isRead else { continue }
+            guard sources.areRead else { continue }
             if sources.takeChange() {
                 let (groups, storedAt) = sources.snapshot
                 ruler.replaceGroups(
