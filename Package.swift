@@ -395,8 +395,8 @@ let process = layer("Process") {
         [
             "AccessControl", "AlertSending", "Assembly", "ClusterInterface", "ClusterMembership",
             "Compaction", "ConfigurationText", "Distribution", "Ingestion", "Limits", "Machine",
-            "MetricsModel", "ObjectStorage", "Querying", "RemoteWrite", "Ruling", "Telemetry",
-            "TraceSending", "YAMLCoding", configuration, logging,
+            "MetricsModel", "ObjectStorage", "QueryClient", "Querying", "RemoteWrite", "Ruling",
+            "Telemetry", "TraceSending", "YAMLCoding", configuration, logging,
         ]
     )
     plain(
@@ -414,9 +414,9 @@ let process = layer("Process") {
             "AlertSending", "Assembly", "BackgroundWork", "ClusterInterface", "ClusterMembership",
             "ClusterTransport", "Compaction", "ConfigurationText", "Credentials", "Distribution",
             "EmbeddedStorage", "HashRing", "Limits", "LocalFiles", "Machine", "MetricsModel",
-            "ObjectStorage", "PostgresStorage", "PrometheusAPI", "Querying", "Ruling", "Scheduling",
-            "ServerAssembly", "Settings", "StorageSchema", "Telemetry", "TraceSending", lifecycle,
-            logging, metrics, nioCore, unixSignals,
+            "ObjectStorage", "PostgresStorage", "PrometheusAPI", "QueryClient", "Querying",
+            "Ruling", "Scheduling", "ServerAssembly", "Settings", "StorageSchema", "Telemetry",
+            "TraceSending", lifecycle, logging, metrics, nioCore, unixSignals,
         ]
     )
     tests(

@@ -10,6 +10,7 @@ internal import Logging
 internal import Machine
 internal import MetricsModel
 internal import PrometheusAPI
+internal import QueryClient
 internal import Querying
 internal import Ruling
 internal import ServiceLifecycle
@@ -54,6 +55,9 @@ extension ServiceProcess {
         )
         parts.query = query
         parts.query?.traceService = settings.ui.traceService
+        parts.query?.traceServers = TraceServers(
+            settings.ui.jaegerURLs.compactMapValues { JaegerServer($0)?.search }
+        )
         parts.deletions = DeletionAPI(query, store: store.kind)
         parts.catalog = CatalogAPI(
             catalog: store.kind,
@@ -193,15 +197,15 @@ extension ServiceProcess {
     /// The web interface; nil if it is off.
     private var webAPI: WebAPI? {
         guard settings.ui.isEnabled else { return nil }
-        let facts = WebAPI.Facts(
+        var facts = WebAPI.Facts(
             version: BuildInformation.version,
             authentication: settings.auth.mode.rawValue,
             traceLink: settings.ui.traceLink,
-            traceService: settings.ui.traceService,
             notice: settings.ui.notice,
             takesWrites: configuration.executable == .engram,
             replicationFactor: settings.roles.membership.replicationFactor
         )
+        facts.traceSearch = settings.ui.traceSearch
         return WebAPI(facts: facts, directory: settings.ui.directory) { [ignoredTenants] in
             ignoredTenants.names
         }

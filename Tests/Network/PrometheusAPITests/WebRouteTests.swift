@@ -18,7 +18,6 @@ import Testing
         version: "1.2.3",
         authentication: "none",
         traceLink: "https://traces/{trace_id}?a=\"<b>",
-        traceService: "{workload}",
         notice: "Made <up>",
         takesWrites: true
     )
@@ -114,7 +113,7 @@ import Testing
             let policy = try #require(page.headers[.contentSecurityPolicy])
             #expect(policy.contains("default-src 'none'") && !policy.contains("unsafe"))
             #expect(page.body.contains("{trace_id}?a=\\&quot;\\u003cb\\u003e"))
-            #expect(page.body.contains("traceService&quot;:&quot;{workload}&quot;"))
+            #expect(page.body.contains("traceSearch&quot;:&quot;&quot;"))
             #expect(page.body.contains("notice&quot;:&quot;Made \\u003cup\\u003e&quot;"))
             let paths = page.body.matches(of: /(?:href|src)="(files[^"]*)"/).map { $0.output.1 }
             #expect(paths.count > 5)

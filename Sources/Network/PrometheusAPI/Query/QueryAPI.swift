@@ -24,6 +24,7 @@ public struct QueryAPI: Sendable {
     public var canEditRules = false
     /// See the key `ui.traceService`.
     package var traceService = "{app}.{namespace}"
+    package var traceServers = TraceServers()
 
     static let prefixes = Route.prefixes.map { "\($0)/api/v1" }
 

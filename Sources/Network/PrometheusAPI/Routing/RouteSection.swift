@@ -76,7 +76,7 @@ extension HTTPServer.Parts {
                 note: "Each querier knows only its own.",
                 query?.runningRoutes
             ),
-            RouteSection("Services", on: [.querier], query?.serviceRoutes),
+            RouteSection("Services", on: [.querier], query?.serviceRoutes, query?.traceRoutes),
             RouteSection("Search", on: [.querier], query?.searchRoutes),
             RouteSection(
                 "Cardinality",

@@ -15,8 +15,8 @@ public struct WebAPI: Sendable {
         public var authentication: String
         /// The address of a trace, with `{trace_id}` in the place of its ID; empty if there is none.
         public var traceLink: String
-        /// The name of a workload's service in traces, with `{app}`, `{workload}` and `{namespace}` in it.
-        public var traceService: String
+        /// See the key `ui.traceSearch`.
+        package var traceSearch = ""
         /// A sentence at the top of every page; empty if there is none.
         public var notice: String
         /// Whether this process also takes samples.
@@ -28,7 +28,6 @@ public struct WebAPI: Sendable {
             version: String,
             authentication: String,
             traceLink: String = "",
-            traceService: String = "",
             notice: String = "",
             takesWrites: Bool,
             replicationFactor: Int = 1
@@ -36,7 +35,6 @@ public struct WebAPI: Sendable {
             self.version = version
             self.authentication = authentication
             self.traceLink = traceLink
-            self.traceService = traceService
             self.notice = notice
             self.takesWrites = takesWrites
             self.replicationFactor = replicationFactor

@@ -1,14 +1,20 @@
+internal import AlertSending
 internal import ConfigurationText
+package import MetricsModel
+internal import QueryClient
 
 /// The web interface.
 package struct UISettings: Sendable, Equatable {
     package var isEnabled = true
     /// A folder that replaces the files in the executable; empty if there is none.
     package var directory = ""
-    /// See ``ValueType/traceLink``.
+    /// The address of a trace; empty if there is none.
     package var traceLink = ""
     /// See ``ValueType/traceService``.
     package var traceService = "{app}.{namespace}"
+    /// The template of a search for traces; empty for that of Jaeger.
+    package var traceSearch = ""
+    package var jaegerURLs: [TenantID: String] = [:]
     /// A sentence at the top of every page; empty if there is none.
     package var notice = ""
 
@@ -33,7 +39,7 @@ package struct UISettings: Sendable, Equatable {
         ConfigurationKey(
             "ui.traceLink",
             \.ui.traceLink,
-            .traceLink,
+            .link(with: "{trace_id}"),
             for: [.engram, .querier],
             """
             Where the web interface leads from an exemplar, such as `https://jaeger.example/trace/{trace_id}`.
@@ -45,9 +51,24 @@ package struct UISettings: Sendable, Equatable {
             .traceService,
             for: [.engram, .querier],
             """
-            The name of a workload's service in Jaeger, for links that search for traces. `{app}`, `{workload}` and \
+            The name of a workload's service in Jaeger, for searches for traces. `{app}`, `{workload}` and \
             `{namespace}` stand for those of the workload.
             """
+        ),
+        ConfigurationKey(
+            "ui.traceSearch",
+            \.ui.traceSearch,
+            .link(with: "{service}"),
+            for: [.engram, .querier],
+            "The [template of a search](mesh.md#traces) for traces. Jaeger needs none, because it follows from `ui.traceLink`."
+        ),
+        ConfigurationKey(
+            "ui.jaegerURLs",
+            \.ui.jaegerURLs,
+            .jaegersOfTenants,
+            for: [.engram, .querier],
+            masking: { AlertReceiverURL.masked(list: $0) },
+            "The Jaeger of each tenant, in which Engram [finds the traces](mesh.md#traces) of a workload."
         ),
         ConfigurationKey(
             "ui.notice",
@@ -57,4 +78,21 @@ package struct UISettings: Sendable, Equatable {
             "A sentence that the web interface shows at the top of every page, such as `This is staging`."
         ),
     ]
+}
+
+extension ValueType where Value == [TenantID: String] {
+    fileprivate static var jaegersOfTenants: Self {
+        Self(
+            "LIST",
+            "one entry for each tenant, such as anonymous=http://127.0.0.1:16686, separated by commas",
+            .list
+        ) { text in
+            guard let urls = TenantID.values(in: text, { JaegerServer($0) == nil ? nil : $0 }),
+                urls.values.allSatisfy({ $0.count == 1 })
+            else { return nil }
+            return urls.mapValues { $0[0] }
+        } format: {
+            AlertReceiverURL.masked(list: $0.map { "\($0)=\($1)" }.sorted().joined(separator: ","))
+        }
+    }
 }

@@ -84,11 +84,11 @@ extension ValueType where Value == String {
         )
     }
 
-    /// The address of a web page with the place for the ID of a trace, or nothing.
-    static var traceLink: Self {
-        Self("URL", "a URL with http or https that contains {trace_id}, or nothing") { text in
+    /// The address of a web page with a placeholder, or nothing.
+    static func link(with placeholder: String) -> Self {
+        Self("URL", "a URL with http or https that contains \(placeholder), or nothing") { text in
             let isWeb = text.hasPrefix("https://") || text.hasPrefix("http://")
-            return text.isEmpty || isWeb && text.contains("{trace_id}") ? text : nil
+            return text.isEmpty || isWeb && text.contains(placeholder) ? text : nil
         } format: {
             $0
         }

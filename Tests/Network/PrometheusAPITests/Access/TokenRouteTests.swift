@@ -163,7 +163,8 @@ import Testing
                 _ = await node.ingester.flushAll()
             }
             for uri in [
-                "metadata", "cardinality/days", "cardinality/bytes", "retention",
+                "metadata", "cardinality/days", "cardinality/bytes", "services/traces?service=a",
+                "retention",
                 "retention/dry_run", "discarded", "user_limits",
                 "search/metric_names?include_metadata=true",
             ] {

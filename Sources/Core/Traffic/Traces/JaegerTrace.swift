@@ -1,0 +1,141 @@
+internal import JSONCoding
+internal import MetricsModel
+
+/// A trace as the HTTP API of Jaeger returns it; times are microseconds.
+struct JaegerTrace {
+    private struct Span {
+        let service: String
+        let operation: String
+        let start: Double
+        let duration: Double
+        let hasFailed: Bool
+        /// Whom a client span calls; empty for other spans.
+        let peer: String
+        var children: [Int] = []
+
+        /// A call that no span has answered is put down to the one who was called.
+        var culprit: String { children.isEmpty && !peer.isEmpty ? peer : service }
+    }
+
+    private let id: String
+    private var spans: [Span] = []
+
+    init(_ json: JSON) {
+        id = json.text(of: "traceID")
+        let services = Dictionary(
+            (json["processes"]?.members ?? []).map {
+                (ByteString($0.name), $0.value.text(of: "serviceName"))
+            }
+        ) { first, _ in first }
+        let items = json["spans"]?.elements ?? []
+        spans = items.map { Self.span($0, of: services[bytesOf: $0.text(of: "processID")] ?? "") }
+        let indexes = Dictionary(
+            zip(items.map { ByteString($0.text(of: "spanID")) }, items.indices)
+        ) {
+            first,
+            _ in first
+        }
+        for (index, item) in items.enumerated() {
+            guard
+                let parent = item["references"]?.elements.lazy.compactMap({
+                    indexes[bytesOf: $0.text(of: "spanID")]
+                }).first, parent != index
+            else { continue }
+            spans[parent].children.append(index)
+        }
+    }
+
+    /// Says who has caused the error of a service, or else who has taken most of its time.
+    ///
+    /// - Returns: nil if the service has no such span.
+    func summary(for service: String, ofFailure: Bool) -> TraceSummary? {
+        let own = spans.indices.filter {
+            ByteString(spans[$0].service) == ByteString(service)
+                && (spans[$0].hasFailed || !ofFailure)
+        }
+        guard let top = own.max(by: { spans[$0].duration < spans[$1].duration }) else { return nil }
+        let below = descendants(of: top)
+        var summary = TraceSummary(id: id, start: spans[top].start, duration: spans[top].duration)
+        if ofFailure {
+            let cause = spans[origin(ofErrorIn: top)]
+            (summary.cause, summary.operation, summary.isUnanswered) = (
+                cause.culprit, cause.operation, cause.culprit != cause.service
+            )
+            return summary
+        }
+        let times = below.map { (span: spans[$0], time: ownTime(spans[$0])) }
+        let groups = Dictionary(grouping: times) { ByteString($0.span.culprit) }.map {
+            (name: $0, time: $1.map(\.time).sum, spans: $1)
+        }
+        guard let main = groups.max(by: { ($0.time, $0.name) < ($1.time, $1.name) }) else {
+            return nil
+        }
+        summary.cause = main.name.string
+        summary.operation = main.spans.max { $0.time < $1.time }?.span.operation ?? ""
+        summary.share = main.time / times.map(\.time).sum
+        return summary
+    }
+
+    /// Follows the failed call that has ended last, since earlier ones may have been retried.
+    private func origin(ofErrorIn top: Int) -> Int {
+        var (current, seen) = (top, Set([top]))
+        while true {
+            let failed = spans[current].children.filter {
+                spans[$0].hasFailed && !seen.contains($0)
+            }
+            guard
+                let next = failed.max(by: {
+                    spans[$0].start + spans[$0].duration < spans[$1].start + spans[$1].duration
+                })
+            else {
+                // A call that has failed although its server has not, as by a timeout, waited for that server.
+                return spans[current].peer.isEmpty
+                    ? current : spans[current].children.first ?? current
+            }
+            seen.insert(next)
+            current = next
+        }
+    }
+
+    /// Each span has one parent, so only a cycle through the first one could repeat any.
+    private func descendants(of top: Int) -> [Int] {
+        var (found, next) = ([top], 0)
+        while next < found.count {
+            found += spans[found[next]].children.filter { $0 != top }
+            next += 1
+        }
+        return found
+    }
+
+    /// The time in which none of its children ran.
+    private func ownTime(_ span: Span) -> Double {
+        var (time, reached) = (span.duration, span.start)
+        for child in span.children.map({ spans[$0] }).sorted(by: { $0.start < $1.start }) {
+            let end = min(child.start + child.duration, span.start + span.duration)
+            time -= max(0, end - max(reached, child.start))
+            reached = max(reached, end)
+        }
+        return time
+    }
+
+    private static func span(_ json: JSON, of service: String) -> Span {
+        let tags = JSON(
+            members: (json["tags"]?.elements ?? []).map {
+                ($0.text(of: "key"), $0["value"] ?? .null)
+            }
+        )
+        // Envoy names a cluster as `outbound|PORT|SUBSET|HOST`.
+        let peers = ["peer.service", "upstream_cluster", "server.address", "db.system"].compactMap {
+            tags.text(of: $0).split(separator: "|").last
+        }
+        return Span(
+            service: service,
+            operation: json.text(of: "operationName"),
+            start: json["startTime"]?.number ?? 0,
+            duration: json["duration"]?.number ?? 0,
+            hasFailed: [.boolean(true), .string("true")].contains(tags["error"] ?? .null)
+                || tags.text(of: "otel.status_code") == "ERROR",
+            peer: tags.text(of: "span.kind") == "client" ? peers.first.map(String.init) ?? "" : ""
+        )
+    }
+}

@@ -1,0 +1,77 @@
+package import JSONCoding
+package import MetricsModel
+internal import PromQL
+
+/// One trace, with the service that has caused its error or taken most of its time.
+package struct TraceSummary: Sendable, JSONConvertible {
+    let id: String
+    /// Of the searched service's span, in microseconds.
+    let start: Double
+    let duration: Double
+    var cause = ""
+    var operation = ""
+    /// The part of the time that the cause has taken; nil for a failure.
+    var share: Double?
+    /// Whether the cause is a peer that has no span of its own.
+    var isUnanswered = false
+
+    package var json: JSON {
+        [
+            "id": id, "time": JSON(start / 1e6, digits: 13), "seconds": JSON(duration / 1e6),
+            "cause": cause, "operation": operation,
+            "share": share.map { JSON($0, digits: 3) }, "is_unanswered": isUnanswered,
+        ]
+    }
+}
+
+/// Finds the latest failed or the slowest traces of a service in Jaeger.
+package struct TraceSearch: Sendable {
+    private let service: String
+    private let range: TimeRange
+    private let wantsFailures: Bool
+
+    private static let count = 3
+    private static let pageSize = 20
+    /// Jaeger cannot sort by duration, so each round asks for traces that are slower than the best so far.
+    private static let maximumRounds = 5
+
+    package init(of service: String, in range: TimeRange, wantsFailures: Bool) {
+        (self.service, self.range, self.wantsFailures) = (service, range, wantsFailures)
+    }
+
+    /// - Parameter ask: Sends the parameters to `/api/traces`, and passes the answer to ``summaries(in:check:)``.
+    /// - Returns: The traces, and whether there may be slower ones.
+    package func run(
+        _ ask: ([(String, String)]) async throws -> [TraceSummary]
+    ) async throws -> (traces: [TraceSummary], isPartial: Bool) {
+        let common = [
+            ("service", service), ("start", "\(range.start)000"), ("end", "\(range.end)000"),
+        ]
+        guard !wantsFailures else {
+            let failed = try await ask(
+                common + [("limit", "\(Self.count)"), ("tag", "error:true")]
+            )
+            return (Array(failed.sorted { $0.start > $1.start }.prefix(Self.count)), false)
+        }
+        var best: [TraceSummary] = []
+        for _ in 0..<Self.maximumRounds {
+            let shortest =
+                best.last.map { [("minDuration", FloatText.plain($0.duration + 1) + "us")] } ?? []
+            let page = try await ask(common + [("limit", "\(Self.pageSize)")] + shortest)
+            let new = page.filter { trace in !best.contains { $0.id == trace.id } }
+            best = Array((best + new).sorted { $0.duration > $1.duration }.prefix(Self.count))
+            if page.count < Self.pageSize { return (best, false) }
+        }
+        return (best, true)
+    }
+
+    package func summaries(in body: [UInt8], check: () throws -> Void) throws -> [TraceSummary] {
+        guard let traces = (try? JSONReader.read(body))?["data"] else {
+            throw TrafficError("its answer is not that of Jaeger's API")
+        }
+        return try traces.elements.compactMap { trace in
+            try check()
+            return JaegerTrace(trace).summary(for: service, ofFailure: wantsFailures)
+        }
+    }
+}

@@ -1,0 +1,38 @@
+package import MetricsModel
+internal import Synchronization
+
+/// The Jaeger of each tenant that the operator has given one.
+package final class TraceServers: Sendable {
+    /// Sends the parameters of a search, and returns the body of the answer; the closure gets the size of each part.
+    package typealias Search =
+        @Sendable ([(String, String)], @escaping @Sendable (Int) throws -> Void) async throws ->
+        [UInt8]
+
+    /// Further searches of a tenant are refused, so that a slow Jaeger ties up few connections.
+    private static let maximumSearches = 8
+
+    private let searches: [TenantID: Search]
+    private let running = Mutex<[TenantID: Int]>([:])
+
+    package init(_ searches: [TenantID: Search] = [:]) { self.searches = searches }
+
+    /// Returns nil if the tenant has none.
+    func withServer<Value>(
+        of tenant: TenantID,
+        _ body: (Search) async throws -> Value
+    ) async throws -> Value? {
+        guard let search = searches[tenant] else { return nil }
+        let count = running.withLock { running in
+            running[tenant, default: 0] += 1
+            return running[tenant, default: 0]
+        }
+        defer { running.withLock { $0[tenant, default: 0] -= 1 } }
+        guard count <= Self.maximumSearches else {
+            throw APIError(
+                .tooManyRequests,
+                "\(Self.maximumSearches) searches of the tenant wait for Jaeger already"
+            )
+        }
+        return try await body(search)
+    }
+}

@@ -1,0 +1,61 @@
+internal import AsyncHTTPClient
+internal import Foundation
+internal import NIOCore
+internal import NIOHTTP1
+
+/// The query service of a Jaeger.
+package struct JaegerServer: Sendable {
+    /// The most bytes of an answer.
+    private static let maximumSize = 16 << 20
+
+    private let url: URLComponents
+
+    /// - Parameter address: It may have a user with a password, a base path, and parameters that each search gets.
+    package init?(_ address: String) {
+        guard let url = URLComponents(string: address), ["http", "https"].contains(url.scheme),
+            url.host?.isEmpty == false
+        else { return nil }
+        self.url = url
+    }
+
+    /// Searches for traces, and returns the body of the answer.
+    ///
+    /// - Parameter charge: Gets the size of each part before it is kept.
+    package func search(
+        _ parameters: [(String, String)],
+        charge: @escaping @Sendable (Int) throws -> Void
+    ) async throws -> [UInt8] {
+        var target = url
+        (target.user, target.password, target.fragment) = (nil, nil, nil)
+        target.path += url.path.hasSuffix("/") ? "api/traces" : "/api/traces"
+        let pairs =
+            [url.percentEncodedQuery].compactMap(\.self)
+            + parameters.map { "\($0)=\(ServerURL.escaped($1))" }
+        target.percentEncodedQuery = pairs.joined(separator: "&")
+        var request = HTTPClientRequest(url: target.string ?? "")
+        if let user = url.user {
+            request.setBasicAuth(username: user, password: url.password ?? "")
+        }
+        return try await OutgoingRequests(silenceLimit: .seconds(10), timeLimit: .seconds(10))
+            .withClient(for: request.url) { client in
+                try await client.send(request) { response in
+                    guard response.status == .ok else {
+                        throw OutgoingRequests.Failure(
+                            "it answers with status \(response.status.code)"
+                        )
+                    }
+                    var body: [UInt8] = []
+                    for try await part in response.body {
+                        guard body.count + part.readableBytes <= Self.maximumSize else {
+                            throw OutgoingRequests.Failure(
+                                "its answer has more than \(Self.maximumSize >> 20) MiB"
+                            )
+                        }
+                        try charge(part.readableBytes)
+                        body += part.readableBytesView
+                    }
+                    return body
+                }
+            }
+    }
+}
