@@ -346,11 +346,11 @@ let network = layer("Network") {
         [
             "AccessControl", "CZlib", "CZstd", "ChunkCoding", "ClusterInterface",
             "ClusterTransport", "Compaction", "ConfigurationText", "Distribution",
-            "EmbeddedStorage", "HashRing", "Ingestion", "Limits", "MetricsModel", "NetworkFixtures",
-            "OTLP", "PromQL", "PrometheusAPI", "QueryClient", "Querying", "RemoteWrite",
-            "RuleScripts", "Ruling", "Scheduling", "StorageSchema", httpTypes, hummingbird,
-            hummingbirdCore,
-            hummingbirdTesting, logging, nioCore, nioEmbedded, yams,
+            "EmbeddedStorage", "HashRing", "Ingestion", "JSONCoding", "Limits", "MeshModel",
+            "MetricsModel", "NetworkFixtures", "OTLP", "PromQL", "PrometheusAPI", "QueryClient",
+            "Querying", "RemoteWrite", "RuleScripts", "Ruling", "Scheduling", "StorageSchema",
+            "Traffic", httpTypes, hummingbird, hummingbirdCore, hummingbirdTesting, logging,
+            nioCore, nioEmbedded, yams,
         ]
     )
     tests(
@@ -474,6 +474,7 @@ let tools = layer("Tools") {
             "TextFormats",
         ]
     )
+    fast("MeshModel", ["MetricsModel"])
     plain("CapacityPlanning", ["HashRing"])
     plain(
         "Diagnosis",
