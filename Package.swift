@@ -490,7 +490,7 @@ let tools = layer("Tools") {
             "AccessControl", "Assembly", "BlockInspection", "CHashing", "CapacityPlanning",
             "ClusterInterface", "Compaction", "ConfigurationText", "Credentials", "Diagnosis",
             "Distribution", "EmbeddedStorage", "Exporting", "HashRing", "Importing", "Ingestion",
-            "JSONCoding", "Limits", "LocalFiles", "Machine", "MetricsModel", "OTLP",
+            "JSONCoding", "Limits", "LocalFiles", "Machine", "MeshModel", "MetricsModel", "OTLP",
             "ObjectStorage", "PostgresStorage", "PromQL", "PrometheusAPI", "QueryClient",
             "QueryScripts", "Querying", "RemoteReading", "RemoteWrite", "RuleScripts", "Ruling",
             "Services", "Settings", "StorageSchema", "TextFormats", "Traffic", argumentParser,
@@ -525,8 +525,8 @@ let tools = layer("Tools") {
     tests(
         "CommandsTests",
         [
-            "BlockInspection", "CapacityPlanning", "Commands", "MetricsModel", "QueryClient",
-            argumentParser,
+            "BlockInspection", "CapacityPlanning", "Commands", "MeshModel", "MetricsModel",
+            "QueryClient", argumentParser,
         ]
     )
 }

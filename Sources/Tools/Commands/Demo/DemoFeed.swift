@@ -2,27 +2,37 @@ internal import ClusterInterface
 internal import Distribution
 internal import Glibc
 internal import Machine
+internal import MeshModel
 internal import MetricsModel
 internal import RemoteWrite
 internal import Services
 
 /// Writes the made-up mesh into the server of `engram demo`.
-struct DemoFeed: SampleFeed {
+actor DemoFeed: SampleFeed {
     private let mesh: DemoMesh
     /// Where the past ends, in milliseconds since the Unix epoch.
-    private let start = SystemClock.now()
+    private let start: Int64
+    private var model: MeshModel
 
     /// - Parameter past: Milliseconds.
-    init(past: Int64) { mesh = DemoMesh(startedAt: start, past: past) }
+    init(past: Int64) {
+        start = SystemClock.now()
+        mesh = DemoMesh(startedAt: start, past: past)
+        model = mesh.makeModel()
+    }
 
     func writePast(to distributor: Distributor, limits: LimitsTable) async throws {
-        let (times, flows) = (mesh.times(through: start), DemoFlow.mesh.indices)
+        let times = mesh.times(through: start)
         let isTerminal = isatty(STDERR_FILENO) == 1
         let title = "Making up the past of a service mesh"
         if !isTerminal { StandardError.write(title + "\n") }
-        for flow in flows {
-            if isTerminal { StandardError.write("\r\(title): \(100 * flow / flows.count) %") }
-            try await write(flow, at: times, to: distributor, limits: limits)
+        for first in stride(from: 0, to: times.count, by: Self.scrapesPerWrite) {
+            if isTerminal { StandardError.write("\r\(title): \(100 * first / times.count) %") }
+            try await write(
+                times[first...].prefix(Self.scrapesPerWrite),
+                to: distributor,
+                limits: limits
+            )
         }
         if isTerminal { StandardError.write("\r\(title): 100 %\n") }
     }
@@ -34,14 +44,18 @@ struct DemoFeed: SampleFeed {
             try await Task.sleep(for: .milliseconds(wait))
             let times = mesh.times(after: last, through: SystemClock.now())
             guard let newest = times.last else { continue }
-            for flow in DemoFlow.mesh.indices {
-                try await write(flow, at: times, to: distributor, limits: limits)
+            for first in stride(from: 0, to: times.count, by: Self.scrapesPerWrite) {
+                try await write(
+                    times[first...].prefix(Self.scrapesPerWrite),
+                    to: distributor,
+                    limits: limits
+                )
             }
             last = newest
         }
     }
 
-    func greeting(url: String) -> String {
+    nonisolated func greeting(url: String) -> String {
         """
         Open \(url) in a browser.
 
@@ -52,14 +66,13 @@ struct DemoFeed: SampleFeed {
         """
     }
 
-    /// Writes the samples of one flow, and waits while the server has no room for them.
+    /// Writes the samples of some scrapes, and waits while the server has no room for them.
     private func write(
-        _ flow: Int,
-        at times: [Int64],
+        _ times: ArraySlice<Int64>,
         to distributor: Distributor,
         limits: LimitsTable
     ) async throws {
-        let series = mesh.series(ofFlow: flow, at: times)
+        let series = model.run(through: times)
         for attempt in 1... {
             try Task.checkCancellation()
             do {
@@ -84,8 +97,9 @@ struct DemoFeed: SampleFeed {
     }
 
     private static let maximumTries = 5
+    private static let scrapesPerWrite = 120
 
-    private static func request(_ series: [DemoMesh.Series]) throws -> DecodedSeries {
+    private static func request(_ series: [MeshModel.Series]) throws -> DecodedSeries {
         let bounds = WriteRequestLimits()
         var request = DecodedSeries()
         for one in series {

@@ -32,12 +32,19 @@ extension IntegrationTests.DemoTests {
         let (ready, client) = (Moment.now, QueryClient(port: port))
         func workloads(_ query: String) throws -> [String] {
             try client.instant(query, at: Moment.now).compactMap {
-                $0.metric["destination_workload"]
+                $0.metric["destination_workload"] ?? $0.metric["workload"]
             }
         }
         let past = "sum by (destination_workload) (rate(istio_requests_total[5m] offset 2h)) > 0"
         #expect(try workloads(past).count == 8)
-        #expect(try workloads(#"istio_requests_total{response_flags="UF"}"#) == ["ratings-v2"])
+        let services = try [[], ["shop/ratings-v2"]].map {
+            try CommandRun(["services", "--url", "http://127.0.0.1:\(port)"] + $0).text
+        }
+        #expect(
+            services[0].contains("of the requests to ratings-v2 failed since"),
+            "\(services[0])"
+        )
+        #expect(services[1].contains("-2 on node-2 has 100 % of the failures"), "\(services[1])")
         #expect(try workloads(#"{__name__=~"istio.*", mesh_id!="made-up"}"#).isEmpty)
         // Neither the sparser past nor the beginning of the incident disturbs a graph.
         let hours = ready - 17_000_000...ready
@@ -61,13 +68,14 @@ extension IntegrationTests.DemoTests {
             quantiles.contains("values") && !quantiles.contains("infos"),
             "\(quantiles.suffix(400))"
         )
-        let failed = #"istio_request_duration_milliseconds_bucket{response_code="503"}"#
+        let failed =
+            #"traces_span_metrics_duration_milliseconds_bucket{status_code="STATUS_CODE_ERROR"}"#
         #expect(try !client.exemplars(failed, ready - 1_200_000...ready).isEmpty)
         #expect(try client.metadata()["istio_requests_total"]?.first?.type == "counter")
         try checkMeshDashboard(with: client, at: ready)
 
         try eventually(within: 60, "firing alert", every: 0.5) {
-            try workloads(#"ALERTS{alertstate="firing", mesh_id="made-up"}"#) == ["ratings-v2"]
+            try workloads(#"ALERTS{alertstate="firing", cluster="made-up"}"#) == ["ratings-v2"]
         }
         try eventually(within: 60, "new sample and recording", every: 0.5) {
             try !workloads("timestamp(istio_requests_total) > \(ready / 1000)").isEmpty
@@ -102,7 +110,7 @@ extension IntegrationTests.DemoTests {
             let series = try client.instant(query, at: time)
             #expect(!series.isEmpty, "\(panel.title)")
             guard panel.title == "Failures" else { continue }
-            let worst = series.first { $0.metric["destination_workload"] == "ratings-v2" }
+            let worst = series.first { $0.metric["workload"] == "ratings-v2" }
             #expect(abs((worst?.value.flatMap { Double($0.text) } ?? 0) - 0.3) < 0.05)
         }
     }
