@@ -434,6 +434,12 @@ static const engram_web_file files[] = {
     {"runbook.md", (const unsigned char[]){
 #embed "page/runbook.md" suffix(, 0)
     }},
+    {"services/columns.js", (const unsigned char[]){
+#embed "page/services/columns.js" suffix(, 0)
+    }},
+    {"services/incidents.js", (const unsigned char[]){
+#embed "page/services/incidents.js" suffix(, 0)
+    }},
     {"services/map/drawing.js", (const unsigned char[]){
 #embed "page/services/map/drawing.js" suffix(, 0)
     }},
@@ -443,11 +449,11 @@ static const engram_web_file files[] = {
     {"services/map/layout.js", (const unsigned char[]){
 #embed "page/services/map/layout.js" suffix(, 0)
     }},
+    {"services/map/mesh.js", (const unsigned char[]){
+#embed "page/services/map/mesh.js" suffix(, 0)
+    }},
     {"services/map/view.js", (const unsigned char[]){
 #embed "page/services/map/view.js" suffix(, 0)
-    }},
-    {"services/mesh.js", (const unsigned char[]){
-#embed "page/services/mesh.js" suffix(, 0)
     }},
     {"services/overview.js", (const unsigned char[]){
 #embed "page/services/overview.js" suffix(, 0)
@@ -458,32 +464,20 @@ static const engram_web_file files[] = {
     {"services/queries.js", (const unsigned char[]){
 #embed "page/services/queries.js" suffix(, 0)
     }},
-    {"services/reader.js", (const unsigned char[]){
-#embed "page/services/reader.js" suffix(, 0)
+    {"services/report.js", (const unsigned char[]){
+#embed "page/services/report.js" suffix(, 0)
     }},
-    {"services/rows.js", (const unsigned char[]){
-#embed "page/services/rows.js" suffix(, 0)
+    {"services/sentence.js", (const unsigned char[]){
+#embed "page/services/sentence.js" suffix(, 0)
     }},
     {"services/small-graphs.js", (const unsigned char[]){
 #embed "page/services/small-graphs.js" suffix(, 0)
     }},
-    {"services/sources/find.js", (const unsigned char[]){
-#embed "page/services/sources/find.js" suffix(, 0)
-    }},
-    {"services/sources/istio.js", (const unsigned char[]){
-#embed "page/services/sources/istio.js" suffix(, 0)
-    }},
-    {"services/sources/open-telemetry.js", (const unsigned char[]){
-#embed "page/services/sources/open-telemetry.js" suffix(, 0)
-    }},
-    {"services/sources/responses.js", (const unsigned char[]){
-#embed "page/services/sources/responses.js" suffix(, 0)
-    }},
-    {"services/sources/source.js", (const unsigned char[]){
-#embed "page/services/sources/source.js" suffix(, 0)
-    }},
     {"services/state.js", (const unsigned char[]){
 #embed "page/services/state.js" suffix(, 0)
+    }},
+    {"services/strip.js", (const unsigned char[]){
+#embed "page/services/strip.js" suffix(, 0)
     }},
     {"services/svg.js", (const unsigned char[]){
 #embed "page/services/svg.js" suffix(, 0)
@@ -500,17 +494,14 @@ static const engram_web_file files[] = {
     {"services/workload/graphs.js", (const unsigned char[]){
 #embed "page/services/workload/graphs.js" suffix(, 0)
     }},
-    {"services/workload/jaeger.js", (const unsigned char[]){
-#embed "page/services/workload/jaeger.js" suffix(, 0)
-    }},
-    {"services/workload/neighbours.js", (const unsigned char[]){
-#embed "page/services/workload/neighbours.js" suffix(, 0)
+    {"services/workload/pods.js", (const unsigned char[]){
+#embed "page/services/workload/pods.js" suffix(, 0)
     }},
     {"services/workload/responses.js", (const unsigned char[]){
 #embed "page/services/workload/responses.js" suffix(, 0)
     }},
-    {"services/workload/summary.js", (const unsigned char[]){
-#embed "page/services/workload/summary.js" suffix(, 0)
+    {"services/workload/trace-search.js", (const unsigned char[]){
+#embed "page/services/workload/trace-search.js" suffix(, 0)
     }},
     {"services/workload/traces.js", (const unsigned char[]){
 #embed "page/services/workload/traces.js" suffix(, 0)

@@ -2,30 +2,34 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { overviewGraph, selectionGraph } from "../../../Sources/Network/WebInterface/page/services/map/graph.js";
 import { arrange, extend } from "../../../Sources/Network/WebInterface/page/services/map/layout.js";
-import { meshOf } from "../../../Sources/Network/WebInterface/page/services/mesh.js";
-import { istioSources } from "../../../Sources/Network/WebInterface/page/services/sources/istio.js";
-import { responseOf } from "../../../Sources/Network/WebInterface/page/services/sources/responses.js";
+import { meshOf } from "../../../Sources/Network/WebInterface/page/services/map/mesh.js";
 import { shareText } from "../../../Sources/Network/WebInterface/page/services/words.js";
-import { searchAddress } from "../../../Sources/Network/WebInterface/page/services/workload/jaeger.js";
-
-const [istio] = istioSources(new Set(["istio_requests_total"]), "{app}.{namespace}");
+import { searchAddress } from "../../../Sources/Network/WebInterface/page/services/workload/trace-search.js";
 
 /** @param {string} text Such as `ab bc` for a calling b and b calling c. */
 const linksOf = (text) => text.split(" ").map(([from, to]) => ({ from, to }));
 
 /** @param {[string, string, number?][]} calls Caller and callee as `namespace/name`, and the share that fails. */
 function mesh(calls) {
-  const readings = calls.map(([from, to, failed = 0]) => {
-    const [[source_workload_namespace, source_workload], [destination_workload_namespace, destination_workload]] = [
-      from,
-      to,
-    ].map((one) => one.split("/"));
-    return {
-      labels: { source_workload_namespace, source_workload, destination_workload_namespace, destination_workload },
-      value: failed,
-    };
+  const names = [...new Set(calls.flatMap(([from, to]) => [from, to]))];
+  const traffic = (failed = 0) => ({
+    requests: 1,
+    bytes: 0,
+    connections: 0,
+    failed,
+    health: failed > 0 ? "failing" : "",
   });
-  return meshOf(istio, { requests: readings.map((one) => ({ ...one, value: 1 })), failures: readings, bytes: [] });
+  const rows = names.map((full) => {
+    const [namespace, name] = full.split("/");
+    const party = { type: "workload", name, namespace, cluster: "" };
+    return { party, is_waypoint: name === "way", ...traffic(calls.find(([, to]) => to === full)?.[2]) };
+  });
+  const edges = calls.map(([from, to, failed]) => ({
+    from: names.indexOf(from),
+    to: names.indexOf(to),
+    ...traffic(failed),
+  }));
+  return meshOf(/** @type {any} */ ({ start: 0, end: 1, rows, edges }));
 }
 
 test("a column is the longest path from an entry, and cycles do not count", () => {
@@ -73,22 +77,6 @@ test("a large namespace shows its worst workloads and counts the rest", () => {
   assert.deepEqual([around.length, around.includes("w99"), around.at(-1)], [17, true, "85 more"]);
 });
 
-test("responses have words, also with several flags and unknown ones", () => {
-  assert.deepEqual(responseOf("503", "", "UF,URX,NEW"), {
-    code: "503 UF,URX,NEW",
-    words: "service unavailable: the connection to the destination failed; all retries failed",
-    isClientError: false,
-    neverArrived: true,
-  });
-  assert.deepEqual(responseOf("200", "5", "-"), {
-    code: "gRPC 5",
-    words: "not found",
-    isClientError: true,
-    neverArrived: false,
-  });
-  assert.equal(responseOf("constructor", "", "__proto__").words, "");
-});
-
 test("a share is only 100 % or 0 % if it is that", () => {
   assert.deepEqual([1, 0.999999, 0.9995, 0.702, 1e-6, 0, NaN].map(shareText), [
     "100 %",
@@ -101,32 +89,22 @@ test("a share is only 100 % or 0 % if it is that", () => {
   ]);
 });
 
-test("a search in Jaeger names the app, has microseconds, and needs a link of Jaeger's form", () => {
-  const service = istio.traceService({ type: "workload", name: "cart-v2", app: "cart", namespace: "a&b", cluster: "" });
-  const search = { service, start: 1, end: 2, slowerThan: 0.2 };
+test("a search follows its template, or else a link of Jaeger's form", () => {
+  const search = { service: "cart.a&b", start: 1, end: 3, duration: 0.0002 };
   assert.equal(
-    searchAddress("https://j.example/x/trace/{trace_id}", search),
-    "https://j.example/x/search?service=cart.a%26b&start=1000000&end=2000000&lookback=custom&limit=20&minDuration=1ms",
+    searchAddress({ traceLink: "https://j.example/x/trace/{trace_id}" }, { ...search, only: "slow" }),
+    "https://j.example/x/search?service=cart.a%26b&start=1000000&end=3000000&lookback=custom&limit=20&minDuration=1ms",
   );
-  for (const link of ["", "javascript:a/trace/{trace_id}", "https://t.example/?id={trace_id}"]) {
-    assert.equal(searchAddress(link, search), undefined);
+  for (const traceLink of ["", "javascript:a/trace/{trace_id}", "https://t.example/?id={trace_id}"]) {
+    assert.equal(searchAddress({ traceLink }, search), undefined);
   }
+  const facts = { traceLink: "", traceSearch: "https://z.example/?s={service}&back={length}{failed:&error}" };
+  assert.equal(searchAddress(facts, { ...search, only: "failed" }), "https://z.example/?s=cart.a%26b&back=2000&error");
+  assert.equal(searchAddress(facts, { ...search, only: "slow" }), undefined);
 });
 
-test("a call through a waypoint is one edge, unless its connections fail", () => {
-  /** @type {(from: string, to: string, more?: object) => any} */
-  const reading = (from, to, more) => ({
-    labels: { source_workload: from, destination_workload: to, ...more },
-    value: 1,
-  });
-  const readings = {
-    requests: [reading("web", "cart", { reporter: "waypoint" })],
-    bytes: [reading("web", "way"), reading("way", "cart"), reading("web", "pool"), reading("pool", "store")],
-  };
-  /** @type {(more: object, find?: string) => string} */
-  const names = (more, find = "") =>
-    overviewGraph(meshOf(istio, { ...readings, ...more }), { find }).boxes.map(({ name }) => name).join(" ");
-  assert.equal(names({}), "web cart pool store");
-  assert.equal(names({}, "way"), "way");
-  assert.match(names({ connections: [reading("web", "way", { response_flags: "UF" })] }), /way/);
+test("only a search shows a waypoint", () => {
+  const through = mesh([["a/web", "a/cart"], ["a/web", "a/way"], ["a/way", "a/cart"]]);
+  const names = (find = "") => overviewGraph(through, { find }).boxes.map(({ name }) => name).join(" ");
+  assert.deepEqual([names(), names("way")], ["web cart", "way"]);
 });

@@ -1,6 +1,6 @@
 import { problemList } from "./cluster/problems.js";
 import { forgetCatalog } from "./data/catalog.js";
-import { api, ask, ServerError } from "./data/client.js";
+import { api, ask, data, ServerError } from "./data/client.js";
 import { fill, h } from "./frame/elements.js";
 import { facts } from "./frame/facts.js";
 import { startHeader } from "./frame/header.js";
@@ -11,7 +11,6 @@ import { applyTheme, onChange } from "./frame/settings.js";
 import { askForTenant, signIn } from "./frame/sign-in.js";
 import { chooseTenant, currentTenant, hasTenants, knownTenants, setOwnTenants } from "./frame/tenant.js";
 import { setToken, token } from "./frame/token.js";
-import { findSources } from "./services/sources/find.js";
 import { stateOf } from "./services/state.js";
 
 /**
@@ -89,7 +88,7 @@ async function show() {
 /** Offers Services if the tenant has metrics for it, and after an error, which that page then shows. */
 async function showServicesLink() {
   const end = Date.now() / 1000;
-  const own = services ??= findSources({ start: end - 86_400, end }, { isOptional: true })
+  const own = services ??= data("services/kinds", { start: end - 86_400, end }, { isOptional: true })
     .then((found) => found.length > 0, (error) => error.status === 401 ? false : undefined);
   const hasServices = await own;
   // The first metrics may still come.

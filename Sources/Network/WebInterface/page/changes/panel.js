@@ -18,14 +18,14 @@ const maximumRows = 6;
  * @param {() => void} close Takes the range out of the address.
  * @param {(start: number, end: number) => void} [zoom] Makes it the range of the graph.
  */
-export function changesPanel(close, zoom) {
+export function changesPanel(close, zoom, title = "What changed?") {
   /** @type {(label: string, click: () => void) => HTMLButtonElement} */
   const button = (label, click) => h("button.plain", { type: "button", click }, label);
   const closeButton = button("Close", close);
   let last = { start: 0, end: 0 };
   const actions = h("div.actions", {}, zoom && button("Zoom in", () => zoom(last.start, last.end)), closeButton);
   const body = h("div", { role: "status" });
-  const element = h("section.changes", { hidden: true }, actions, h("h2", {}, "What changed?"), body);
+  const element = h("section.changes", { hidden: true }, actions, h("h2", {}, title), body);
   /** @type {AbortController | undefined} */
   let running;
   let shown = "";

@@ -26,7 +26,7 @@ export async function exemplars(query, { start, end }, signal, maximum = 200) {
   const all = new Set();
   for (const { seriesLabels, exemplars } of answer) {
     for (const { labels, value, timestamp } of exemplars) {
-      const trace = labels.trace_id ?? labels.traceID ?? labels.traceId ?? "";
+      const trace = traceOf(labels);
       all.add(trace || all.size);
       const part = Math.floor((timestamp - start) / (end - start) * maximum);
       if (Number(value) < (largest.get(part)?.value ?? -Infinity)) continue;
@@ -35,3 +35,6 @@ export async function exemplars(query, { start, end }, signal, maximum = 200) {
   }
   return { shown: [...largest.values()], all: all.size };
 }
+
+/** @param {Record<string, string>} labels Those of an exemplar. */
+export const traceOf = (labels) => labels.trace_id ?? labels.traceID ?? labels.traceId ?? "";

@@ -8,7 +8,7 @@
  * @property {number} replicationFactor Copies of each series in the statistics of all tenants.
  * @property {string[]} ignoredTenants Tenants that requests have named although all data belong to one.
  * @property {string} [notice] A line for the top of every page.
- * @property {string} [traceService] The name of a workload's service in the tracing system, with placeholders.
+ * @property {string} [traceSearch] See `ui.traceSearch`.
  */
 
 const element = document.querySelector('meta[name="engram"]');

@@ -1,20 +1,19 @@
-import { Unreachable } from "../data/client.js";
+import { api, ask, Unreachable } from "../data/client.js";
 import { progress } from "../explore/progress.js";
 import { rangeMenu } from "../explore/range-menu.js";
 import { span } from "../explore/state.js";
 import { switches } from "../explore/switches.js";
 import { fill, h } from "../frame/elements.js";
 import { go } from "../frame/router.js";
-import { zone } from "../frame/settings.js";
-import { clockText, parseDuration, spokenDuration } from "../text/times.js";
+import { parseDuration } from "../text/times.js";
 import { overview } from "./overview.js";
-import { readerOf, shortestWindow } from "./reader.js";
-import { findSources } from "./sources/find.js";
+import { clock } from "./sentence.js";
 import { parametersOf, stateOf } from "./state.js";
+import { distanceText } from "./words.js";
 import { workloadView } from "./workload/view.js";
 
 /** @typedef {import("./state.js").State} State */
-/** @typedef {import("./table.js").View} View */
+/** @typedef {import("./report.js").View} View */
 
 /** Milliseconds between two refreshes of a live page. */
 const pause = 10_000;
@@ -49,8 +48,8 @@ export function servicesPage() {
     h("div.tabs", {}, tools, controls),
     waiting.bar,
     message,
-    body,
     footnote,
+    body,
   );
 
   /**
@@ -132,24 +131,30 @@ export function servicesPage() {
     const now = Math.floor(Date.now() / 1000);
     const { start, end } = span(state.time, now);
     // A range such as today ends in the future.
-    const times = { start, end: start < now ? Math.min(end, now) : end, isFixed: state.time.range === "" };
-    const back = parseDuration(state.time.before) ?? 0;
+    const times = { start, end: start < now ? Math.min(end, now) : end };
+    // A comparison with a range that overlaps this one would say little.
+    const distance = parseDuration(state.time.before) ?? 0;
+    const back = distance >= times.end - start ? distance : 0;
     const party = state.isMap ? undefined : state.party;
     awaits((async () => {
-      const found = await read(times, state.source, party, options);
+      const report = await readReport(times, state.source, party, options);
       if (current !== own) return;
-      fill(kinds, found?.sources.map(({ id, title }) => h("option", { value: id }, title)));
-      kinds.hidden = (found?.sources.length ?? 0) < 2;
-      if (!found) return showNothing();
-      kinds.value = found.reader.source.id;
+      fill(kinds, report?.kinds.map(({ id, title }) => h("option", { value: id }, title)));
+      kinds.hidden = (report?.kinds.length ?? 0) < 2;
+      if (!report) return showNothing();
+      kinds.value = report.kind;
       /** @type {ReturnType<View["earlier"]> | undefined} */
       let past;
       const earlier = async () => {
-        const moved = { ...times, start: times.start - back, end: times.end - back };
-        const before = back > 0 ? await read(moved, kinds.value, party, options, true) : undefined;
-        return before?.reader.source.id === found.reader.source.id ? before : undefined;
+        const moved = { start: start - back, end: times.end - back };
+        const warnings = new Set();
+        const before = back > 0 ? await readReport(moved, report.kind, party, { ...options, warnings }) : undefined;
+        for (const text of warnings) {
+          if (!options.warnings.has(text)) options.warnings.add(`For the earlier range: ${text}`);
+        }
+        return before?.kind === report.kind ? before : undefined;
       };
-      current.view = { ...found, awaits, earlier: () => past ??= earlier() };
+      current.view = { report, span: times, ...options, awaits, back, earlier: () => past ??= earlier() };
       paint();
     })());
   }
@@ -187,36 +192,30 @@ export function servicesPage() {
 const keyOf = ({ time, source, party, isMap }) => JSON.stringify([time, source, !isMap && party]);
 
 /**
- * Reads who calls whom; undefined if the tenant has no such metrics at that time.
- * @param {Parameters<typeof readerOf>[1]} times
- * @param {string} wanted The ID of a source.
- * @param {State["party"]} party Whose page is shown.
- * @param {Parameters<typeof readerOf>[2]} options
- * @param {boolean} [isEarlier]
+ * Reads the report of a range; undefined if the tenant has no metrics of requests at that time.
+ * @param {View["span"]} span
+ * @param {string} kind
+ * @param {State["party"]} party
+ * @param {Pick<View, "signal" | "warnings">} options
+ * @returns {Promise<View["report"] | undefined>}
  */
-async function read(times, wanted, party, options, isEarlier) {
-  const sources = await findSources({ start: times.start - shortestWindow, end: times.end }, options);
-  if (sources.length === 0) return undefined;
-  const reader = readerOf(sources.find(({ id }) => id === wanted) ?? sources[0], times, options);
-  return { sources, reader, mesh: await reader.mesh(party, isEarlier) };
+async function readReport(span, kind, party, { signal, warnings }) {
+  const names = party && { [party.type]: party.name, namespace: party.namespace, cluster: party.cluster };
+  const answer = await ask(api + "services", { ...span, kind, ...names }, { signal });
+  for (const warning of answer.warnings ?? []) warnings.add(warning);
+  return answer.data.kind ? answer.data : undefined;
 }
 
 /**
  * Says what the numbers are.
- * @param {Pick<View, "reader" | "mesh">} view
+ * @param {Omit<View, "state">} view
  * @param {State} state
  */
-function explained({ reader: { source, seconds, span }, mesh }, { time, isMap }) {
-  const back = isMap ? 0 : parseDuration(time.before) ?? 0;
-  const distance = back === 7 * 86_400 ? "a week" : spokenDuration(back);
-  const isOneSided = mesh.calls.length > 0 && mesh.calls.every(({ labels }) => labels.reporter === "destination");
+function explained({ report: { start, end, remarks }, back }, { isMap }) {
   return [
-    `Numbers are of the ${spokenDuration(seconds)} up to ${clockText(span.end, Date.now() / 1000, zone())}`,
-    back > 0 ? `; grey numbers below them are from ${distance} earlier, if there are any. ` : ". ",
-    "Each request counts once, and client errors count as successes. ",
-    isOneSided && "These are the requests seen by receivers: those that never arrived are missing. ",
-    mesh.calls.some(({ labels }) => source.labels.includes("reporter") && !labels.reporter) &&
-    "Some series lack the label reporter; their requests may count twice. ",
-    source.note,
+    `Numbers cover ${clock(start)} to ${clock(end)}`,
+    back > 0 && !isMap ? `; “was” and pale lines are ${distanceText(back)}. ` : ". ",
+    "Client errors count as successes. ",
+    remarks.join(" "),
   ];
 }

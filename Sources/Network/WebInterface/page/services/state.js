@@ -1,7 +1,7 @@
 import { readState, writeState } from "../explore/state.js";
 import { addressOf } from "../frame/router.js";
 
-/** @typedef {import("./sources/source.js").Party} Party */
+/** @typedef {import("./report.js").Party} Party */
 
 /**
  * What Services shows; all of it is in the address.
@@ -26,7 +26,7 @@ const types = ["workload", "service", "passthrough", "unknown"];
 export function stateOf(parameters) {
   const get = (/** @type {string} */ name) => parameters.get(name) ?? "";
   const time = readState(parameters);
-  const type = types.find((type) => parameters.has(type));
+  const type = types.find((type) => get(type) && (type !== "unknown" || get("view") === "map"));
   const [graph, start, end] = get("changed").split(",");
   return {
     time: { ...time, queries: [], view: "", before: parameters.has("before") ? time.before : "7d" },
@@ -74,3 +74,14 @@ export function viewAddress({ time, source }, view) {
  * @param {string[]} queries
  */
 export const queryAddress = ({ time }, queries) => addressOf("explore", writeState({ ...time, queries, before: "" }));
+
+/**
+ * A fixed range around some time, with enough before and after it to see the difference.
+ * @param {State} state
+ * @param {number} start
+ * @param {number} end
+ */
+export function zoomed({ time }, start, end) {
+  const margin = Math.max(300, Math.round((end - start) / 4));
+  return { ...time, range: "", start: start - margin, end: end + margin, isLive: false };
+}

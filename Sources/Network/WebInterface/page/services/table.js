@@ -1,21 +1,15 @@
 import { fill, h } from "../frame/elements.js";
 import { count } from "../text/numbers.js";
-import { lineKey, scopeOf } from "./queries.js";
-import { addDurations, byLabels, columns, sorted } from "./rows.js";
+import { columns, sorted } from "./columns.js";
+import { queriesOf } from "./queries.js";
+import { keyOf } from "./report.js";
 import { smallGraphs } from "./small-graphs.js";
-import { queryAddress } from "./state.js";
+import { queryAddress, viewAddress } from "./state.js";
+import { strip } from "./strip.js";
 
-/** @typedef {import("./rows.js").Row} Row */
-
-/**
- * Everything that a view is drawn from.
- * @typedef {object} View
- * @property {import("./state.js").State} state
- * @property {import("./reader.js").Reader} reader
- * @property {import("./mesh.js").Mesh} mesh
- * @property {(work: Promise<unknown>) => void} awaits Counts the view as loading meanwhile, and shows an error.
- * @property {() => Promise<Pick<View, "reader" | "mesh"> | undefined>} earlier The same at the time to compare with.
- */
+/** @typedef {import("./report.js").Row} Row */
+/** @typedef {import("./report.js").View} View */
+/** @typedef {import("./report.js").Report} Report */
 
 /** Rows that are shown at first, and that each *Show more* adds. */
 const pageSize = 25;
@@ -23,16 +17,18 @@ const pageSize = 25;
 /**
  * Requests, success rate and durations of rows, with small graphs and earlier numbers.
  * @param {string} title Of the first column.
+ * @param {import("./report.js").TableName} name The rows of the report.
  * @param {(sort: string) => void} [sort] Makes the heads buttons.
  */
-export function trafficTable(title, sort) {
+export function trafficTable(title, name, sort) {
   const [head, body] = [h("thead"), h("tbody")];
   const more = h("button", { type: "button", click: showMore });
   const element = h("div", {}, h("table.traffic", { "aria-label": title }, head, body), h("p", {}, more));
   let limit = pageSize;
   /** What was read last stays until the new answer is there, so that nothing flickers. */
-  let known = { scope: "", rows: byLabels([]), earlier: byLabels([]), graphs: new Map() };
-  /** @type {{view: View, rowsOf: (view: Pick<View, "reader" | "mesh">) => Row[], rows: Row[]} | undefined} */
+  /** @type {{scope: string, report?: Report, rows?: Map<string, Row>}} */
+  let earlier = { scope: "" };
+  /** @type {{view: View, rows: Row[], columns: typeof columns} | undefined} */
   let shown;
 
   const order = () => sort ? shown?.view.state.sort ?? "" : "";
@@ -40,12 +36,12 @@ export function trafficTable(title, sort) {
 
   function showMore() {
     limit += pageSize;
-    load();
+    paint();
   }
 
   function paint() {
     if (!shown) return;
-    const { view, rows } = shown;
+    const { view, rows, columns } = shown;
     const focused = [...element.querySelectorAll("a, th button")].find((one) => one === document.activeElement);
     const heads = [{ id: "name", title }, ...columns].map(({ id, title }) => {
       const click = () => sort?.(order() === id ? "" : id);
@@ -69,84 +65,49 @@ export function trafficTable(title, sort) {
    * @param {Row} row
    * @param {View} view
    */
-  function rowElement(row, { state, reader }) {
-    const key = lineKey(row.labels);
-    const [earlier, graphs] = [known.earlier.get(key), known.graphs.get(key)];
-    const { source, queries } = reader;
-    const scope = scopeOf(row.labels);
-    /** @param {number} quantile */
-    const duration = (quantile) => source.durations ? [queries.quantile(scope, source.durations, quantile)] : [];
-    const isTCP = row.traffic.requests === 0 && row.traffic.bytes + row.traffic.connections > 0;
-    /** @type {Record<string, string[]>} */
-    const opens = isTCP ? { requests: source.bytes.map(({ metric }) => queries.rate(scope, metric)) } : {
-      requests: [queries.requests(scope)],
-      success: [queries.successShare(scope)],
-      p50: duration(0.5),
-      p99: duration(0.99),
-    };
-    const name = row.address ? h("a", { href: row.address, "data-key": key }, row.name) : row.name;
-    const cells = columns.map(({ id, text, mark }) => {
-      const value = text(row, source);
-      const href = opens[id]?.length > 0 && /\d/.test(value) && queryAddress(state, opens[id]);
+  function rowElement(row, view) {
+    const [{ state, report }, key] = [view, JSON.stringify(row.labels)];
+    const [past, graphs, queries] = [earlier.rows?.get(key), smallGraphs(row), queriesOf(row, report)];
+    const { party } = row;
+    const leadsOn = party && party.type !== "unknown" && keyOf(party) !== (state.party && keyOf(state.party));
+    const name = leadsOn ? h("a", { href: viewAddress(state, { party }), "data-key": key }, row.name) : row.name;
+    const cells = shown?.columns.map(({ id, text, mark, query }) => {
+      const value = text(row, report);
+      const href = query && /\d/.test(value) && queryAddress(state, [query(queries, row)]);
       const link = href ? h("a", { href, title: "Open as a query", "data-key": key + id }, value) : value;
-      const before = earlier && text(earlier, source);
-      const numbers = h("div", {}, link, before && h("small", {}, h("span.unseen", {}, "earlier "), before));
-      return h("td", { className: `${id} ${mark?.(row) ?? ""}` }, h("div", {}, numbers, graphs?.[id]));
+      const before = past && earlier.report && text(past, earlier.report);
+      const numbers = h("div", {}, link, before && before !== "–" && h("small", {}, `was ${before}`));
+      return h("td", { className: `${id} ${mark?.(row) ?? ""}` }, h("div", {}, numbers, graphs[id]));
     });
-    return h("tr", {}, h("th.name", { scope: "row" }, name, h("small", {}, row.note)), cells);
-  }
-
-  /** Paints what is known, and again with each answer. */
-  function load() {
-    if (!shown) return;
-    const own = shown = { ...shown };
-    const { view, rowsOf } = own;
-    /** @param {() => void} [keep] */
-    const repaint = (keep) => {
-      if (shown !== own) return;
-      keep?.();
-      paint();
-    };
-    paint();
-    const isByDuration = /^p\d/.test(order());
-    const durations = addDurations(isByDuration ? own.rows : visible(), view.reader)
-      .then(() => repaint(() => known.rows = byLabels(own.rows)));
-    const rows = isByDuration ? durations.then(visible) : Promise.resolve(visible());
-    view.awaits(durations);
-    view.awaits(rows.then(async (rows) => {
-      const graphs = await smallGraphs(view.reader, rows.map(({ labels }) => labels));
-      repaint(() => known.graphs = new Map(graphs.map((one, index) => [lineKey(rows[index].labels), one])));
-    }));
-    view.awaits(rows.then(async (rows) => {
-      const past = rows.length > 0 ? await view.earlier() : undefined;
-      const wanted = byLabels(rows);
-      const earlier = past ? rowsOf(past).filter(({ labels }) => wanted.has(lineKey(labels))) : [];
-      if (past) await addDurations(earlier, past.reader);
-      repaint(() => known.earlier = byLabels(earlier));
-    }));
+    return h(
+      "tr",
+      {},
+      h("th.name", { scope: "row" }, h("div", { title: row.name }, name), h("small", {}, row.note), strip(row, view)),
+      cells,
+    );
   }
 
   return {
     element,
     /**
      * @param {View} view
-     * @param {(view: Pick<View, "reader" | "mesh">) => Row[]} rowsOf Also called for the earlier time.
-     * @returns {Row[]}
+     * @param {Row[]} [rows] Some of the report's.
+     * @param {typeof columns} [own] In place of the usual columns.
      */
-    show(view, rowsOf) {
-      const scope = JSON.stringify([view.state.time, view.reader.source.id, view.state.party]);
-      if (scope !== known.scope) {
-        known = { scope, rows: new Map(), earlier: new Map(), graphs: new Map() };
-        limit = pageSize;
-      }
-      const rows = rowsOf(view).map((row) => {
-        const { p50, p99, ceiling } = known.rows.get(lineKey(row.labels)) ?? {};
-        return { ...row, p50, p99, ceiling };
-      });
-      shown = { view, rowsOf, rows };
+    show(view, rows = view.report[name], own = columns) {
+      const scope = JSON.stringify([view.state.time, view.report.kind, view.state.party]);
+      if (scope !== earlier.scope) [earlier, limit] = [{ scope }, pageSize];
+      const current = shown = { view, rows, columns: own };
       element.hidden = rows.length === 0;
-      load();
-      return rows;
+      paint();
+      if (element.hidden) return;
+      view.awaits(
+        view.earlier().then((report) => {
+          if (shown !== current || report === earlier.report) return;
+          earlier = { scope, report, rows: new Map(report?.[name].map((row) => [JSON.stringify(row.labels), row])) };
+          paint();
+        }),
+      );
     },
   };
 }

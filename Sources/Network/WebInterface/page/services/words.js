@@ -1,7 +1,7 @@
 import { number } from "../text/numbers.js";
 import { spokenDuration } from "../text/times.js";
 
-/** @typedef {import("./sources/source.js").Party} Party */
+/** @typedef {import("./report.js").Party} Party */
 
 /** What those parties are that are no workloads. @type {Record<string, string>} */
 const explanations = {
@@ -43,18 +43,16 @@ export function shareText(share) {
 }
 
 /**
- * Requests per second, or else bytes.
- * @param {{requests: number, bytes: number}} traffic
+ * Requests per second, or else bytes, or else connections.
+ * @param {{requests: number, bytes?: number, connections?: number}} traffic
  */
-export function volumeText({ requests, bytes }) {
-  return requests > 0 ? `${number(requests, "", 3)}/s` : bytes > 0 ? `${number(bytes, "bytes", 3)}/s` : "–";
+export function volumeText({ requests, bytes = 0, connections = 0 }) {
+  if (requests > 0) return `${number(requests, "", 3)}/s`;
+  return bytes > 0 ? `${number(bytes, "bytes", 3)}/s` : connections > 0 ? `${number(connections, "", 3)} TCP/s` : "–";
 }
 
-/**
- * @param {number} value
- * @param {import("./sources/source.js").Source} source
- */
-export const durationOf = (value, { durations }) => Number.isFinite(value) ? number(value, durations?.unit, 3) : "–";
+/** @param {number | null} seconds */
+export const durationOf = (seconds) => seconds === null ? "–" : number(seconds, "seconds", 3);
 
 /**
  * Whether a party has all the words that somebody looks for.
@@ -66,13 +64,5 @@ export function isFound({ name, namespace, cluster }, find) {
   return find.toLowerCase().split(/\s+/).every((word) => text.includes(word));
 }
 
-/**
- * The time that the numbers cover, as the end of a sentence.
- * @param {{seconds: number, span: {start: number, end: number, isFixed: boolean}}} reader
- */
-export function periodOf({ seconds, span: { start, end, isFixed } }) {
-  if (isFixed && Math.round(end - start) === seconds) return "in this range";
-  return isFixed
-    ? `in the ${spokenDuration(seconds)} up to the end of this range`
-    : `in the last ${spokenDuration(seconds)}`;
-}
+/** @param {number} seconds */
+export const distanceText = (seconds) => `${seconds === 7 * 86_400 ? "a week" : spokenDuration(seconds)} earlier`;

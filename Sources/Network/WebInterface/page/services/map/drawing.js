@@ -1,10 +1,10 @@
-import { healthOf, trafficOf } from "../mesh.js";
+import { trafficOf } from "./mesh.js";
 import { svg } from "../svg.js";
 import { explanation, shareText, volumeText } from "../words.js";
 
 /** @typedef {import("./graph.js").Box} Box */
 /** @typedef {import("./graph.js").Edge} Edge */
-/** @typedef {import("../mesh.js").Traffic} Traffic */
+/** @typedef {import("./mesh.js").Traffic} Traffic */
 /** @typedef {{x: number, y: number}} Point */
 
 /** Pixels of a box, and from one box to the next. */
@@ -39,7 +39,7 @@ export function drawMap({ boxes, edges }, places, { gone, address, hasNumbers })
   const worstInto = new Map(edges.toReversed().map((edge) => [edge.to, edge]));
   const lines = edges.toReversed().map((edge) => {
     const isLabelled = hasNumbers ||
-      (healthOf(edge.traffic) === "failing" && !edge.isFolded && worstInto.get(edge.to) === edge);
+      (edge.traffic.health === "failing" && !edge.isFolded && worstInto.get(edge.to) === edge);
     return { edge, path: line(edge, at(edge.from), at(edge.to)), label: label(edge, isLabelled, hasNumbers) };
   });
   /**
@@ -52,8 +52,10 @@ export function drawMap({ boxes, edges }, places, { gone, address, hasNumbers })
       for (const part of [path, label]) part.classList.toggle("near", edge.from === key || edge.to === key);
       const isAtCaller = hasNumbers ? at(edge.from).x === margin.x : edge.to === key;
       const { x, y } = at(isAtCaller ? edge.from : edge.to);
+      // The label stands on the side from which the line does not come.
+      const offset = at(isAtCaller ? edge.to : edge.from).y < y ? 14 : -12;
       label.setAttribute("text-anchor", isAtCaller ? "start" : "end");
-      label.setAttribute("transform", `translate(${isAtCaller ? x + size.width + 6 : x - 8} ${y - 12})`);
+      label.setAttribute("transform", `translate(${isAtCaller ? x + size.width + 6 : x - 8} ${y + offset})`);
     }
   }
   const links = boxes.map((box) => {
@@ -69,7 +71,7 @@ export function drawMap({ boxes, edges }, places, { gone, address, hasNumbers })
     ];
     const link = svg("a", {
       href: address(box),
-      class: `box ${box.kind} ${healthOf(box.traffic)}`,
+      class: `box ${box.kind} ${box.traffic.health}`,
       "data-key": box.key,
       "aria-label": words.filter(Boolean).join("; "),
     }, face(box, at(box.key)));
@@ -93,7 +95,7 @@ export function drawMap({ boxes, edges }, places, { gone, address, hasNumbers })
 }
 
 /** @param {Traffic} traffic */
-const failedText = (traffic) => healthOf(traffic) ? ` (${shareText(traffic.failed)} fail)` : "";
+const failedText = (traffic) => traffic.health && traffic.failed ? ` (${shareText(traffic.failed ?? NaN)} fail)` : "";
 
 /** @param {Traffic} traffic */
 const trafficText = (traffic) => volumeText(traffic) + failedText(traffic);
@@ -111,8 +113,13 @@ function face({ name, note, traffic, kind, members, own }, { x, y }) {
       : [...letters.slice(0, length - end - 1), "…", ...letters.slice(letters.length - end)].join("");
   };
   const isNode = kind === "node";
-  const failed = shareText(traffic.failed);
-  const number = healthOf(traffic) ? (isNode ? `${failed} fail` : `≤ ${failed}`) : isNode ? volumeText(traffic) : "";
+  const failed = shareText(traffic.failed ?? NaN);
+  const problem = traffic.health === "slow" ? "slow" : isNode ? `${failed} fail` : `≤ ${failed}`;
+  const number = traffic.health === "slow" || traffic.health && traffic.failed
+    ? problem
+    : isNode
+    ? volumeText(traffic)
+    : "";
   const title = [name, note, isNode && explanation(members[0]), own && `Calls itself: ${trafficText(own)}`];
   return [
     svg("title", {}, title.filter(Boolean).join(" · ")),
@@ -120,7 +127,7 @@ function face({ name, note, traffic, kind, members, own }, { x, y }) {
     svg("text", { x: x + 10, y: y - 3 }, short(name, longestName - (own ? 2 : 0), 7)),
     svg("text", { x: x + 10, y: y + 14, class: "note" }, short(note, 25 - number.length, 0)),
     svg("text", { x: x + size.width - 10, y: y + 14, class: "note amount" }, number),
-    own && svg("text", { x: x + size.width - 8, y: y - 3, class: `amount self ${healthOf(own)}` }, "↻"),
+    own && svg("text", { x: x + size.width - 8, y: y - 3, class: `amount self ${own.health}` }, "↻"),
   ];
 }
 
@@ -164,15 +171,15 @@ function line(edge, from, to) {
  */
 function label(edge, isAlways, hasRoom) {
   const { traffic, isFolded } = edge;
-  const failed = `${isFolded ? "≤ " : ""}${shareText(traffic.failed)} fail`;
-  const text = hasRoom ? trafficText(traffic) : healthOf(traffic) === "failing" ? failed : volumeText(traffic);
+  const failed = `${isFolded ? "≤ " : ""}${shareText(traffic.failed ?? NaN)} fail`;
+  const text = hasRoom ? trafficText(traffic) : traffic.health === "failing" ? failed : volumeText(traffic);
   return svg("text", { class: `label ${classesOf(edge)} ${isAlways ? "always" : ""}` }, text);
 }
 
 /** @param {Edge} edge */
 function classesOf({ traffic, isMinor }) {
   const isTCP = traffic.requests === 0 && traffic.bytes + traffic.connections > 0;
-  return `${healthOf(traffic)} ${isMinor ? "minor" : ""} ${isTCP ? "tcp" : ""}`;
+  return `${traffic.health} ${isMinor ? "minor" : ""} ${isTCP ? "tcp" : ""}`;
 }
 
 /**

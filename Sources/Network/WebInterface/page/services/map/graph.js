@@ -1,10 +1,10 @@
 import { count } from "../../text/numbers.js";
-import { haveEnded, healthOf, isBusy, isWaypoint, ownCalls, trafficOf, worseFirst } from "../mesh.js";
+import { isBusy, trafficOf, worseFirst } from "./mesh.js";
 import { isFound, placeOf } from "../words.js";
 
-/** @typedef {import("../mesh.js").Mesh} Mesh */
-/** @typedef {import("../mesh.js").Node} Node */
-/** @typedef {import("../mesh.js").Traffic} Traffic */
+/** @typedef {import("./mesh.js").Mesh} Mesh */
+/** @typedef {import("./mesh.js").Node} Node */
+/** @typedef {import("./mesh.js").Traffic} Traffic */
 
 /**
  * A box of the map: one node, or several that are folded.
@@ -40,13 +40,13 @@ const [mostBoxes, mostNeighbours, mostEdges] = [40, 15, 40];
  * @returns {Graph}
  */
 export function overviewGraph(mesh, { find, open }) {
-  const nodes = [...mesh.nodes.values()].filter((node) => isFound(node, find) && (find || !isWaypoint(node)));
+  const nodes = [...mesh.nodes.values()].filter((node) => isFound(node, find) && (find || !node.isWaypoint));
   if (nodes.length <= mostBoxes) return connected(nodes.map(boxOf), mesh);
   const namespaces = Map.groupBy(nodes, ({ namespace }) => namespace);
   const opened = namespaces.size === 1 ? nodes : open === undefined ? undefined : namespaces.get(open);
   const near = new Set(
     opened?.flatMap(({ incoming, outgoing }) => [...incoming, ...outgoing])
-      .flatMap(({ from, to }) => [from?.namespace, to.namespace]),
+      .flatMap(({ from, to }) => [from.namespace, to.namespace]),
   );
   const folded = [...namespaces].filter(([name, members]) => members !== opened && (!opened || near.has(name)))
     .filter(() => namespaces.size > 1).map(([name, members]) => namespaceBox(name, members));
@@ -89,7 +89,7 @@ export function selectionGraph(node) {
   return { boxes: columns.flat(), edges: sides.flatMap(({ edges }) => edges), places };
 }
 
-/** @param {import("../mesh.js").Call[]} calls */
+/** @param {import("./mesh.js").Call[]} calls */
 const selfCalls = (calls) => calls.some(isBusy) ? trafficOf(calls) : undefined;
 
 /**
@@ -101,8 +101,8 @@ function boxOf(node) {
   return {
     key,
     name,
-    note: haveEnded(ownCalls(node)) ? "no more samples" : placeOf(node),
-    traffic: trafficOf(ownCalls(node)),
+    note: node.hasEnded ? "no more samples" : placeOf(node),
+    traffic: node.traffic,
     members: [node],
     kind: "node",
   };
@@ -114,8 +114,8 @@ function boxOf(node) {
  * @returns {Box}
  */
 function namespaceBox(name, members) {
-  const all = members.map((node) => trafficOf(ownCalls(node))).sort(worseFirst);
-  const failing = all.filter((traffic) => healthOf(traffic) === "failing").length;
+  const all = members.map((node) => node.traffic).sort(worseFirst);
+  const failing = all.filter((traffic) => traffic.health === "failing").length;
   const amount = members.length === 1 ? "1 workload" : `${count(members.length)} workloads`;
   const note = failing > 0 ? `${count(failing)} of ${count(members.length)} failing` : amount;
   return { key: `namespace ${name}`, name: name || "no namespace", note, traffic: all[0], members, kind: "namespace" };
@@ -148,19 +148,6 @@ function worst(boxes, limit, noun, judge = ({ traffic }) => traffic) {
 }
 
 /**
- * The sum of some calls, in which healthy pairs of nodes do not hide a failing one.
- * @param {import("../mesh.js").Call[]} calls
- */
-function worstPair(calls) {
-  const pairs = [...Map.groupBy(calls, ({ from, to }) => from?.key + to.key).values()].map(trafficOf).sort(worseFirst);
-  const traffic = trafficOf(calls);
-  return {
-    traffic: healthOf(pairs[0]) ? { ...traffic, failed: pairs[0].failed } : traffic,
-    isFolded: pairs.length > 1,
-  };
-}
-
-/**
  * Adds up the calls between boxes.
  * @param {Box[]} boxes
  * @param {Mesh} mesh
@@ -170,11 +157,17 @@ function connected(boxes, mesh) {
   const boxAt = new Map(boxes.flatMap((box) => box.members.map((node) => [node, box])));
   /** @type {Edge[]} */
   const edges = [];
-  for (const [from, outgoing] of Map.groupBy(mesh.calls, (call) => call.from && boxAt.get(call.from))) {
+  for (const [from, outgoing] of Map.groupBy(mesh.calls, (call) => boxAt.get(call.from))) {
     for (const [to, calls] of Map.groupBy(outgoing, (call) => boxAt.get(call.to))) {
       if (from && from === to && from.kind === "node") from.own = selfCalls(calls);
       if (from && to && from !== to) {
-        edges.push({ from: from.key, to: to.key, ...worstPair(calls), isMinor: false });
+        edges.push({
+          from: from.key,
+          to: to.key,
+          traffic: trafficOf(calls),
+          isFolded: calls.length > 1,
+          isMinor: false,
+        });
       }
     }
   }
@@ -189,7 +182,7 @@ function connected(boxes, mesh) {
   let free = mostEdges - needed.size;
   for (const edge of edges) {
     const { requests, bytes } = edge.traffic;
-    edge.isMinor = !needed.has(edge) && (requests + bytes === 0 || free-- <= 0) && healthOf(edge.traffic) !== "failing";
+    edge.isMinor = !needed.has(edge) && (requests + bytes === 0 || free-- <= 0) && edge.traffic.health !== "failing";
   }
   return { boxes, edges };
 }

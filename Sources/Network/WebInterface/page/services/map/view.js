@@ -1,14 +1,15 @@
 import { fill, h } from "../../frame/elements.js";
 import { count } from "../../text/numbers.js";
-import { isWaypoint, keyOf } from "../mesh.js";
+import { keyOf } from "../report.js";
 import { viewAddress } from "../state.js";
 import { explanation } from "../words.js";
 import { drawMap } from "./drawing.js";
 import { overviewGraph, selectionGraph } from "./graph.js";
 import { extend } from "./layout.js";
+import { meshOf } from "./mesh.js";
 
 /** @typedef {import("../state.js").State} State */
-/** @typedef {import("../table.js").View} View */
+/** @typedef {import("../report.js").View} View */
 /** @typedef {import("./graph.js").Box} Box */
 
 /** Below this scale, names cannot be read; a wider map scrolls. */
@@ -58,10 +59,11 @@ export function mapView(change) {
    * Places the boxes of an overview, and returns those that have vanished.
    * @param {import("./graph.js").Graph} graph
    * @param {View} view
+   * @param {import("./mesh.js").Mesh} mesh
    */
-  function place({ boxes, edges }, { state, mesh, reader }) {
+  function place({ boxes, edges }, { state, report }, mesh) {
     const isFolded = boxes.some(({ kind }) => kind !== "node");
-    const id = JSON.stringify([reader.source.id, state.find, state.open, isFolded]);
+    const id = JSON.stringify([report.kind, state.find, state.open, isFolded]);
     if (layout.id !== id) layout = { id, places: new Map(), boxes: [] };
     const gone = layout.boxes.filter(({ kind, key }) => kind === "node" && !mesh.nodes.has(key)).slice(0, mostGone);
     layout.boxes = [...boxes, ...gone];
@@ -74,10 +76,11 @@ export function mapView(change) {
    * @returns {boolean} Whether there is anything to see.
    */
   function show(view) {
-    const { state, mesh } = shown = view;
+    const { state, report } = shown = view;
+    const mesh = meshOf(report);
     const selected = state.party && mesh.nodes.get(keyOf(state.party));
     const graph = selected ? selectionGraph(selected) : overviewGraph(mesh, state);
-    const gone = selected ? [] : place(graph, view);
+    const gone = selected ? [] : place(graph, view, mesh);
     const page = viewAddress(state, { party: selected });
     /** @param {Partial<State>} next */
     const mapAddress = (next) => viewAddress(state, { isMap: true, find: state.find, open: state.open, ...next });
@@ -125,7 +128,7 @@ export function mapView(change) {
         h("span.grey", {}, "Callers are at the left; dashed lines are TCP. Select a box for its neighbours."),
       graph.boxes.some(({ kind }) => kind === "namespace") &&
         h("span.grey", {}, "Grey boxes are namespaces, with the highest share of failures in them."),
-      !selected && !state.find && [...mesh.nodes.values()].some(isWaypoint) &&
+      !selected && !state.find && [...mesh.nodes.values()].some((node) => node.isWaypoint) &&
         h("span.grey", {}, "Waypoints are left out; the table has them."),
       minor > 0 &&
         h("span.grey", {}, `${count(minor)} more lines appear when you point at a box.`),

@@ -2,24 +2,32 @@ import { alertAddress } from "../../alerts/address.js";
 import { data, ServerError } from "../../data/client.js";
 import { fill, h } from "../../frame/elements.js";
 import { count } from "../../text/numbers.js";
-import { ownServices } from "./neighbours.js";
 
 /** @typedef {{labels: Record<string, string>, annotations?: Record<string, string>, state: string}} Alert */
 
 const maximumRows = 5;
 
 /**
- * Whether an alert has the labels of a party's requests, or names it as Kubernetes does.
+ * Whether an alert names a party as Engram, Istio, OpenTelemetry or Kubernetes does.
  * @param {Alert} alert
- * @param {import("../sources/source.js").Party} party
- * @param {import("../sources/source.js").Source} source
+ * @param {import("../report.js").Party} party
  */
-export function concerns({ labels }, party, source) {
-  const { name, namespace } = party;
-  const sets = [source.select(party, "callee"), source.select(party, "caller"), { namespace, workload: name }, {
-    namespace,
-    deployment: name,
-  }];
+function concerns({ labels }, { type, name, namespace, cluster }) {
+  /** @param {string} side */
+  const istio = (side) => ({
+    [`${side}_workload`]: name,
+    [`${side}_workload_namespace`]: namespace,
+    [`${side}_cluster`]: cluster,
+  });
+  const sets = type === "workload"
+    ? [
+      istio("source"),
+      istio("destination"),
+      { service_name: name, service_namespace: namespace },
+      { job: namespace ? `${namespace}/${name}` : name },
+      ...["workload", "deployment", "service", "server", "client"].map((label) => ({ namespace, [label]: name })),
+    ]
+    : ["host", "workload", "destination_service", "destination_service_name"].map((label) => ({ [label]: name }));
   return sets.map(Object.entries).some((set) =>
     set.some(([label, value]) =>
       labels[label] === value && value.endsWith(name) && !/namespace$|cluster$/.test(label)
@@ -32,20 +40,15 @@ export function concerns({ labels }, party, source) {
 export function alertList() {
   const element = h("ul.own-alerts", { "aria-label": "Alerts", hidden: true });
 
-  /**
-   * @param {import("../mesh.js").Node} node
-   * @param {import("../table.js").View} view
-   */
-  async function load(node, view) {
-    const { source, signal } = view.reader;
+  /** @param {import("../report.js").View} view */
+  async function load({ report, signal }) {
     /** @type {{alerts: Alert[]}} */
     const { alerts } = await data("alerts", {}, { signal, isOptional: true }).catch((error) => {
       // The server has no rules, or the token may not see them.
       if (error instanceof ServerError && error.status < 500) return { alerts: [] };
       throw error;
     });
-    const parties = [node, ...ownServices(node, view)];
-    const own = alerts.filter((alert) => parties.some((party) => concerns(alert, party, source)))
+    const own = alerts.filter((alert) => report.rows.some(({ party }) => party && concerns(alert, party)))
       .sort((a, b) => a.state.localeCompare(b.state));
     element.hidden = own.length === 0;
     fill(
@@ -66,11 +69,12 @@ export function alertList() {
   let shownKey = "";
   return {
     element,
-    /** @type {(...parameters: Parameters<typeof load>) => void} */
-    show(node, view) {
-      if (node.key !== shownKey) element.hidden = true;
-      shownKey = node.key;
-      view.awaits(load(node, view));
+    /** @param {import("../report.js").View} view */
+    show(view) {
+      const key = JSON.stringify(view.state.party);
+      if (key !== shownKey) element.hidden = true;
+      shownKey = key;
+      view.awaits(load(view));
     },
   };
 }

@@ -2,19 +2,20 @@ import { largestChange } from "../../changes/causes.js";
 import { changesPanel } from "../../changes/panel.js";
 import { createChart } from "../../chart/chart.js";
 import { createHeatmap } from "../../chart/heatmap.js";
+import { stepFor } from "../../chart/scale.js";
 import { swatch } from "../../chart/swatch.js";
 import { bucketsOf, trimmed } from "../../data/buckets.js";
+import { traceOf } from "../../data/exemplars.js";
+import { queryRange } from "../../data/query.js";
 import { joined } from "../../data/range.js";
+import { gridOf } from "../../explore/state.js";
 import { fill, h } from "../../frame/elements.js";
-import { parseDuration } from "../../text/times.js";
-import { ownLabels } from "../mesh.js";
-import { scopeOf } from "../queries.js";
+import { queriesOf } from "../queries.js";
+import { clock } from "../sentence.js";
 import { queryAddress } from "../state.js";
-import { exemplarsOf } from "./traces.js";
 
 /** @typedef {import("../state.js").State} State */
-/** @typedef {import("../table.js").View} View */
-/** @typedef {import("../mesh.js").Node} Node */
+/** @typedef {import("../report.js").View} View */
 /** @typedef {import("../../data/range.js").Frame} Frame */
 
 /**
@@ -30,34 +31,55 @@ import { exemplarsOf } from "./traces.js";
 /** Pixels of a graph, for the choice of its step. */
 const width = 400;
 
+/** @param {View} view */
+const stepOf = ({ span }) => stepFor(span.end - span.start, width);
+
+/** @param {View} view */
+const ownQueries = (view) => queriesOf(view.report.rows[0], view.report, stepOf(view));
+
 /**
- * @param {Node} node
- * @param {import("../reader.js").Reader} reader
+ * @param {string} query
+ * @param {View} view
+ * @param {number} [back] Seconds.
+ */
+async function readFrame(query, view, back = 0) {
+  const grid = gridOf(view.span, stepOf(view));
+  const frame = await queryRange(query, { ...grid, start: grid.start - back }, view.signal);
+  // Infos are for the author of a query.
+  for (const warning of frame.warnings) if (!warning.startsWith("PromQL info")) view.warnings.add(warning);
+  return frame;
+}
+
+/** @param {View} view */
+function exemplarsOf({ report: { traces: { exemplars } } }) {
+  const shown = exemplars.map(({ labels, time, seconds, code }) => ({
+    time,
+    value: seconds,
+    series: { code },
+    trace: traceOf(labels),
+  }));
+  return { shown, all: shown.length };
+}
+
+/**
+ * @param {View} view
  * @returns {Graph[]}
  */
-function graphsOf(node, reader) {
-  const { durations, sizes, bytes } = reader.source;
-  const { queries } = reader.graph(width);
-  const scope = scopeOf(ownLabels(reader.source, node));
-  /** @param {import("../sources/source.js").Histogram} histogram */
-  const quantiles = (histogram) => ({
-    lines: { p50: queries.quantile(scope, histogram, 0.5), p99: queries.quantile(scope, histogram, 0.99) },
-    unit: histogram.unit,
-  });
-  const tcp = Object.fromEntries(bytes.map(({ title, metric }) => [title, queries.rate(scope, metric)]));
+function graphsOf(view) {
+  const { requests, failed, mean, quantile, sum } = ownQueries(view);
+  /** @type {(measure?: string) => Graph["lines"]} */
+  const quantiles = (measure) => ({ p50: quantile(0.5, measure), p99: quantile(0.99, measure) });
+  const tcp = Object.fromEntries(["sent", "received"].map((operation) => [operation, sum("tcp_bytes", { operation })]));
+  const duration = view.report.rows[0].mean
+    ? { title: "Mean duration", lines: { mean } }
+    : { title: "Duration", lines: quantiles() };
   return [
-    {
-      id: "requests",
-      title: "Requests",
-      lines: { requests: queries.requests(scope) },
-      unit: "",
-      isRate: true,
-      isMain: true,
-    },
-    { id: "failures", title: "Failures", lines: { failed: queries.failedShare(scope) }, unit: "ratio", isMain: true },
-    ...(durations ? [{ id: "duration", title: "Duration", ...quantiles(durations), isMain: true }] : []),
+    { id: "requests", title: "Requests", lines: { requests }, unit: "", isRate: true, isMain: true },
+    { id: "failures", title: "Failures", lines: { failed }, unit: "ratio", isMain: true },
+    { id: "duration", ...duration, unit: "seconds", isMain: true },
     { id: "tcp", title: "TCP per second", lines: tcp, unit: "bytes", isRate: true, isMain: true },
-    ...sizes.map(({ title, histogram }, index) => ({ id: `size${index}`, title, ...quantiles(histogram) })),
+    { id: "size0", title: "Request size", lines: quantiles("request_bytes_bucket"), unit: "bytes" },
+    { id: "size1", title: "Response size", lines: quantiles("response_bytes_bucket"), unit: "bytes" },
   ];
 }
 
@@ -67,6 +89,8 @@ function graphsOf(node, reader) {
  */
 export function workloadGraphs(change) {
   const changes = changesPanel(() => change({ change: undefined }), zoomIn);
+  const podChanges = changesPanel(() => change({ change: undefined }), zoomIn, "What changed in the pods?");
+  const rollouts = h("p.grey.footnote");
   const [mainRow, otherRow] = [h("div.graph-row"), h("div.graph-row")];
   const heatmap = heatmapView((start, end) => change({ change: { graph: "duration", start, end } }));
   /** @type {Map<string, ReturnType<typeof graphView>>} */
@@ -84,14 +108,11 @@ export function workloadGraphs(change) {
   }
 
   return {
-    main: h("div", {}, mainRow, changes.element),
+    main: h("div", {}, mainRow, rollouts, changes.element, podChanges.element),
     others: h("div", {}, heatmap.element, otherRow),
-    /**
-     * @param {Node} node
-     * @param {View} view
-     */
-    show(node, view) {
-      const graphs = graphsOf(node, view.reader);
+    /** @param {View} view */
+    show(view) {
+      const graphs = graphsOf(view);
       const range = view.state.change;
       const key = JSON.stringify(view.state.party);
       for (const [id, one] of views) if (key !== shownKey || !graphs.some((graph) => graph.id === id)) one.clear();
@@ -101,11 +122,17 @@ export function workloadGraphs(change) {
           graphView(graph.id, (start, end) => change({ change: { graph: graph.id, start, end } }));
         if (!views.has(graph.id)) (graph.isMain ? mainRow : otherRow).append(own.element);
         views.set(graph.id, own);
-        own.shade(range);
-        if (view.reader !== shown?.reader) view.awaits(own.load(graph, node, view));
+        own.shade([...(range ? [range] : []), ...view.report.rollouts.map(({ time }) => ({ start: time, end: time }))]);
+        if (view.report !== shown?.report) view.awaits(own.load(graph, view));
       }
-      if (view.reader !== shown?.reader) view.awaits(heatmap.load(node, view));
+      if (view.report !== shown?.report) view.awaits(heatmap.load(view));
       [shown, shownKey] = [view, key];
+      const last = view.report.rollouts.at(-1);
+      fill(rollouts, last && `Upright lines are rollouts; the last one was ${last.name} at ${clock(last.time)}.`);
+      // Only the destination's series know the pod that has answered.
+      if (range?.graph === "failures" && view.report.pods.length > 1) {
+        podChanges.show({ query: ownQueries(view).failedAttempts, start: range.start, end: range.end });
+      } else podChanges.hide();
       const query = Object.values(graphs.find(({ id }) => id === range?.graph)?.lines ?? {}).at(-1);
       if (!range || !query) return changes.hide();
       const isNew = changes.element.hidden;
@@ -129,7 +156,7 @@ function graphView(id, explain) {
   let drawing;
   /** @type {{start: number, end: number}[]} */
   let shaded = [];
-  /** @type {Awaited<ReturnType<typeof exemplarsOf>>} */
+  /** @type {ReturnType<typeof exemplarsOf>} */
   let points = { shown: [], all: 0 };
 
   function explainLargest() {
@@ -150,28 +177,25 @@ function graphView(id, explain) {
     clear() {
       [drawing, points, element.hidden] = [undefined, { shown: [], all: 0 }, true];
     },
-    /** @param {State["change"]} range */
-    shade(range) {
-      shaded = range ? [range] : [];
+    /** @param {typeof shaded} spans */
+    shade(spans) {
+      shaded = spans;
       draw();
     },
     /**
      * @param {Graph} graph
-     * @param {Node} node
      * @param {View} view
      */
-    async load({ title: name, lines, unit, isRate = false, isMain }, node, { reader, state }) {
-      const { grid } = reader.graph(width);
+    async load({ title: name, lines, unit, isRate = false, isMain }, view) {
       /** @param {number} back */
-      const read = (back) =>
-        Promise.all(Object.values(lines).map((query) => reader.frame(query, { ...grid, start: grid.start - back })));
+      const read = (back) => Promise.all(Object.values(lines).map((query) => readFrame(query, view, back)));
       const frames = await read(0);
       const names = Object.keys(lines).filter((_, index) => frames[index].labels.length > 0);
       element.hidden = names.length === 0;
       if (element.hidden) return;
       fill(title, name);
       fill(key, names.length > 1 && names.map((one, index) => h("span", {}, swatch(index), one)));
-      link.href = queryAddress(state, Object.values(lines));
+      link.href = queryAddress(view.state, Object.values(lines));
       link.ariaLabel = `Query of ${name}`;
       button.ariaLabel = `What changed? ${name}`;
       const own = drawing = {
@@ -183,14 +207,11 @@ function graphView(id, explain) {
         name: (index) => names[index],
         colour: (index) => index,
       };
+      if (id === "duration") points = exemplarsOf(view);
       draw();
-      const back = isMain && parseDuration(state.time.before);
-      const [earlier, found] = await Promise.all([
-        back ? read(back) : [],
-        id === "duration" ? exemplarsOf(node, reader) : points,
-      ]);
+      const earlier = isMain && view.back > 0 ? await read(view.back) : [];
       const past = earlier.filter((_, index) => frames[index].labels.length > 0);
-      [own.before, points] = [past.length > 0 ? joined(past) : undefined, found];
+      own.before = past.length > 0 ? joined(past) : undefined;
       draw();
     },
   };
@@ -208,32 +229,16 @@ function heatmapView(explain) {
   );
   return {
     element,
-    /**
-     * @param {Node} node
-     * @param {View} view
-     */
-    async load(node, { reader, state }) {
-      const { durations } = reader.source;
-      const { grid, queries } = reader.graph(width);
-      const scope = scopeOf(ownLabels(reader.source, node));
-      for (const query of durations ? queries.heatmaps(scope, durations) : []) {
-        const frame = await reader.frame(query, grid);
-        const buckets = bucketsOf(frame);
-        if (!durations || !buckets?.counts.some((count) => count > 0)) continue;
-        element.hidden = false;
-        link.href = queryAddress(state, [query]);
-        heatmap.draw(frame, trimmed(buckets, frame.count), durations.unit);
-        heatmap.mark(await exemplarsOf(node, reader));
-        const counts = durations.classic
-          ? await reader.read(reader.queries.bucketCounts(scope, durations.classic))
-          : [];
-        const byBound = [...Map.groupBy(counts, ({ labels }) => Number(labels.le)).values()];
-        // Senders write the same bound as 100 or as 100.0.
-        const differ = new Set(byBound.map((own) => own.reduce((sum, { value }) => sum + value, 0))).size > 1;
-        if (differ) reader.warn("Pods have different buckets, so the quantiles and the heatmap may be wrong.");
-        return;
-      }
-      element.hidden = true;
+    /** @param {View} view */
+    async load(view) {
+      const query = ownQueries(view).sum("request_seconds_bucket", {}, "le");
+      const frame = await readFrame(query, view);
+      const buckets = bucketsOf(frame);
+      element.hidden = !buckets?.counts.some((count) => count > 0);
+      if (!buckets || element.hidden) return;
+      link.href = queryAddress(view.state, [query]);
+      heatmap.draw(frame, trimmed(buckets, frame.count), "seconds");
+      heatmap.mark(exemplarsOf(view));
     },
   };
 }

@@ -1,7 +1,6 @@
 import { fill, h } from "../../frame/elements.js";
 import { count } from "../../text/numbers.js";
-import { ownCalls, ownLabels, trafficOf } from "../mesh.js";
-import { scopeOf } from "../queries.js";
+import { queriesOf } from "../queries.js";
 import { queryAddress } from "../state.js";
 import { shareText, volumeText } from "../words.js";
 
@@ -12,26 +11,21 @@ export function responseTable() {
   const element = h("section");
   return {
     element,
-    /**
-     * @param {import("../mesh.js").Node} node
-     * @param {import("../table.js").View} view
-     */
-    show(node, { reader, state }) {
-      const calls = ownCalls(node).filter(({ requests, response }) => requests > 0 && response.code);
-      const all = trafficOf(calls).requests;
-      const groups = [...Map.groupBy(calls, ({ response }) => response.code).values()]
-        .map((own) => ({ ...own[0].response, traffic: trafficOf(own) }))
-        .sort((a, b) => b.traffic.failures - a.traffic.failures || b.traffic.requests - a.traffic.requests);
-      const scope = { ...scopeOf(ownLabels(reader.source, node)), by: reader.source.responseLabels };
-      const href = queryAddress(state, [reader.queries.requests(scope)]);
-      const rows = groups.slice(0, maximumRows).map(({ code, words, traffic }) =>
+    /** @param {import("../report.js").View} view */
+    show({ report, state }) {
+      const { responses: groups, rows: [own], start, end } = report;
+      const all = Math.max(own.requests + own.failed_connections, own.requests > 0 ? 0 : own.connections);
+      const href = queryAddress(state, [
+        queriesOf(own, report).sum(own.requests > 0 ? "requests" : "failed_connections", {}, "code"),
+      ]);
+      const rows = groups.slice(0, maximumRows).map(({ code, words, count, is_failure: isFailure }) =>
         h(
           "tr",
           {},
-          h("th", { scope: "row", className: traffic.failures > 0 ? "failing" : "" }, h("code", {}, code)),
+          h("th", { scope: "row", className: isFailure ? "failing" : "" }, h("code", {}, code)),
           h("td", {}, words),
-          h("td.number", {}, volumeText(traffic)),
-          h("td.number", {}, shareText(traffic.requests / all)),
+          h("td.number", {}, volumeText({ requests: count / (end - start) })),
+          h("td.number", {}, shareText(count / all)),
         )
       );
       element.hidden = rows.length === 0;

@@ -1,17 +1,17 @@
 import { fill, h } from "../../frame/elements.js";
-import { keyOf } from "../mesh.js";
+import { incidentList } from "../incidents.js";
+import { sentence } from "../sentence.js";
 import { viewAddress } from "../state.js";
 import { trafficTable } from "../table.js";
 import { explanation, placeOf } from "../words.js";
 import { alertList } from "./alerts.js";
 import { workloadGraphs } from "./graphs.js";
-import { calleeRows, callerRows, hostRows, operationRows, ownRows, versionRows } from "./neighbours.js";
+import { podTables } from "./pods.js";
 import { responseTable } from "./responses.js";
-import { summary } from "./summary.js";
 import { traceList } from "./traces.js";
 
 /** @typedef {import("../state.js").State} State */
-/** @typedef {import("../table.js").View} View */
+/** @typedef {import("../report.js").View} View */
 
 /**
  * The page of one workload or host.
@@ -21,16 +21,16 @@ export function workloadView(change) {
   const [heading, tools] = [h("div.workload-heading"), h("div.workload-tools")];
   const graphs = workloadGraphs(change);
   const [alerts, responses, traces] = [alertList(), responseTable(), traceList()];
-  const own = trafficTable("Workload");
+  const [own, incidents, pods] = [trafficTable("Workload", "rows"), incidentList(), podTables()];
   const tables = /** @type {const} */ ([
-    ["Operations", "Operation", operationRows],
-    ["Callers", "Caller", callerRows],
-    ["Callees", "Callee", calleeRows],
-    ["Versions", "Version", versionRows],
-    ["Hosts", "Host", hostRows],
-  ]).map(([title, column, rowsOf]) => {
-    const table = trafficTable(column);
-    return { rowsOf, table, element: h("section", {}, h("h2", {}, title), table.element) };
+    ["Operations", "Operation", "operations"],
+    ["Callers", "Caller", "callers"],
+    ["Callees", "Callee", "callees"],
+    ["Versions", "Version", "versions"],
+    ["Hosts", "Host", "hosts"],
+  ]).map(([title, column, name]) => {
+    const table = trafficTable(column, name);
+    return { table, element: h("section", {}, h("h2", {}, title), table.element) };
   });
   const element = h(
     "div",
@@ -38,7 +38,9 @@ export function workloadView(change) {
     alerts.element,
     own.element,
     graphs.main,
+    incidents.element,
     h("div.halves", {}, responses.element, traces.element),
+    pods.element,
     tables.map(({ element }) => element),
     graphs.others,
   );
@@ -49,30 +51,24 @@ export function workloadView(change) {
     element,
     /** @param {View} view */
     show(view) {
-      const { state, reader } = view;
-      if (!state.party) return;
-      const { party } = state;
-      /** The node may have had no requests in the last minutes. @param {Pick<View, "mesh">} one */
-      const nodeIn = ({ mesh }) => mesh.nodes.get(keyOf(party)) ?? { ...party, key: "", incoming: [], outgoing: [] };
-      const node = nodeIn(view);
+      const { state, report } = view;
+      const { party } = report.rows[0];
+      if (!party) return;
       fill(
         heading,
-        h("h1", {}, node.name, " ", h("span.grey", {}, placeOf(node))),
-        h("p.answer", {}, summary(node, view)),
-        explanation(node) && h("p.grey", {}, explanation(node)),
+        h("h1", {}, party.name, " ", h("span.grey", {}, placeOf(party))),
+        h("p.answer", {}, sentence(report.headline, state)),
+        explanation(party) && h("p.grey", {}, explanation(party)),
       );
       fill(
         tools,
         h("a", { href: viewAddress(state, {}) }, "All services"),
-        reader.source.caller && h("a", { href: viewAddress(state, { party, isMap: true }) }, "On the map"),
+        report.has_callers && h("a", { href: viewAddress(state, { party, isMap: true }) }, "On the map"),
       );
-      graphs.show(node, view);
-      traces.show(node, view);
-      alerts.show(node, view);
-      responses.show(node, view);
-      own.show(view, (one) => ownRows(nodeIn(one), one, state));
-      for (const { rowsOf, table, element } of tables) {
-        element.hidden = table.show(view, (one) => rowsOf(nodeIn(one), one, state)).length === 0;
+      for (const part of [graphs, traces, alerts, responses, own, incidents, pods]) part.show(view);
+      for (const { table, element } of tables) {
+        table.show(view);
+        element.hidden = table.element.hidden;
       }
     },
   };
