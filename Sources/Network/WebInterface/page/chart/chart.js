@@ -88,7 +88,7 @@ export function createChart(handlers, id = "chart-summary") {
     const [lowest, highest] = extremes(drawing);
     scale = isLog
       ? logScale(lowest, highest)
-      : valueScale(isRate ? Math.min(0, lowest) : lowest, highest, surface.height < 240 ? 3 : 5);
+      : valueScale(isRate ? Math.min(0, lowest) : lowest, highest, surface.height < 240 ? 3 : 5, unit === "bytes");
     const axes = surface.clean(0);
     const rows = valueRows(scale, unit);
     const left = labelWidth(axes, rows);

@@ -26,15 +26,17 @@ function roundStep(value) {
  * @param {number} lowest
  * @param {number} highest
  * @param {number} count
+ * @param {boolean} [isBytes] Whether values are round in KiB, MiB and so on.
  * @returns {Scale}
  */
-export function valueScale(lowest, highest, count) {
+export function valueScale(lowest, highest, count, isBytes) {
   if (!Number.isFinite(lowest) || !Number.isFinite(highest)) [lowest, highest] = [0, 1];
   const isHigh = highest - lowest < 0.25 * Math.max(Math.abs(lowest), Math.abs(highest));
   let from = isHigh && lowest !== highest ? lowest : Math.min(0, lowest);
   let to = isHigh && lowest !== highest ? highest : Math.max(0, highest);
   if (from === to) [from, to] = [0, 1];
-  const step = roundStep((to - from) / count);
+  const unit = isBytes ? 1024 ** Math.max(0, Math.floor(Math.log2(Math.max(-from, to)) / 10)) : 1;
+  const step = unit * roundStep((to - from) / count / unit);
   const min = Math.floor(from / step + 1e-9) * step;
   const max = Math.ceil(to / step - 1e-9) * step;
   const ticks = Array.from({ length: Math.round((max - min) / step) + 1 }, (_, index) => {

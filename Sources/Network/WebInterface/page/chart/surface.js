@@ -74,7 +74,7 @@ export function paintAxes(context, area, { start, end, rows }) {
     context.fillText(text, left - 10, y);
   }
   context.textAlign = "center";
-  for (const { time, text } of timeTicks(start, end, Math.max(2, Math.floor(width / 90)), zone())) {
+  for (const { time, text } of timeTicks(start, end, Math.max(width < 200 ? 3 : 5, Math.floor(width / 90)), zone())) {
     const x = left + (time - start) / (end - start) * width;
     if (x > left + 14 && x < left + width - 14) context.fillText(text, x, top + height + 18);
   }

@@ -91,7 +91,9 @@ export function metricsPage() {
       found.length === 1 ? "1 metric" : `${count(found.length)} metrics`,
       isCut && `; only ${count(mostRanked)} names are searched, so filter by labels`,
     );
-    table.show(found);
+    // People look for their own metrics, so those of the server come last.
+    const isOfServer = (/** @type {{name: string}} */ { name }) => Number(/^(engram[_:]|process_)/.test(name));
+    table.show(found.sort((a, b) => isOfServer(a) - isOfServer(b)));
     offer(words);
   }
 

@@ -175,7 +175,7 @@ function text({ kind, tenant, query, dashboard, user_agent: agent }) {
   if (hasTenants()) address.hash = address.hash.replace(/(&tenant=.*)?$/, `&tenant=${encodeURIComponent(tenant)}`);
   const isQuery = kind === "range" || kind === "instant";
   return [
-    isQuery ? h("a.mono", { href: address.href }, query) : h("code", {}, query),
+    isQuery ? h("a.mono", { href: address.href }, query.replace(/\s*[\r\n\t]\s*/g, " ")) : h("code", {}, query),
     h("small", {}, [hasTenants() && tenant, dashboard, nameOf(agent), isQuery ? "" : kind].filter(Boolean).join(" · ")),
   ];
 }
