@@ -1,4 +1,7 @@
-# Traffic of an Istio mesh by workload, and alerts on its service levels. docs/mesh.md says how to use them.
+# Traffic of an Istio mesh by workload, and alerts on its service levels.
+#
+# These rules are plain PromQL, so they also run in a Prometheus, but they miss the first requests of each series. In
+# Engram, prefer limits.recordServices; see docs/mesh.md.
 #
 # Each sum is a sum of rates, never a rate of sums: if pods were added up first, the restart of one would look like a
 # reset of all.
@@ -37,6 +40,24 @@ groups:
             rate(istio_request_duration_milliseconds_bucket{reporter="waypoint", destination_workload="unknown"}[5m])
             or on (source_cluster, source_workload_namespace, source_workload, destination_workload_namespace, destination_workload)
             rate(istio_request_duration_milliseconds_bucket{reporter="destination", destination_workload="unknown"}[5m])
+          )
+      # The same for native histograms.
+      - record: workload:istio_request_duration_milliseconds:rate5m
+        expr: |
+          sum by (destination_workload, destination_workload_namespace) (
+            rate(istio_request_duration_milliseconds{reporter="source", destination_workload!="unknown"}[5m])
+            or on (source_cluster, source_workload_namespace, source_workload, destination_workload_namespace, destination_workload)
+            rate(istio_request_duration_milliseconds{reporter="waypoint", destination_workload!="unknown"}[5m])
+            or on (source_cluster, source_workload_namespace, source_workload, destination_workload_namespace, destination_workload)
+            rate(istio_request_duration_milliseconds{reporter="destination", destination_workload!="unknown"}[5m])
+          )
+          or
+          sum by (destination_workload, destination_workload_namespace, destination_service) (
+            rate(istio_request_duration_milliseconds{reporter="source", destination_workload="unknown"}[5m])
+            or on (source_cluster, source_workload_namespace, source_workload, destination_workload_namespace, destination_workload)
+            rate(istio_request_duration_milliseconds{reporter="waypoint", destination_workload="unknown"}[5m])
+            or on (source_cluster, source_workload_namespace, source_workload, destination_workload_namespace, destination_workload)
+            rate(istio_request_duration_milliseconds{reporter="destination", destination_workload="unknown"}[5m])
           )
       - record: workload:istio_tcp_sent_bytes:rate5m
         expr: |
@@ -86,6 +107,8 @@ groups:
           )
       - record: workload:istio_request_duration_milliseconds:p99_rate5m
         expr: |
+          histogram_quantile(0.99, workload:istio_request_duration_milliseconds:rate5m)
+          or
           histogram_quantile(0.99, workload:istio_request_duration_milliseconds_bucket:rate5m)
 
       - alert: IstioRequestsFail
