@@ -4,29 +4,31 @@ import json
 import re
 import time
 import urllib.parse
+import urllib.request
 
 import mesh
 import pytest
 import traffic
 from everybody import assert_is_for_everybody
 from remote_write import send, series
-from servers import Engram
+from servers import Engram, wait_for
 from test_2_explore import drawn
 from test_2_explore_histograms import native
 from traffic import FAILED, SLOW, WEEK, Flow
 
 
-def loaded(page):
+def loaded(page, warning=""):
     page.locator(".services:not([aria-busy]):not(.stale) h1").wait_for()
-    assert page.locator(".services > .message").is_hidden(), page.locator(".services > .message").inner_text()
+    message = page.locator(".services > .message")
+    assert warning in message.inner_text() and message.is_visible() == bool(warning), message.inner_text()
     return page
 
 
-def opened(open_page, meshes, tenant, now=None, width=1280, scheme="light", **parameters):
+def opened(open_page, meshes, tenant, now=None, width=1280, scheme="light", warning="", **parameters):
     """Services at the time of the last samples, so that a slow machine sees the same numbers."""
     now = now or meshes.end
     address = {"tenant": tenant, "start": now - 300, "end": now, **parameters}
-    return loaded(open_page(meshes.base + "/ui/services", address, width, color_scheme=scheme))
+    return loaded(open_page(meshes.base + "/ui/services", address, width, color_scheme=scheme), warning)
 
 
 def table(page, name, columns=("requests", "success")):
@@ -53,7 +55,7 @@ COUNTS = {
     "both proxies report": ([Flow("web", "cart", 8)], [("cart", "8/s", "100 %")]),
     "requests never arrive": (
         [Flow("web", "cart", 8), Flow("web", "?cart.example", 2, "503", "UH", "S")],
-        [("cart.example", "2/s", "0 %"), ("cart", "8/s", "100 %")],
+        [("cart.example", "2/s", "80 %"), ("cart", "8/s", "100 %")],
     ),
     "retries": ([Flow("web", "cart", 8), Flow("web", "cart", 3, "503", seen_by="D")], [("cart", "8/s", "100 %")]),
     "a caller has no proxy": (
@@ -143,14 +145,15 @@ def test_the_headline_names_the_worst(meshes, open_page, case):
     flows, expected = HEADLINES[case]
     tenant = case.replace(" ", "-")
     traffic.write(meshes.base, flows, meshes.end, tenant)
-    assert opened(open_page, meshes, tenant).locator("h1").inner_text() == expected
+    warning = "lack the label reporter" if case == "no reporter" else ""
+    assert opened(open_page, meshes, tenant, warning=warning).locator("h1").inner_text() == expected
 
 
 def test_a_workload_whose_pods_are_gone_stays_and_knows_its_host(meshes, open_page):
     now = time.time()
     traffic.write(meshes.base, [Flow("web", "cart", 5)], now - 900, "gone")
     page = loaded(open_page(meshes.base + "/ui/services", {"tenant": "gone"}))
-    assert page.locator("h1").inner_text().startswith("No rates in the last 5 min.")
+    assert page.locator("h1").inner_text().startswith("There are no samples since")
     traffic.write(meshes.base, [Flow("web", "?cart.example", 5, "503", "UH", "S")], now, "gone")
     page.reload()
     loaded(page).locator("tr", has_text="no more samples").get_by_role("link", name="cart", exact=True).click()
@@ -163,8 +166,12 @@ def test_a_fixed_range_counts_all_of_its_time_and_none_of_the_future(meshes, ope
     traffic.write(meshes.base, flows, meshes.end, "past", 4 * 3600, 60)
     page = opened(open_page, meshes, "past", start=meshes.end - 3 * 3600)
     assert table(page, "Workload")[0] == ("cart", "4/s", "75 %")
-    query = urllib.parse.unquote(page.locator("tbody .success a").first.get_attribute("href"))
-    assert "[3h]" in query and "[5m]" not in query
+    incident = page.get_by_role("table", name="Incidents").locator("tbody tr")
+    assert incident.locator("td").all_inner_texts()[1:] == ["30 min", "cart shop", "10,800 failed (66.7 %)", "500"]
+    assert page.locator("tbody .health-strip .failing").first.is_visible()
+    incident.get_by_role("link").click()
+    page.get_by_text("66.7 % of its requests failed from").wait_for()
+    assert time.strftime("start=%FT%TZ", time.gmtime(meshes.end - 9450)) in urllib.parse.unquote(page.url)
     page = opened(open_page, meshes, "past", start=meshes.end - 3 * 3600, end=meshes.end + 5 * 86_400)
     assert "of the requests to cart failed" in page.locator("h1").inner_text()
     page = loaded(
@@ -221,14 +228,14 @@ def test_three_clicks_lead_from_the_first_page_to_the_cause_and_a_trace(meshes, 
     )
     page.get_by_text(cause).wait_for()
     with page.context.expect_page() as trace:
-        page.get_by_role("row", name="Failed").get_by_role("link").click()
+        page.locator(".traces").get_by_role("row", name="Failed").get_by_role("link").click()
     trace.value.wait_for_url(f"**/trace/{FAILED}")
 
 
 def test_a_row_has_small_graphs_and_the_numbers_of_a_week_before(meshes, open_page):
     row = opened(open_page, meshes, "incident").locator("tbody tr").first
     assert row.locator("td small").all_inner_texts() == [
-        f"earlier\n{text}" for text in ("7/s", "100 %", "0 %", "7.5 ms", "9.95 ms")
+        f"was {text}" for text in ("7/s", "100 %", "0 %", "7.5 ms", "9.95 ms")
     ]
     assert (
         all("L" in path.get_attribute("d") for path in row.locator("path").all()) and row.locator("path").count() == 3
@@ -255,7 +262,7 @@ def test_the_page_of_a_workload_has_its_neighbours_versions_and_searches(meshes,
     assert "40 % of its calls to ratings-v2 failed with 503 UF" in page.locator(".workload-heading").inner_text()
     assert table(page, "Caller") == [("gateway", "41/s", "97.6 %")]
     assert table(page, "Callee") == [("ratings-v2", "10/s", "60 %"), ("ratings-v1", "30/s", "100 %")]
-    assert "No exemplars" in page.locator(".traces").inner_text()
+    page.get_by_text("No exemplars").wait_for()
     address = urllib.parse.urlsplit(page.get_by_role("link", name="failed ↗").get_attribute("href"))
     search = dict(urllib.parse.parse_qsl(address.query))
     assert (address.path, search["service"], search["end"]) == ("/search", "reviews.shop", f"{meshes.end}000000")
@@ -299,28 +306,28 @@ def test_a_workload_shows_its_alerts_and_the_failures_of_its_service(folder, ope
         engram.stop()
 
 
-def test_pods_with_different_buckets_get_a_warning(meshes, open_page):
+def test_pods_with_different_buckets_are_added_up(meshes, open_page):
     flow = Flow("web", "cart", 8, seen_by="S", milliseconds=8)
     traffic.write(meshes.base, [flow], meshes.end, "buckets")
     names = {**next(flow.label_sets()), "__name__": traffic.DURATION + "_bucket", "pod": "other"}
-    parts = [series({**names, "le": le}, [(meshes.end - 60, 0), (meshes.end, 60)]) for le in ("7", "+Inf")]
+    parts = [series({**names, "le": le}, [(meshes.end - 60, 0), (meshes.end, 2400)]) for le in ("4", "+Inf")]
     assert send(meshes.base, parts, {"X-Scope-OrgID": "buckets"}) == 204
-    page = open_page(
-        meshes.base + "/ui/services",
-        {"tenant": "buckets", "workload": "cart", "namespace": "shop", "start": meshes.end - 300, "end": meshes.end},
-    )
-    page.get_by_role("alert").get_by_text("different buckets").wait_for()
+    assert table(opened(open_page, meshes, "buckets"), "Workload", ["p50", "p99"])[0] == ("cart", "4 ms", "9.9 ms")
 
 
 def test_recordings_are_enough(meshes, open_page):
+    times = range(meshes.end - 600, meshes.end + 1, 60)
     flows = [Flow("web", "cart", 3, seen_by="D"), Flow("web", "cart", 1, "500", seen_by="D")]
     parts = [
-        series({**next(flow.label_sets()), "__name__": "workload:istio_requests:rate5m"}, [(meshes.end, flow.rate)])
+        series(
+            {**next(flow.label_sets()), "__name__": "workload:istio_requests:rate5m"},
+            [(one, flow.rate) for one in times],
+        )
         for flow in flows
     ]
     bucket = {"__name__": f"workload:{traffic.DURATION}_bucket:rate5m", "destination_workload": "cart"}
     parts += [
-        series({**bucket, "destination_workload_namespace": "shop", "le": le}, [(meshes.end, 4)])
+        series({**bucket, "destination_workload_namespace": "shop", "le": le}, [(one, 4) for one in times])
         for le in ("10", "+Inf")
     ]
     assert send(meshes.base, parts, {"X-Scope-OrgID": "recorded"}) == 204
@@ -367,7 +374,7 @@ def test_the_kinds_of_opentelemetry_are_offered_and_never_added(meshes, open_pag
     assert table(loaded(page), "Operation") == [("pay", "1/s", "0 %"), ("GET /", "3/s", "100 %")]
     page.get_by_role("link", name="All services").click()
     page.get_by_role("combobox", name="Metrics").select_option("Spans: calls_total")
-    assert "no failure can be seen" in loaded(page).locator(".footnote").inner_text()
+    loaded(page, "no failure can be seen")
     page.get_by_role("combobox", name="Metrics").select_option("HTTP servers")
     assert table(loaded(page), "Workload", ["requests", "success", "p50"]) == [("cart", "0.0667/s", "100 %", "2 s")]
     page.get_by_role("combobox", name="Metrics").select_option("Service graph")
@@ -387,7 +394,7 @@ def test_a_tenant_without_requests_begins_with_explore(meshes, open_page):
 
 def test_services_are_offered_and_say_why_if_the_metrics_cannot_be_listed(meshes, open_page):
     page = open_page(meshes.base + "/live")
-    page.route("**/label/__name__/values?*", lambda route: route.fulfill(status=503, json={"error": "no ingester"}))
+    page.route(re.compile("/api/v1/services"), lambda route: route.fulfill(status=503, json={"error": "no ingester"}))
     page.goto(meshes.base + "/ui/start#tenant=incident")
     page.locator("nav").get_by_role("link", name="Services").click()
     page.locator(".services > .message", has_text="no ingester").wait_for()
@@ -410,7 +417,7 @@ def test_names_stay_text_in_pages_and_queries(meshes, open_page):
 
 
 def test_a_refused_query_is_said(meshes, open_page):
-    page = opened(open_page, meshes, "incident")
+    page = opened(open_page, meshes, "incident", workload="ratings-v2", namespace="shop")
     page.route("**/api/v1/query_range", lambda route: route.fulfill(status=422, json={"error": "too many samples"}))
     page.reload()
     page.get_by_role("alert").get_by_text("too many samples").wait_for()
@@ -422,5 +429,44 @@ def test_services_are_for_everybody(meshes, open_page, view):
     changed = f"failures,{meshes.end - 600},{meshes.end}"
     for scheme, width in (("light", 1280), ("dark", 390)):
         page = opened(open_page, meshes, "incident", width=width, scheme=scheme, changed=changed, **view)
-        page.get_by_text("Comparing…").wait_for(state="detached")
+        page.get_by_text("Comparing…").first.wait_for(state="detached")
         assert_is_for_everybody(page)
+
+
+def test_the_bad_pod_of_a_rollout_is_named_with_its_restarts(meshes, open_page):
+    def pod(name, code):
+        return Flow("web", "cart", 4, code, seen_by="D", more={"pod": name, "node": "node-" + name[-1]})
+
+    traffic.write(meshes.base, [pod("cart-old-1", "200"), pod("cart-old-2", "200")], meshes.end, "pods", 3600)
+    traffic.write(meshes.base, [pod("cart-new-3", "500")], meshes.end, "pods", 600)
+    names = {"namespace": "shop", "pod": "cart-new-3", "container": "app"}
+    rates = {"kube_pod_container_status_restarts_total": 1 / 300, "container_cpu_usage_seconds_total": 2}
+    parts = [rising({**names, "__name__": name}, rate, meshes.end) for name, rate in rates.items()]
+    assert send(meshes.base, parts, {"X-Scope-OrgID": "pods"}) == 204
+    page = opened(open_page, meshes, "pods", workload="cart", namespace="shop", start=meshes.end - 1800)
+    assert "The pod cart-new-3 on node-3 has 100 %" in page.locator(".workload-heading").inner_text()
+    assert table(page, "Pod", ["success", "restarts", "cpu"])[0] == ("cart-new-3", "0 %", "3", "1")
+    assert page.get_by_text("the last one was cart-new").is_visible()
+    page.get_by_role("button", name="What changed? Failures").click()
+    page.locator(".changes .answer", has_text="cart-new-3").wait_for()
+
+
+def test_one_limit_brings_alerts_and_keeps_the_counts_beyond_the_retention(folder, open_page):
+    end = int(time.time()) // 3600 * 3600 - 3 * 86_400
+    flows = [Flow("web", "cart", 3, milliseconds=8), Flow("web", "cart", 6, "500", since=9000, until=7200)]
+    engram = Engram(folder / "recorded", "--limits-record-services=true")
+
+    def get(path, data=None):
+        with urllib.request.urlopen(f"{engram.base}/prometheus/api/v1/{path}", data) as answer:
+            return answer.read().decode()
+
+    try:
+        traffic.write(engram.base, flows, end, None, 8 * 3600, 60)
+        wait_for(lambda: get(f"query?query=engram:recorded:hours&time={end}").count("pass") == 2, "both passes")
+        assert get("rules").count('"name":"Istio') == 4
+        get("admin/tsdb/delete_series", b'match[]={pod!=""}')
+        assert "cart" not in get(f"query?query=istio_requests_total&time={end}")
+        page = loaded(open_page(engram.base + "/ui/services", {"start": end - 3 * 3600, "end": end}))
+        assert table(page, "Workload", ["requests", "success", "p50"])[0] == ("cart", "4/s", "75 %", "7.5 ms")
+    finally:
+        engram.stop()

@@ -83,16 +83,16 @@ def test_a_native_histogram_is_explained_too(meshes, open_page):
 def test_a_drag_over_a_graph_of_a_workload_explains_it_and_each_label_opens_as_a_query(meshes, open_page):
     page = opened(open_page, meshes, "incident", workload="gateway", namespace="edge", start=meshes.end - 3600)
     page.get_by_role("button", name="What changed? Failures").click()
-    assert answer(page) == "500: 100 % of the rise"
+    assert answer(page) == "500, failure: 100 % of the rise"
     page = opened(open_page, meshes, "incident", workload="ratings-v2", namespace="shop", start=meshes.end - 3600)
     box = page.locator("section", has=page.get_by_role("heading", name="Failures")).get_by_role("img").bounding_box()
     page.mouse.move(box["x"] + box["width"] * 0.85, box["y"] + 50)
     page.mouse.down()
     page.mouse.move(box["x"] + box["width"], box["y"] + 50)
     page.mouse.up()
-    assert answer(page).endswith("503, UF: 100 % of the rise")
+    assert answer(page).endswith("503 UF, failure: 100 % of the rise")
     page.locator(".changes").get_by_role("button", name="Close").click()
     assert "changed" not in page.url
     page.go_back()
-    page.locator(".changes").get_by_role("link", name="response_flags").click()
+    page.locator(".changes").get_by_role("link", name="code").click()
     drawn(page, "1 series")

@@ -1,0 +1,275 @@
+import HTTPTypes
+import JSONCoding
+import MetricsModel
+import Testing
+import Traffic
+
+@testable import NetworkFixtures
+
+/// Inputs that the model of a mesh does not make, each with what the report has to say.
+@Suite struct ServiceReportTests {
+    typealias Series = (labels: Labels, samples: SampleColumns)
+
+    /// Two hours of requests from `web` to `cart`, as the caller reports them.
+    ///
+    /// - Parameter value: Gets the seconds relative to the end; nil leaves the sample out.
+    static func series(
+        _ changes: Labels = [:],
+        every: Int = 30,
+        _ value: (Double) -> Double?
+    ) -> Series {
+        let usual = [
+            ("__name__", "istio_requests_total"), ("reporter", "source"), ("pod", "web-1"),
+            ("response_code", "200"), ("source_workload", "web"),
+            ("destination_workload", "cart"), ("destination_workload_namespace", "shop"),
+            ("destination_service", "cart.shop"),
+        ]
+        var samples = SampleColumns()
+        for second in stride(from: -7200, through: 0, by: every) {
+            if let value = value(Double(second)) {
+                samples.append(
+                    timestamp: MeshNode.end + 1000 * Int64(second),
+                    value: value,
+                    start: 0
+                )
+            }
+        }
+        return (Labels(usual + changes.pairs.map { ($0.name, $0.value) }), samples)
+    }
+
+    static func steady(_ rate: Double, _ changes: Labels = [:], every: Int = 30) -> Series {
+        series(changes, every: every) { rate * ($0 + 100_000) }
+    }
+
+    static func buckets(_ bounds: [String], _ value: (String, Double) -> Double?) -> [Series] {
+        bounds.map { le in
+            series(["__name__": "istio_request_duration_milliseconds_bucket", "le": le]) {
+                value(le, $0 + 7200)
+            }
+        }
+    }
+
+    private func report(_ series: [Series], ofCart: Bool = false) async throws -> JSON {
+        let node = MeshNode()
+        try await node.write(series)
+        return try await node.report(
+            ofCart ? Party(.workload, name: "cart", namespace: "shop") : nil
+        )
+    }
+
+    private let failed: Labels = ["response_code": "503"]
+
+    @Test func `denied connections fail`() async throws {
+        let report = try await report([
+            Self.steady(
+                5,
+                ["__name__": "istio_tcp_connections_opened_total", "response_flags": "-"]
+            ),
+            Self.steady(
+                5,
+                ["__name__": "istio_tcp_connections_closed_total", "response_flags": "CONNECT"]
+            ),
+            Self.steady(
+                5,
+                [
+                    "__name__": "istio_tcp_connections_failed_total", "response_flags": "DENY",
+                    "reporter": "destination",
+                ]
+            ),
+        ])
+        #expect(
+            report.heading == "100 % of the connections to cart failed in this range."
+                && report.row("cart")?.counts == [0, 18_000]
+        )
+    }
+
+    @Test(arguments: [("web-1", 280.0), ("web-2", 0)])
+    func `a first value counts if its pod was scraped before, and else is named`(
+        pod: String,
+        count: Double
+    ) async throws {
+        let report = try await report([
+            Self.steady(10), Self.series(failed.setting("pod", to: pod)) { $0 >= -120 ? 280 : nil },
+        ])
+        #expect(report.row("cart")?.counts == [36_000 + count, count])
+        #expect(
+            report.text(of: "warnings").contains("before they were first scraped") == (count == 0)
+        )
+    }
+
+    @Test func `series that get new labels bring no old requests`() async throws {
+        let report = try await report([
+            Self.series { $0 < -1800 ? 1e6 + $0 : nil },
+            Self.series(["team": "a"]) { $0 >= -1800 ? 1e6 + $0 : nil },
+        ])
+        #expect(report.row("cart")?.counts == [3570, 0])
+    }
+
+    @Test func `a workload that is scraped rarely has its numbers`() async throws {
+        let report = try await report([
+            Self.steady(5, every: 300), Self.steady(5, failed, every: 300),
+            Self.steady(9, ["destination_workload": "pay", "pod": "b"]),
+        ])
+        #expect(
+            report.heading == "50 % of the requests to cart failed in this range."
+                && report.row("cart")?["has_ended"] == .boolean(false)
+        )
+    }
+
+    @Test func `slowness takes the heading`() async throws {
+        let buckets = Self.buckets(["25", "5000", "10000", "+Inf"]) {
+            ["25", "5000"].contains($0) ? min($1, 6600) : $1
+        }
+        #expect(
+            try await report([Self.steady(1)] + buckets).heading
+                == "The p99 of the requests to cart was 9.95 s instead of 24.8 ms since -10m."
+        )
+    }
+
+    @Test func `all is well although only some buckets of the last scrape have arrived`()
+        async throws
+    {
+        let buckets = Self.buckets(["25", "5000", "10000", "+Inf"]) {
+            $0 == "5000" && $1 == 7200 ? nil : $1
+        }
+        #expect(
+            try await report([Self.steady(1)] + buckets).heading.hasPrefix(
+                "All is well with 2 workloads."
+            )
+        )
+    }
+
+    @Test(
+        arguments: [
+            (-900.0...0, "There are no samples since -15m."),
+            (-7200...(-1800), "no samples before -29m"),
+            (-3000...(-1000), "Samples are missing"), (1...2, "Durations are not known for cart"),
+        ] as [(ClosedRange<Double>, String)]
+    )
+    func `all is not well with what was not seen`(
+        gap: ClosedRange<Double>,
+        text: String
+    ) async throws {
+        let heading = try await report([Self.series { gap.contains($0) ? nil : 1e6 + $0 }]).heading
+        #expect(heading.contains(text) && !heading.contains("is well"), "\(heading)")
+    }
+
+    @Test func `retried failures and their pod are named`() async throws {
+        let pods = (1...3).map {
+            Self.steady(
+                5,
+                [
+                    "reporter": "destination", "pod": "cart-\($0)", "node": "node-\($0)",
+                    "response_code": $0 == 2 ? "503" : "200",
+                ]
+            )
+        }
+        #expect(
+            try await report([Self.steady(10)] + pods, ofCart: true).heading
+                == "0 % of its requests failed in this range. 5/s failed and were retried with 503 (service unavailable). "
+                + "The pod cart-2 on node-2 has 100 % of the failures that the pods report."
+        )
+    }
+
+    @Test func `a short series of recorded rates counts for its own time`() async throws {
+        let (name, outage) = ("workload:istio_requests:rate5m", -1800.0..<(-1500))
+        let report = try await report([
+            Self.series(["__name__": name]) { outage.contains($0) ? 0 : 10 },
+            Self.series(failed.setting("__name__", to: name)) { outage.contains($0) ? 10 : nil },
+        ])
+        #expect(report.row("cart")?.counts == [36_000, 3000])
+    }
+
+    @Test func `the fall of a federated sum is no reset`() async throws {
+        let report = try await report([
+            Self.series(["__name__": "workload:istio_requests_total"]) {
+                10 * $0 + ($0 < -600 ? 9e5 : 6e5)
+            }
+        ])
+        #expect(
+            report.row("cart")?.counts == [35_700, 0]
+                && report.text(of: "warnings").contains("federated sum fell")
+        )
+    }
+
+    @Test func `a request whose workload only the destination knows counts once`() async throws {
+        let report = try await report([
+            Self.steady(10, ["destination_workload": "unknown"]),
+            Self.steady(10, ["reporter": "destination"]),
+        ])
+        #expect(report["rows"]?.elements.map(\.counts) == [[36_000, 0], [36_000, 0]])
+    }
+
+    @Test(
+        arguments: [
+            (["reporter": "destination", "source_workload": "unknown"], "cart may count twice"),
+            (["scraper": "b"], "the label scraper"),
+        ] as [(Labels, String)]
+    )
+    func `requests that may count twice get a warning`(other: Labels, text: String) async throws {
+        #expect(
+            try await report([Self.steady(10), Self.steady(10, other)]).text(of: "warnings")
+                .contains(text)
+        )
+    }
+
+    @Test func `failures are weighed by their number, and those without a cluster by all requests`()
+        async throws
+    {
+        let report = try await report([
+            Self.steady(500, ["destination_cluster": "a"]),
+            Self.steady(500, ["destination_cluster": "b"]),
+            Self.steady(3, failed.setting("destination_cluster", to: "unknown")),
+            Self.steady(8, ["destination_workload": "pay"]),
+            Self.steady(2, failed.setting("destination_workload", to: "pay")),
+            Self.series(failed.setting("destination_workload", to: "cron")) { $0 > -600 ? 1 : nil },
+        ])
+        #expect(
+            report.heading
+                == "20 % of the requests to pay failed in this range. 1 other workload had incidents too."
+        )
+        #expect(report.row("cart", cluster: "unknown")?.text(of: "health") == "warning")
+    }
+
+    @Test func `a past outage has its time, its requests and its code`() async throws {
+        func down(_ second: Double) -> Double { min(max(second + 2400, 0), 1800) }
+        let report = try await report([
+            Self.series { $0 + 7200 - down($0) }, Self.series(failed, down),
+        ])
+        #expect(report.heading == "100 % of the requests to cart failed from -40m to -10m.")
+        #expect(
+            report["incidents"]?.elements.map { [$0["count"], $0["code"]] } == [
+                [.integer(1800), .string("503")]
+            ]
+        )
+        #expect(report.row("cart")?.text(of: "strip") == "hhhhhhhhhhfffffffffffffffhhhhh")
+    }
+
+    @Test(arguments: [
+        ("query?query=engram:requests", "need rate or increase"),
+        ("query?query=irate(engram:requests%5B5m%5D)", "need rate or increase"),
+        ("query?query=rate(engram:requests%7Bjob='a'%7D%5B5m%5D)", "has no label job"),
+        ("query?query=rate(engram:requests%5B99y%5D)", "ten years"),
+        ("services?start=0", "ten years"), ("services?kind=x", "kind must"),
+        ("services?start=5&end=5", "before end"), ("services?end=9e15", "end"),
+    ])
+    func `a wrong request is told why`(path: String, text: String) async throws {
+        try await TestNode().serve { client async throws in
+            let answer = try await client.get("/api/v1/" + path)
+            #expect(answer.status == 400 && answer.body.contains(text), "\(answer.body)")
+        }
+    }
+
+    @Test func `a query for one workload counts a pod's first calls to it`() async throws {
+        let node = MeshNode()
+        try await node.write([
+            Self.steady(10, ["destination_workload": "pay"]),
+            Self.series(failed) { $0 >= -120 ? 280 : nil },
+        ])
+        #expect(
+            try await node.value(
+                of: "sum(increase(engram:requests{workload='cart', namespace='shop'}[5m]))"
+            ) == 280
+        )
+    }
+}
