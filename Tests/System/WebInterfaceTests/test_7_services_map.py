@@ -75,6 +75,6 @@ def test_five_hundred_workloads_are_folded_and_each_can_be_reached(meshes, open_
     page.locator(".map a", has_text="work-499").click()
     page.get_by_role("link", name="Open work-499").wait_for()
     page = opened(open_page, meshes, "large")
-    assert page.locator("tbody tr").count() == 25
+    assert page.locator(".traffic tbody tr").count() == 25
     page.get_by_role("button", name="Show more (476 left)").click()
-    assert loaded(page).locator("tbody tr").count() == 50
+    assert loaded(page).locator(".traffic tbody tr").count() == 50

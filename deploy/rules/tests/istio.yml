@@ -522,3 +522,14 @@ tests:
         eval_time: 15m
         exp_samples:
           - {labels: '{}', value: 20}
+
+  - name: native histograms are slow too
+    interval: 1m
+    input_series:
+      - series: istio_request_duration_milliseconds{reporter="source",source_workload="web",destination_workload="cart",destination_workload_namespace="shop"}
+        values: '{{schema:0 count:0 sum:0}}+{{schema:0 count:60 sum:240000 offset:12 buckets:[60]}}x20'
+    promql_expr_test:
+      - expr: count by (destination_workload) (ALERTS{alertname="IstioRequestsSlow", alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{destination_workload="cart"}', value: 1}
