@@ -27,11 +27,12 @@ struct Recordings: Sendable {
             Self.measures.contains(selection.measure)
         else { return [] }
         var recorded = Coverage()
-        for end in try await hours(
-            of: .first,
-            in: TimeRange(start: range.lowerBound + 1, end: range.upperBound + Slots.hour)
-        ) {
-            recorded.add((end - Slots.hour...end).clamped(to: range))
+        let ends = TimeRange(start: range.lowerBound + 1, end: range.upperBound + Slots.hour)
+        // An hour whose samples were all late has only the second pass.
+        for pass in RecordingPass.allCases {
+            for end in try await hours(of: pass, in: ends) {
+                recorded.add((end - Slots.hour...end).clamped(to: range))
+            }
         }
         return recorded.spans
     }

@@ -46,6 +46,13 @@ package struct TrafficRecorder: Sendable {
         {
             range = start...range.upperBound - Slots.hour
         }
+        // The last hour of a sender that has stopped is recorded a day later, because the sender may still catch up.
+        if range.upperBound > now - RecordingPass.second.delay,
+            try await !hasSamples(range.upperBound...now)
+        {
+            guard range.length > Slots.hour else { return nil }
+            range = start...range.upperBound - Slots.hour
+        }
         for measure in Recordings.measures {
             try await record(measure, Slots(range, length: Recordings.interval), write)
         }
