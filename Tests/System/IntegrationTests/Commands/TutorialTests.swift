@@ -1,0 +1,40 @@
+import Foundation
+import ProcessSupport
+import TestSupport
+import Testing
+
+extension IntegrationTests {
+    @Suite struct TutorialTests {}
+}
+
+extension IntegrationTests.TutorialTests {
+    @Test func `the commands of the tutorial succeed, and print what it shows`() throws {
+        let (folder, address) = (
+            try ScratchFolder("tutorial"), "127.0.0.1:\(try LoopbackPort.free())"
+        )
+        let page = try String(contentsOf: Checkout.file("docs/tutorial.md"), encoding: .utf8)
+        func blocks(_ language: String) -> [Substring] {
+            page.matches(of: /(?s)```(\w+)\n(.*?)\n```/).filter { $0.1 == language }.map(\.2)
+        }
+        let script = blocks("sh").joined(separator: "\n").replacing("127.0.0.1:9009", with: address)
+        let programs = URL(fileURLWithPath: try Executable.engram.path).deletingLastPathComponent()
+            .path
+        // The server must not outlive a command that fails or hangs.
+        let start = "trap 'jobs -p | xargs -r kill' EXIT; cd \"$0\"\n"
+        let shell = try RunningProgram(
+            command: ["timeout", "90", "bash", "-ec", start + script, folder.path],
+            environment: [
+                "PATH": programs + ":/usr/bin:/bin", "ENGRAM_HTTP_LISTEN": address,
+                "ENGRAM_URL": "http://" + address,
+            ],
+            log: folder.file("log")
+        )
+        let status = try shell.exitStatus(within: 120)
+        let output = try String(contentsOfFile: folder.file("log"), encoding: .utf8)
+        #expect(status == 0 && blocks("text").count == 3, "\(output)")
+        for line in blocks("text") {
+            let pattern = line.split(separator: "…").map { "\\Q\($0)\\E" }.joined(separator: ".*")
+            #expect(output.contains(try Regex(pattern)), "\(line)")
+        }
+    }
+}
