@@ -14,7 +14,7 @@ struct CounterReading {
         var followsOmitted: Bool
     }
 
-    /// After a longer pause, a series counts as having ended; in milliseconds.
+    /// After a longer pause, the time between two samples counts as not seen; in milliseconds.
     static let longestPause = 15 * Slots.minute
     /// The clocks of two replicas may differ by so many milliseconds.
     private static let clockSkew: Int64 = 30_000

@@ -1,4 +1,4 @@
-/// Divides the growth of a counter among slots.
+/// Finds the events in the samples of a counter.
 ///
 /// Events count at the time of the first sample that has them. Nothing is extrapolated, so the slots add up to the truth.
 struct Growth {
@@ -6,64 +6,80 @@ struct Growth {
 
     /// The events of `weight` times the difference of two samples.
     struct Step {
-        let slot: Int
-        let weight: Double
+        /// The events happened after this time.
+        let start: Int64
+        var weight = 1.0
         /// nil if all events of `point` are new.
-        let base: Point?
+        var base: Point?
         var point: Point
     }
 
-    let slots: Slots
     let form: StoredMetric.Form
-    /// See ``Births/times()``.
-    let births: Coverage
-    /// The times for which another reporter counts.
-    let hidden: Coverage
+    /// The scrape interval in milliseconds.
+    let interval: Int64
+    /// Whether the first value counts; see ``Births``.
+    let isBorn: Bool
+    /// The pauses in which its target was not scraped and another reporter was; their events count there.
+    var replacedPauses = Coverage()
+    /// The part of its events that counts in each cell; nil for all.
+    var shares: (cells: Slots, values: [Double])?
     /// Later samples are ignored.
     var end = Int64.max
 
-    /// Calls the body for as few steps as possible, and returns whether a sum of counters has fallen.
-    func forEachStep(of reading: CounterReading, _ body: (Step) throws -> Void) rethrows -> Bool {
-        let (points, edges) = (reading.points, slots.edges)
-        let last = min(end, slots.range.upperBound)
-        var (slot, pending, hasFallen) = (0, Step?.none, false)
-        for (index, point) in points.enumerated() where point.time > edges[0] && point.time <= last
-        {
-            while point.time > edges[slot + 1] { slot += 1 }
-            let previous = index > 0 ? points[index - 1] : nil
-            var weight = hidden.isEmpty ? 1 : shownShare(of: point, after: previous)
-            var base: Point?
-            switch form {
-            case .delta: break
-            case .rate:
-                let usual = reading.interval ?? Slots.minute
-                let distance = point.time - (previous?.time ?? point.time - usual)
-                weight *= Double(distance > 5 * Slots.minute ? usual : distance) / 1000
-            case .counter, .sumOfCounters:
-                if reading.beginsRun(index), !births.contains(point.time) { continue }
-                if let previous, previous.value <= point.value { base = previous }
-                if form == .sumOfCounters, previous != nil, base == nil {
-                    hasFallen = true
+    /// Calls the body for each sample that may have events, and returns whether the values fall as no counter does.
+    @inline(__always)
+    func forEachSample(of reading: CounterReading, _ body: (Step) throws -> Void) rethrows -> Bool {
+        var (previous, hasDip, resets) = (Point?.none, false, 0)
+        for point in reading.points where point.time <= end {
+            defer { previous = point }
+            var step = Step(start: previous?.time ?? point.time - interval, point: point)
+            let distance = point.time - step.start
+            switch (form, previous) {
+            case (.delta, _): break
+            case (.rate, _):
+                step.weight = Double(distance > 5 * Slots.minute ? interval : distance) / 1000
+            case (_, nil): guard isBorn else { continue }
+            case (_, let previous?):
+                if !replacedPauses.isEmpty, replacedPauses.contains(point.time - 1) { continue }
+                if previous.value <= point.value {
+                    step.base = previous
+                } else if form == .sumOfCounters || point.value > max(10_000, 0.9 * previous.value)
+                {
+                    hasDip = true
                     continue
+                } else {
+                    resets += 1
                 }
             }
-            guard weight > 0 else { continue }
-            if let step = pending, step.slot == slot, step.weight == weight,
-                step.point.time == base?.time
-            {
-                pending?.point = point
-            } else {
-                if let pending { try body(pending) }
-                pending = Step(slot: slot, weight: weight, base: base, point: point)
-            }
+            try body(step)
         }
-        if let pending { try body(pending) }
-        return hasFallen
+        return hasDip || resets >= max(10, reading.points.count / 3)
     }
 
-    private func shownShare(of point: Point, after previous: Point?) -> Double {
-        guard point.followsOmitted, let previous else { return hidden.contains(point.time) ? 0 : 1 }
-        let span = previous.time...point.time
-        return 1 - Double(hidden.length(within: span)) / Double(span.length)
+    /// Does the same with as few steps as possible, each within one slot and with its share.
+    func forEachStep(
+        of reading: CounterReading,
+        in slots: Slots,
+        _ body: (_ slot: Int, Step) throws -> Void
+    ) rethrows -> Bool {
+        let (edges, range) = (slots.edges, slots.range)
+        var (slot, pending) = (0, Step?.none)
+        let isErratic = try forEachSample(of: reading) { step in
+            var step = step
+            let time = step.point.time
+            guard time > range.lowerBound, time <= range.upperBound else { return }
+            if let shares { step.weight *= shares.values[shares.cells.slot(of: time)] }
+            if let last = pending, time <= edges[slot + 1], last.weight == step.weight,
+                last.point.time == step.base?.time
+            {
+                pending?.point = step.point
+                return
+            }
+            if let pending { try body(slot, pending) }
+            while time > edges[slot + 1] { slot += 1 }
+            pending = step
+        }
+        if let pending { try body(slot, pending) }
+        return isErratic
     }
 }

@@ -46,7 +46,7 @@ struct InputCheck {
             labels.value(of: $0) != other.labels.value(of: $0)
         }
         if !names.contains(where: { Self.requestLabels.contains(where: $0.hasPrefix) }) {
-            doublingLabel = names.first { $0 != "instance" } ?? doublingLabel
+            doublingLabel = names.first { $0 != "instance" } ?? names.first ?? doublingLabel
         }
     }
 

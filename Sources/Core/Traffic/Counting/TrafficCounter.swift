@@ -77,40 +77,43 @@ struct TrafficCounter: Sendable {
         _ memory: MemoryAccount
     ) async throws -> TrafficCounts {
         let matchers = try selection.kind.storedMatchers(for: selection.matchers)
-        let counts = try await count(selection, from: matchers, slots, memory)
-        // Only its calls to other workloads may show that a pod was scraped before. All buckets would take too long.
-        guard counts.hasUnexplainedBirths, matchers != [[]],
-            Mesh.volumes.contains(selection.measure)
+        let counts = try await count(selection, from: matchers, CountingTimes(slots), memory)
+        // That a pod was scraped before may show only in its calls to other workloads, or before an outage. For buckets,
+        // this search would take too long.
+        guard counts.hasUnexplainedBirths, !selection.measure.hasBuckets
         else { return counts }
-        return try await count(selection, from: [[]], slots, memory)
+        return try await count(
+            selection,
+            from: selection.measure == .attempts ? matchers : [[]],
+            CountingTimes(slots, lookback: Slots.day),
+            memory
+        )
     }
 
     private func count(
         _ selection: TrafficSelection,
         from selectors: [[LabelMatcher]],
-        _ slots: Slots,
+        _ times: CountingTimes,
         _ memory: MemoryAccount
     ) async throws -> TrafficCounts {
-        let edges = slots.edges.compactMap {
-            SummaryUse.Edges(firstEnd: $0, lastEnd: $0, count: 1, windowLength: nil)
-        }
+        let use = times.summaryUse
         var sources: [(StoredMetric, [any SeriesSource])] = []
         for metric in selection.kind.metrics(of: selection.measure) {
             var parts: [any SeriesSource] = []
             for matchers in selectors {
                 let source = try await storage.series(
                     [.metric(metric.name)] + matchers,
-                    in: SeriesCounting.range(for: slots),
-                    use: metric.form == .rate ? nil : SummaryUse(edges: edges, needs: .resets),
+                    in: times.samples,
+                    use: metric.form == .rate ? nil : use,
                     memory: memory
                 )
                 if source.count > 0 { parts.append(source) }
             }
             if !parts.isEmpty { sources.append((metric, parts)) }
         }
-        guard !sources.isEmpty else { return TrafficCounts(slots, in: memory) }
+        guard !sources.isEmpty else { return TrafficCounts(times.slots, in: memory) }
         return try await storage.compute { [sources] check in
-            var counting = SeriesCounting(selection, slots, in: memory)
+            var counting = SeriesCounting(selection, times, in: memory)
             return try counting.run(sources, check: check)
         }
     }

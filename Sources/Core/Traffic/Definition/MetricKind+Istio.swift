@@ -51,7 +51,9 @@ extension MetricKind {
                 flow.response.neverArrived ? edgeOfHost.setting("lost", to: "1") : edgeOfHost
             report.rank += Self.reporters.count
         } else if rank == 2 {
-            report.edgeOfHost = edgeOfHost
+            report.aliases = [edgeOfHost]
+        } else {
+            report.aliases = [report.edge.setting("c", to: "")]
         }
         if measure == .requests { report.doubt = Self.doubt(flow, labels) }
         return report

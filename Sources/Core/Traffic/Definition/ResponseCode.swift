@@ -19,7 +19,9 @@ struct ResponseCode: Sendable {
             return status == 0
                 ? .success : [2, 4, 12, 13, 14, 15].contains(status) ? .failure : .clientError
         }
-        guard let code = parts.first.flatMap({ Int($0) }) else { return .success }
+        // People relabel codes to their classes, such as 5xx.
+        guard let code = parts.first.flatMap({ Int($0.lowercased().replacing("xx", with: "00")) })
+        else { return .success }
         return code == 0 || code / 100 == 5 ? .failure : code / 100 == 4 ? .clientError : .success
     }
 

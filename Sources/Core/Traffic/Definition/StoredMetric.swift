@@ -36,10 +36,10 @@ struct SeriesReport: Sendable {
     var flow: Flow
     /// Series with the same edge and different ranks report the same requests.
     var edge: Labels
-    /// The lowest rank of an edge counts, for as long as it has samples.
+    /// The lowest rank of an edge counts, and of the others what it does not explain; see ``EdgeActivity``.
     var rank = 0
-    /// The edge under which a caller reports these requests if it does not know their workload.
-    var edgeOfHost: Labels?
+    /// The edges under which later ranks report these requests, if they lack the workload or the caller's cluster.
+    var aliases: [Labels] = []
     /// Why its requests may be counted wrongly.
     var doubt: String?
 }

@@ -12,6 +12,8 @@ struct Recordings: Sendable {
     ]
     /// This metric has a sample at the end of each hour that is recorded in full.
     static let hoursName = "engram:recorded:hours"
+    /// This metric has a sample at the end of each hour whose counts may be wrong, and the reason in a label.
+    static let doubts = (name: "engram:recorded:doubts", label: "text")
     static let passLabel = "pass"
     /// The labels for the bounds of a ``Bucket``; `le` would say that buckets are cumulative.
     static let boundLabels = (lower: "above", upper: "up_to")
@@ -68,10 +70,11 @@ struct Recordings: Sendable {
             use: nil,
             memory: memory
         )
+        let doubts = selection.measure == .requests ? try await doubts(in: slots.range) : []
         return try await storage.compute { check in
             var (counts, columns) = (TrafficCounts(slots, in: memory), SampleColumns())
             let names = LabelNameSet(Flow.labelNames)
-            counts.interval = Self.interval
+            (counts.interval, counts.doubts) = (Self.interval, doubts)
             for series in 0..<source.count {
                 try check()
                 try source.read(series, into: &columns)
@@ -87,6 +90,16 @@ struct Recordings: Sendable {
             }
             return counts
         }
+    }
+
+    private func doubts(in range: ClosedRange<Int64>) async throws -> Set<ByteString> {
+        let ends = TimeRange(start: range.lowerBound + 1, end: range.upperBound + Slots.hour)
+        let texts = try await storage.values(
+            of: Self.doubts.label,
+            matching: [.metric(Self.doubts.name)],
+            in: ends
+        )
+        return Set(texts.prefix(20).map { ByteString($0) })
     }
 
     private static func bucket(_ labels: Labels) -> Bucket? {

@@ -56,12 +56,20 @@ package struct TrafficRecorder: Sendable {
         for measure in Recordings.measures {
             try await record(measure, Slots(range, length: Recordings.interval), write)
         }
-        let hours = Array(Slots(range, length: Slots.hour).edges.dropFirst())
-        let labels: Labels = [
-            Labels.metricName: Recordings.hoursName, Recordings.passLabel: pass.rawValue,
-        ]
-        try await write([(labels, SampleColumns(timestamps: hours, values: hours.map { _ in 1 }))])
+        try await write([marks([Labels.metricName: Recordings.hoursName], in: range)])
         return range.upperBound
+    }
+
+    /// A series with a sample at the end of each hour.
+    private func marks(
+        _ labels: Labels,
+        in range: ClosedRange<Int64>
+    ) -> (labels: Labels, samples: SampleColumns) {
+        let hours = Array(Slots(range, length: Slots.hour).edges.dropFirst())
+        return (
+            labels.setting(Recordings.passLabel, to: pass.rawValue),
+            SampleColumns(timestamps: hours, values: hours.map { _ in 1 })
+        )
     }
 
     private func lastHour(of pass: RecordingPass, at now: Int64) async throws -> Int64? {
@@ -107,7 +115,15 @@ package struct TrafficRecorder: Sendable {
             pass == .second
             ? try await Recordings(storage: storage).count(selection, slots, storage.memory.part())
             : nil
-        var batch: [(labels: Labels, samples: SampleColumns)] = []
+        var batch = (Mesh.volumes.contains(measure) ? counts.doubts : []).map {
+            marks(
+                [
+                    Labels.metricName: Recordings.doubts.name, Recordings.doubts.label: $0.string,
+                    "of": measure.rawValue,
+                ],
+                in: slots.range
+            )
+        }
         for flow in counts.flows {
             let rows =
                 measure.hasBuckets || !flow.rows.isEmpty

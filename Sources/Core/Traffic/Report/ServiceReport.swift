@@ -45,7 +45,9 @@ package struct ServiceReport: Sendable {
         )
         let doubts = Set(volumes.flatMap(\.1.doubts)).sorted().map(\.string)
         let mesh = try await storage.compute { [volumes] in try Mesh(kind, volumes, check: $0) }
-        let isIncomplete = await storage.mayLackSamples(in: SeriesCounting.range(for: slots))
+        let isIncomplete = await storage.mayLackSamples(
+            in: TimeRange(start: range.lowerBound, end: range.upperBound)
+        )
         var data = head(mesh, kinds, timeline).appending(
             try await body(mesh, timeline, hasDoubts: isIncomplete || !doubts.isEmpty, counter)
         )

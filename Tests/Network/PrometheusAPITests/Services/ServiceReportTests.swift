@@ -204,6 +204,7 @@ import Traffic
         arguments: [
             (["reporter": "destination", "source_workload": "unknown"], "cart may count twice"),
             (["scraper": "b"], "the label scraper"),
+            (["instance": "web:15090"], "the label instance"),
         ] as [(Labels, String)]
     )
     func `requests that may count twice get a warning`(other: Labels, text: String) async throws {
@@ -270,6 +271,68 @@ import Traffic
             try await node.value(
                 of: "sum(increase(engram:requests{workload='cart', namespace='shop'}[5m]))"
             ) == 280
+        )
+    }
+
+    @Test(
+        arguments: [
+            // The sidecar is idle; it is bypassed; most callers are not scraped; the destination does not know the cluster.
+            (0, ["reporter": "waypoint", "response_code": "503"], [36_000, 36_000]),
+            (10, ["reporter": "waypoint", "response_code": "5xx"], [72_000, 36_000]),
+            (1, ["reporter": "destination"], [36_000, 0]),
+            (10, ["reporter": "destination", "source_cluster": "unknown"], [36_000, 0]),
+        ] as [(Double, Labels, [Double])]
+    )
+    func `a later reporter adds what the source does not explain`(
+        rate: Double,
+        other: Labels,
+        counts: [Double]
+    ) async throws {
+        let other = Labels(
+            [("source_cluster", "a"), ("pod", "b")] + other.pairs.map { ($0.name, $0.value) }
+        )
+        #expect(
+            try await report([Self.steady(rate, ["source_cluster": "a"]), Self.steady(10, other)])
+                .row("cart")?.counts == counts
+        )
+    }
+
+    @Test(arguments: [false, true])
+    func `the requests of a pause count once`(hasDestination: Bool) async throws {
+        let source = Self.series { (-6000...(-3000)).contains($0) ? nil : 1e6 + $0 }
+        let node = MeshNode()
+        try await node.write(
+            [source]
+                + (hasDestination ? [Self.steady(1, ["reporter": "destination", "pod": "b"])] : [])
+        )
+        let hours = try await node.value(
+            of:
+                "sum(increase(engram:requests[1h] offset 1h)) + sum(increase(engram:requests{workload='cart'}[1h]))"
+        )
+        // Where the reporter changes, a scrape may be lost.
+        #expect((hasDestination ? 7100...7200 : 7200...7200).contains(try #require(hours)))
+    }
+
+    @Test func `a short job counts in full, and old counters on a scraped pod do not`() async throws
+    {
+        let report = try await report([
+            Self.steady(1),
+            Self.series(failed.setting("pod", to: "job")) {
+                (-900...(-800)).contains($0) ? 100 : nil
+            },
+            Self.series(["response_code": "201"]) { $0 > -600 ? 1e7 : nil },
+        ])
+        #expect(report.row("cart")?.counts == [3700, 100])
+    }
+
+    @Test func `a dip is no reset, and its warning outlives the series`() async throws {
+        let (node, onlyRecordings) = (MeshNode(), MeshNode())
+        try await node.write([Self.series { 1e6 + $0 - ($0 == -600 ? 35 : 0) }])
+        try await node.record(.first, alsoIn: onlyRecordings)
+        let report = try await onlyRecordings.report()
+        #expect(
+            report.row("cart")?.counts == [3605, 0]
+                && report.text(of: "warnings").contains("fall without a restart")
         )
     }
 }

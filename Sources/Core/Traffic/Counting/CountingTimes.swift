@@ -1,0 +1,35 @@
+internal import MetricsModel
+
+/// The slots of one count, and the samples that it needs.
+struct CountingTimes: Sendable {
+    let slots: Slots
+    /// The times in which reporters are compared.
+    let cells: Slots
+    /// Earlier samples tell what is new, and later ones who else reports.
+    let samples: TimeRange
+
+    /// - Parameter lookback: Milliseconds.
+    init(_ slots: Slots, lookback: Int64 = 2 * CounterReading.longestPause) {
+        let range = slots.range
+        // Long ranges are compared by the hour, for which blocks have summaries.
+        let isCoarse =
+            range.length > 6 * Slots.hour && range.length / Int64(slots.count) > 20 * Slots.minute
+        (self.slots, cells) = (
+            slots, Slots(range, length: isCoarse ? Slots.hour : 5 * Slots.minute)
+        )
+        samples = TimeRange(
+            start: range.lowerBound - lookback,
+            end: range.upperBound + CounterReading.longestPause + 1
+        )
+    }
+
+    var summaryUse: SummaryUse {
+        let edges = Set(slots.edges + cells.edges).sorted()
+        return SummaryUse(
+            edges: edges.compactMap {
+                SummaryUse.Edges(firstEnd: $0, lastEnd: $0, count: 1, windowLength: nil)
+            },
+            needs: .resets
+        )
+    }
+}

@@ -1,0 +1,79 @@
+/// What some reporters have seen of one edge, in each cell of time.
+///
+/// A later reporter normally repeats the requests of an earlier one, and adds failed attempts that were retried. What it has
+/// beyond that comes from callers whose own proxy is missing or not scraped, and counts too.
+struct EdgeActivity {
+    private struct Events {
+        var all = 0.0
+        var successes = 0.0
+
+        var failures: Double { all - successes }
+
+        mutating func add(_ other: Events, times factor: Double = 1) {
+            all += factor * other.all
+            successes += factor * other.successes
+        }
+    }
+
+    static let bytesPerCell = 2 * MemoryLayout<Events>.size + 8
+    /// More attempts for each request are not taken for retries.
+    private static let mostAttempts = 11.0
+
+    /// The events of the samples in a cell.
+    private var exact: [Events]
+    /// All events that another reporter, which is scraped at other moments, could have in that cell.
+    private var possible: [Events]
+
+    init(_ cells: Slots) {
+        exact = Array(repeating: Events(), count: cells.count)
+        possible = exact
+    }
+
+    /// - Parameter reach: The longest scrape interval of the edge's reporters.
+    mutating func add(
+        _ amount: Double,
+        isFailure: Bool,
+        of step: Growth.Step,
+        in cells: Slots,
+        reach: Int64
+    ) {
+        let (events, time) = (
+            Events(all: amount, successes: isFailure ? 0 : amount), step.point.time
+        )
+        var cell = max(0, cells.slot(of: step.start + 1))
+        while cell < cells.count, cells.edges[cell] < time + reach {
+            possible[cell].add(events)
+            if cells.edges[cell] < time, time <= cells.edges[cell + 1] { exact[cell].add(events) }
+            cell += 1
+        }
+    }
+
+    /// Adds the part of a later reporter's events that counts.
+    mutating func add(_ other: EdgeActivity, shares: [Double]?) {
+        for cell in exact.indices {
+            exact[cell].add(other.exact[cell], times: shares?[cell] ?? 1)
+            possible[cell].add(
+                other.possible[cell],
+                times: shares?[max(0, cell - 1)...].prefix(3).max() ?? 1
+            )
+        }
+    }
+
+    /// For each cell, the part of these events that earlier reporters do not explain.
+    ///
+    /// - Parameters:
+    ///   - tolerance: The factor by which two reports of the same events may differ.
+    ///   - mayBeBypassed: Whether the earlier reporters' requests need not pass this one, as sidecars bypass a waypoint.
+    func shares(beyond earlier: EdgeActivity, tolerance: Double, mayBeBypassed: Bool) -> [Double] {
+        exact.indices.map { cell in
+            let (own, known, most) = (exact[cell], earlier.exact[cell], earlier.possible[cell])
+            if mayBeBypassed, 2 * possible[cell].successes < known.successes,
+                own.failures > most.failures
+            {
+                return 1
+            }
+            if own.successes > tolerance * most.all { return 1 - known.successes / own.successes }
+            return own.all > Self.mostAttempts * most.all ? 1 - known.all / own.all : 0
+        }
+    }
+}

@@ -1,0 +1,174 @@
+internal import MetricsModel
+internal import PromQL
+
+/// Decides how much of each instrument counts: whether its first value is new, and whether another reporter has its events.
+struct SeriesSurvey {
+    struct Entry {
+        let instrument: Instrument
+        let metric: StoredMetric
+        let report: SeriesReport
+        /// The rank of the reporter, and then that of the metric.
+        let rank: Int
+        let life: Lifetime
+
+        var form: StoredMetric.Form { instrument.isOfDeltas ? .delta : metric.form }
+
+        /// The events of a step, or their seconds.
+        func amount(of step: Growth.Step, _ histograms: [Histogram], isSum: Bool) -> Double {
+            func value(_ point: Growth.Point) -> Double {
+                isSum && point.histogram >= 0 ? histograms[Int(point.histogram)].sum : point.value
+            }
+            return step.weight * (value(step.point) - (step.base.map(value) ?? 0))
+                / (isSum ? metric.unit : 1)
+        }
+    }
+
+    /// What all series of an edge have in common.
+    private struct Edge {
+        var coverage: [Int: Coverage] = [:]
+        var interval: Int64 = 0
+        /// Of the ranks that are decided.
+        var activity: EdgeActivity?
+    }
+
+    private(set) var entries: [Entry] = []
+    private(set) var births = Births()
+    private let selection: TrafficSelection
+    private let times: CountingTimes
+    private let memory: MemoryAccount
+    private var reading: CounterReading
+    private var edges: [Labels: Edge] = [:]
+
+    init(_ selection: TrafficSelection, _ times: CountingTimes, in memory: MemoryAccount) {
+        (self.selection, self.times, self.memory, reading) = (
+            selection, times, memory, CounterReading(in: memory)
+        )
+    }
+
+    /// - Parameter number: The place of the metric among those of its measure.
+    mutating func add(_ instrument: Instrument, of metric: StoredMetric, _ number: Int) throws {
+        try read(instrument)
+        guard let life = Lifetime(reading) else { return }
+        try memory.charge(64 * life.runs.count)
+        births.add(life, of: instrument.target)
+        guard var report = selection.kind.report(of: instrument.labels, for: selection.measure)
+        else { return }
+        if !metric.operation.isEmpty { report.flow.operation = metric.operation }
+        if metric.isFailedPart || !metric.operation.isEmpty {
+            report.edge = report.edge.setting("metric", to: metric.name)
+            report.aliases = report.aliases.map { $0.setting("metric", to: metric.name) }
+        }
+        let rank = 100 * report.rank + number
+        entries.append(
+            Entry(instrument: instrument, metric: metric, report: report, rank: rank, life: life)
+        )
+        edges[report.edge, default: Edge()].coverage[rank, default: Coverage()].add(
+            life.coverage(interval: 0)
+        )
+        if let interval = life.interval, interval > edges[report.edge]?.interval ?? 0 {
+            edges[report.edge]?.interval = interval
+        }
+    }
+
+    /// Returns the instruments of which anything may count.
+    mutating func decide(check: () throws -> Void) throws -> [(entry: Entry, growth: Growth)] {
+        births.finish()
+        var decided: [(entry: Entry, growth: Growth)] = []
+        for (rank, entries) in Dictionary(grouping: entries, by: \.rank).sorted(by: {
+            $0.key < $1.key
+        }) {
+            for (edge, group) in Dictionary(grouping: entries, by: \.report.edge).sorted(by: {
+                $0.key < $1.key
+            }) {
+                try check()
+                var members = group.map { (entry: $0, growth: growth(of: $0)) }
+                if let shares = try shares(of: members, on: edge, rank, check: check) {
+                    guard shares.contains(where: { $0 > 0 }) else { continue }
+                    for index in members.indices {
+                        members[index].growth.shares = (times.cells, shares)
+                    }
+                }
+                decided += members
+            }
+        }
+        return decided
+    }
+
+    private func growth(of entry: Entry) -> Growth {
+        let (life, target) = (entry.life, entry.instrument.target)
+        var growth = Growth(
+            form: entry.form,
+            interval: life.interval ?? births.interval(of: target),
+            isBorn: births.isNew(at: life.start, on: target)
+        )
+        for (before, after) in zip(life.runs, life.runs.dropFirst()) {
+            let middle = (before.upperBound + after.lowerBound) / 2
+            let isReplaced = edges[entry.report.edge]?.coverage.contains {
+                $0.key != entry.rank && $0.value.contains(middle)
+            }
+            if isReplaced == true, !births.isScraped(target, at: middle) {
+                growth.replacedPauses.add(middle...after.lowerBound - 1)
+            }
+        }
+        return growth
+    }
+
+    /// Compares one rank of an edge with the earlier ones, and notes it for the later ones; nil if it is the first.
+    private mutating func shares(
+        of members: [(entry: Entry, growth: Growth)],
+        on edge: Labels,
+        _ rank: Int,
+        check: () throws -> Void
+    ) throws -> [Double]? {
+        let earlier = edges[edge]?.activity
+        let followed = Set([edge] + members.flatMap(\.entry.report.aliases)).filter {
+            edges[$0]?.coverage.keys.contains { $0 > rank } == true
+        }
+        guard earlier != nil || !followed.isEmpty else { return nil }
+        try memory.charge(max(1, followed.count) * times.cells.count * EdgeActivity.bytesPerCell)
+        let reach = followed.union([edge]).compactMap { edges[$0]?.interval }.max() ?? 0
+        let (cells, isSum) = (times.cells, selection.measure == .durationSum)
+        var activity = EdgeActivity(cells)
+        for (entry, growth) in members {
+            try check()
+            try read(entry.instrument)
+            let (histograms, isFailure) = (
+                reading.histograms, entry.report.flow.outcome == .failure
+            )
+            _ = growth.forEachSample(of: reading) { step in
+                guard case let amount = entry.amount(of: step, histograms, isSum: isSum), amount > 0
+                else { return }
+                activity.add(
+                    amount,
+                    isFailure: isFailure,
+                    of: step,
+                    in: cells,
+                    reach: max(reach, growth.interval)
+                )
+            }
+        }
+        // Two proxies measure different times and bytes of the same requests.
+        let tolerance = isSum || selection.measure == .tcpBytes ? 1.5 : 1.05
+        let shares = earlier.map {
+            activity.shares(
+                beyond: $0,
+                tolerance: tolerance,
+                mayBeBypassed: members[0].entry.report.flow.reporter == "waypoint"
+            )
+        }
+        for edge in followed {
+            var known = edges[edge]?.activity ?? EdgeActivity(cells)
+            known.add(activity, shares: shares)
+            edges[edge]?.activity = known
+        }
+        return shares
+    }
+
+    private mutating func read(_ instrument: Instrument) throws {
+        try reading.read(
+            instrument.parts[instrument.parts.count - 1].replicas,
+            of: instrument.source,
+            within: times.samples
+        )
+    }
+}
