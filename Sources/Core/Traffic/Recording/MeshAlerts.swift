@@ -29,7 +29,7 @@ package enum MeshAlerts {
               summary: '{{ $value | humanizePercentage }} of the connections to {{ or $labels.workload $labels.host }} fail'
               runbook_url: docs/alerts.md#istiorequestsfail
           - alert: IstioRequestsSlow
-            expr: histogram_quantile(0.99, sum by (le, \(workload)) (rate(engram:request_seconds_bucket{workload!=""}[5m]))) > \(Incident.slowSeconds)
+            expr: (\(p99) >= 0 or \(ratio(#"request_seconds_sum{workload!=""}"#, "requests", by: workload))) > \(Incident.slowSeconds)
             for: 10m
             labels: {severity: warning, \(workloadLabels)}
             annotations:
@@ -39,12 +39,18 @@ package enum MeshAlerts {
         """
 
     private static let workload = "namespace, workload"
+    /// Without buckets, the mean takes its place.
+    private static let p99 =
+        #"histogram_quantile(0.99, sum by (le, \#(workload)) (rate(engram:request_seconds_bucket{workload!=""}[5m])))"#
     private static let name = "{{ $labels.namespace }}/{{ $labels.workload }}"
     private static let workloadLabels =
         "destination_workload: '{{ $labels.workload }}', destination_workload_namespace: '{{ $labels.namespace }}'"
 
     private static func share(_ part: String, of whole: String, by labels: String) -> String {
+        ratio(part, whole, by: labels) + " > \(Incident.failingShare)"
+    }
+
+    private static func ratio(_ part: String, _ whole: String, by labels: String) -> String {
         [part, whole].map { "sum by (\(labels)) (rate(engram:\($0)[5m]))" }.joined(separator: " / ")
-            + " > \(Incident.failingShare)"
     }
 }

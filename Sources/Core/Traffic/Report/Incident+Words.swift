@@ -28,7 +28,7 @@ extension Incident {
         case .slow:
             let usual = seconds?.usual.map { " instead of " + TrafficText.duration($0) } ?? ""
             return
-                "The \(row.hasBuckets ? "p99" : "mean duration") of \(part: subject) was \(TrafficText.duration(seconds?.during ?? 0))\(usual)"
+                "The \(row.hasBuckets ? "p99" : "mean duration") of \(part: subject) was \(isBeyondBuckets ? "more than " : "")\(TrafficText.duration(seconds?.during ?? 0))\(usual)"
         }
     }
 

@@ -27,6 +27,9 @@ struct Incident: Sendable {
     /// For slow requests: ``Tally/duration(in:)`` of that time, and the usual one if that is not slow itself.
     var seconds: (during: Double, usual: Double?)?
 
+    /// Whether that duration is only the bound of the last bucket.
+    var isBeyondBuckets = false
+
     /// Its weight among others, in failed requests.
     var harm: Double {
         switch kind {
@@ -72,6 +75,9 @@ struct Incident: Sendable {
         }
         return find(.slow, slow, of: all, from: 0.01, cells, tally.timeline).map { incident in
             var incident = incident
+            incident.isBeyondBuckets =
+                tally.durations(in: cells.indices(in: incident.time)).quantile(0.99)?.isBeyond
+                == true
             incident.seconds = (
                 tally.duration(in: cells.indices(in: incident.time)) ?? limit,
                 usual < limit ? usual : nil

@@ -43,7 +43,9 @@ package struct ServiceReport: Sendable {
             sampled: sampled,
             interval: volumes.map(\.1.interval).max() ?? 0
         )
-        let doubts = Set(volumes.flatMap(\.1.doubts)).sorted().map(\.string)
+        let doubts =
+            Set(volumes.flatMap(\.1.doubts)).sorted().map(\.string)
+            + limitations(of: timeline, kind, storage)
         let mesh = try await storage.compute { [volumes] in try Mesh(kind, volumes, check: $0) }
         let isIncomplete = await storage.mayLackSamples(
             in: TimeRange(start: range.lowerBound, end: range.upperBound)
@@ -60,6 +62,27 @@ package struct ServiceReport: Sendable {
         // The counts hold the memory of the mesh's flows.
         extendLifetime(volumes)
         return (data, doubts)
+    }
+
+    private func limitations(
+        of timeline: Timeline,
+        _ kind: MetricKind,
+        _ storage: any TrafficStorage
+    ) -> [String] {
+        var texts: [String] = []
+        if range.length < timeline.interval * 9 / 10 {
+            texts.append(
+                "The range is shorter than the time between two samples, so its rates may be far too high or too low."
+            )
+        }
+        if kind == .istio, !storage.isWholeTenant,
+            timeline.observed.lowerBound - range.lowerBound > Slots.hour
+        {
+            texts.append(
+                "Recordings are read only for one whole tenant, which may show more of this range."
+            )
+        }
+        return texts
     }
 
     private func head(_ mesh: Mesh, _ kinds: [MetricKind], _ timeline: Timeline) -> JSON {

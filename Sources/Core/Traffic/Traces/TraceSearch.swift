@@ -67,7 +67,9 @@ package struct TraceSearch: Sendable {
 
     package func summaries(in body: [UInt8], check: () throws -> Void) throws -> [TraceSummary] {
         guard let traces = (try? JSONReader.read(body))?["data"] else {
-            throw TrafficError("its answer is not that of Jaeger's API")
+            throw TrafficError(
+                "the address in ui.jaegerURLs does not answer as Jaeger's API does; it must end before /search"
+            )
         }
         return try traces.elements.compactMap { trace in
             try check()

@@ -14,7 +14,7 @@ enum DemoRules {
           - name: made-up-alerts
             interval: 10s
             rules:
-              - alert: RequestsFail
+              - alert: IstioRequestsFail
                 expr: |
                   sum by (\(workload)) (rate(engram:requests{\(known), outcome="failure"}[5m]))
                   / sum by (\(workload)) (rate(engram:requests{\(known)}[5m])) > 0.05
@@ -25,7 +25,7 @@ enum DemoRules {
                   runbook: >-
                     Open the workload under Services and look at its codes and its pods.
                     If only one version fails, send its traffic to the other.
-              - alert: RequestsSlow
+              - alert: IstioRequestsSlow
                 expr: \(p99) > 2
                 for: 10m
                 labels: {severity: warning}
