@@ -24,6 +24,25 @@ struct TrafficCounter: Sendable {
     func count(_ selection: TrafficSelection, in slots: Slots) async throws -> TrafficCounts {
         let range = slots.range
         try Self.check(range)
+        guard range.length > 4 * Slots.day else {
+            return try await countInOrder(selection, in: slots)
+        }
+        // The halves of a long range are counted on two cores.
+        let middle = (range.lowerBound + range.length / 2).roundedDown(to: Slots.day) + Slots.day
+        async let later = countInOrder(selection, in: slots.cut(to: middle...range.upperBound))
+        var counts = TrafficCounts(slots, in: storage.memory)
+        try counts.add(
+            try await countInOrder(selection, in: slots.cut(to: range.lowerBound...middle))
+        )
+        try counts.add(try await later)
+        return counts
+    }
+
+    private func countInOrder(
+        _ selection: TrafficSelection,
+        in slots: Slots
+    ) async throws -> TrafficCounts {
+        let range = slots.range
         var sent: TrafficCounts?
         if range.length <= Self.shortRange { sent = try await countSent(selection, in: slots) }
         if let sent, sent.sampled.contains(range.lowerBound) { return sent }
