@@ -264,4 +264,25 @@ import Testing
             #expect(answer.contains("add process.pid"))
         }
     }
+
+    @Test func `a sender whose successor began a little earlier ends when it is overdue`()
+        async throws
+    {
+        try await TestNode().serve { client async throws in
+            for (process, age) in [(0, 127), (0, 67), (1, 9)] {
+                _ = try await Report(
+                    process: process,
+                    birth: 1,
+                    time: TestNode.now - 1000 * Int64(age),
+                    delta: 60,
+                    total: 1
+                ).send(by: client)
+            }
+            #expect(
+                try await client.post("/api/v1/query", "query=irate(d_total[5m])").body.contains(
+                    #","1"]"#
+                )
+            )
+        }
+    }
 }

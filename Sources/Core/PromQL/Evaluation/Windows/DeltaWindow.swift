@@ -51,7 +51,10 @@ struct DeltaWindow {
     /// Whether another sender has begun after the last sample, and the next sample of this one was due at `time`.
     func isReplaced(bySenderBornAt birth: Int64, before time: Int64) -> Bool {
         guard birth > start, let length = lastInterval?.seconds else { return false }
-        return HistogramWindow.seconds(from: birth, to: lastTime) <= Self.precision * length
+        // In a rollout the successor begins a little earlier, so the sender has to be overdue at the end of the window.
+        let overlap = HistogramWindow.seconds(from: birth, to: lastTime)
+        if overlap < length, lastTime < time, hasEnded(before: end) { return true }
+        return overlap <= Self.precision * length
             && HistogramWindow.seconds(from: lastTime, to: time) >= (1 - Self.jitter) * length
     }
 
