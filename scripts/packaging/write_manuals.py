@@ -61,7 +61,7 @@ def roff(help_text: str) -> Iterator[str]:
 
 def commands(parent: list[str], help_text: str) -> Iterator[str]:
     """A section for each command that the help lists, and for the commands below these."""
-    listed = re.search(r"^(?:Commands|SUBCOMMANDS):\n((?:.+\n)+)", help_text, re.MULTILINE)
+    listed = re.search(r"^(?:Usage: .*|SUBCOMMANDS:)\n((?:.+\n)+)", help_text, re.MULTILINE)
     for name in re.findall(r"^  (\S+)", listed[1] if listed else "", re.MULTILINE):
         text = output("engram", "help", *parent, name)
         yield f".SS {escaped(' '.join(['engram', *parent, name]))}"

@@ -15,13 +15,13 @@ extension EngramCommand {
 
     /// One screen of 80 columns and 24 lines.
     private static var commandList: String {
-        let lines = configuration.subcommands.map { command in
+        let lines = configuration.subcommands.filter { $0 != VersionCommand.self }.map { command in
             let name = command.configuration.commandName ?? ""
             let gap = String(repeating: " ", count: 13 - name.count)
             return "  " + name + gap + command.configuration.abstract
         }
         return """
-            Usage: engram [COMMAND] [OPTIONS]; see engram help COMMAND or help configuration
+            Usage: engram [COMMAND] [OPTIONS] | version | help COMMAND | help configuration
             \(lines.joined(separator: "\n"))
             """
     }

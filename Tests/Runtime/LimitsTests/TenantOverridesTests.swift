@@ -336,7 +336,7 @@ import Testing
                 "max_fetched_series_per_query", "max_samples_per_query", "max_points_per_series",
                 "max_query_response_size", "max_concurrent_queries",
                 "max_outstanding_requests_per_tenant", "query_rejection", "block_reads",
-                "tenant_weight",
+                "record_services", "tenant_weight",
                 "ruler_max_rule_groups_per_tenant", "ruler_max_rules_per_rule_group",
                 "ruler_external_labels", "ruler_min_rule_evaluation_interval",
                 "ruler_max_rule_evaluation_results",

@@ -179,7 +179,7 @@ import Testing
     @Test(arguments: [
         (
             ["frobnicate"],
-            "\"frobnicate\" is not a command; commands are serve, demo, query, status, "
+            "\"frobnicate\" is not a command; commands are serve, demo, query, services, status, "
         ),
         (["--config", "f", "frobnicate"], "\"frobnicate\" is not a command; commands are serve, "),
         (["help", "x"], "\"x\" is not a command; commands are serve, "),
@@ -277,7 +277,7 @@ import Testing
         #expect(lines.count <= 24)
         #expect(lines.allSatisfy { $0.count <= 80 }, "\(end.text)")
         #expect(lines[1].hasPrefix("  serve "))
-        #expect(lines[0].hasSuffix("help configuration"))
+        #expect(lines[0].hasSuffix("help configuration") && lines[0].contains("version"))
     }
 
     @Test(
