@@ -3,7 +3,7 @@ internal import MetricsModel
 /// The slots of one count, and the samples that it needs.
 struct CountingTimes: Sendable {
     let slots: Slots
-    /// The times in which reporters are compared.
+    /// The times in which reporters are compared; the first one has all samples before the slots.
     let cells: Slots
     /// Earlier samples tell what is new, and later ones who else reports.
     let samples: TimeRange
@@ -14,9 +14,8 @@ struct CountingTimes: Sendable {
         // Long ranges are compared by the hour, for which blocks have summaries.
         let isCoarse =
             range.length > 6 * Slots.hour && range.length / Int64(slots.count) > 20 * Slots.minute
-        (self.slots, cells) = (
-            slots, Slots(range, length: isCoarse ? Slots.hour : 5 * Slots.minute)
-        )
+        let edges = Slots(range, length: isCoarse ? Slots.hour : 5 * Slots.minute).edges
+        (self.slots, cells) = (slots, Slots(edges: [range.lowerBound - lookback] + edges))
         samples = TimeRange(
             start: range.lowerBound - lookback,
             end: range.upperBound + CounterReading.longestPause + 1
@@ -24,7 +23,7 @@ struct CountingTimes: Sendable {
     }
 
     var summaryUse: SummaryUse {
-        let edges = Set(slots.edges + cells.edges).sorted()
+        let edges = Set(slots.edges + cells.edges.dropFirst()).sorted()
         return SummaryUse(
             edges: edges.compactMap {
                 SummaryUse.Edges(firstEnd: $0, lastEnd: $0, count: 1, windowLength: nil)

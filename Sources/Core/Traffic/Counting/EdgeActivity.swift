@@ -15,7 +15,7 @@ struct EdgeActivity {
         }
     }
 
-    static let bytesPerCell = 2 * MemoryLayout<Events>.size + 8
+    static let bytesPerCell = 2 * MemoryLayout<Events>.size + 16
     /// More attempts for each request are not taken for retries.
     private static let mostAttempts = 11.0
 
@@ -23,10 +23,12 @@ struct EdgeActivity {
     private var exact: [Events]
     /// All events that another reporter, which is scraped at other moments, could have in that cell.
     private var possible: [Events]
+    /// The first cell whose events a cell may have, because scrapes were missed.
+    private var origins: [Int]
 
     init(_ cells: Slots) {
         exact = Array(repeating: Events(), count: cells.count)
-        possible = exact
+        (possible, origins) = (exact, Array(exact.indices))
     }
 
     /// - Parameter reach: The longest scrape interval of the edge's reporters.
@@ -40,10 +42,14 @@ struct EdgeActivity {
         let (events, time) = (
             Events(all: amount, successes: isFailure ? 0 : amount), step.point.time
         )
-        var cell = max(0, cells.slot(of: step.start + 1))
+        let first = max(0, cells.slot(of: step.start + 1))
+        var cell = first
         while cell < cells.count, cells.edges[cell] < time + reach {
             possible[cell].add(events)
-            if cells.edges[cell] < time, time <= cells.edges[cell + 1] { exact[cell].add(events) }
+            if cells.edges[cell] < time, time <= cells.edges[cell + 1] {
+                exact[cell].add(events)
+                if time - step.start > reach * 3 / 2 { origins[cell] = min(origins[cell], first) }
+            }
             cell += 1
         }
     }
@@ -66,7 +72,10 @@ struct EdgeActivity {
     ///   - mayBeBypassed: Whether the earlier reporters' requests need not pass this one, as sidecars bypass a waypoint.
     func shares(beyond earlier: EdgeActivity, tolerance: Double, mayBeBypassed: Bool) -> [Double] {
         exact.indices.map { cell in
-            let (own, known, most) = (exact[cell], earlier.exact[cell], earlier.possible[cell])
+            let (own, missed) = (exact[cell], missed(before: cell, of: earlier))
+            var (known, most) = (earlier.exact[cell], earlier.possible[cell])
+            known.successes += missed.successes
+            most.all += missed.all
             if mayBeBypassed, 2 * possible[cell].successes < known.successes,
                 own.failures > most.failures
             {
@@ -75,5 +84,16 @@ struct EdgeActivity {
             if own.successes > tolerance * most.all { return 1 - known.successes / own.successes }
             return own.all > Self.mostAttempts * most.all ? 1 - known.all / own.all : 0
         }
+    }
+
+    /// What earlier reporters have counted while this one was not scraped, and what it now repeats at most.
+    private func missed(before cell: Int, of earlier: EdgeActivity) -> Events {
+        var missed = Events()
+        for index in origins[cell]..<cell {
+            let most = index == origins[cell] ? earlier.possible : earlier.exact
+            missed.all += most[index].all - exact[index].successes
+            missed.successes += earlier.exact[index].successes - exact[index].successes
+        }
+        return Events(all: max(0, missed.all), successes: max(0, missed.successes))
     }
 }

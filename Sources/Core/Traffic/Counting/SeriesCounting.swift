@@ -74,6 +74,14 @@ struct SeriesCounting {
         } else {
             try counts.add(row, to: flow)
         }
+        if selection.measure == .requests, growth.shares != nil,
+            entry.report.flow.outcome == .failure,
+            entry.report.flow.reporter == "destination", row.sum > 0
+        {
+            counts.doubts.insert(
+                "The samples of some callers are missing or late, so failures that were retried may count too."
+            )
+        }
     }
 
     private mutating func note(_ entry: Entry, _ growth: Growth, _ births: Births) {

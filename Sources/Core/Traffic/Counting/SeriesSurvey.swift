@@ -83,7 +83,7 @@ struct SeriesSurvey {
                 try check()
                 var members = group.map { (entry: $0, growth: growth(of: $0)) }
                 if let shares = try shares(of: members, on: edge, rank, check: check) {
-                    guard shares.contains(where: { $0 > 0 }) else { continue }
+                    guard shares.dropFirst().contains(where: { $0 > 0 }) else { continue }
                     for index in members.indices {
                         members[index].growth.shares = (times.cells, shares)
                     }
@@ -132,8 +132,9 @@ struct SeriesSurvey {
         for (entry, growth) in members {
             try check()
             try read(entry.instrument)
+            // Client errors such as 429 are retried too.
             let (histograms, isFailure) = (
-                reading.histograms, entry.report.flow.outcome == .failure
+                reading.histograms, entry.report.flow.outcome != .success
             )
             _ = growth.forEachSample(of: reading) { step in
                 guard case let amount = entry.amount(of: step, histograms, isSum: isSum), amount > 0

@@ -313,6 +313,39 @@ import Traffic
         #expect((hasDestination ? 7100...7200 : 7200...7200).contains(try #require(hours)))
     }
 
+    @Test(arguments: [0.0, 240, 1800], [60.0, 120, 400, 600])
+    func `a destination that returns after the source adds nothing`(
+        pause: Double,
+        delay: Double
+    ) async throws {
+        // The source returns within the second hour, and just before it.
+        for end in [-1000.0, -3660] {
+            let node = MeshNode()
+            try await node.write([
+                Self.series { (end - pause..<end).contains($0) ? nil : 1e6 + $0 },
+                Self.series(["reporter": "destination", "pod": "b"]) {
+                    (end - pause..<end + delay).contains($0) ? nil : 1e6 + $0
+                },
+            ])
+            #expect(try await node.report().row("cart")?.counts == [3600, 0], "\(end)")
+        }
+    }
+
+    @Test(arguments: ["429", "503"], [0.0, 120])
+    func `retried attempts count only while the source is late, and then with a warning`(
+        code: String,
+        lag: Double
+    ) async throws {
+        let destination: Labels = ["reporter": "destination", "pod": "b"]
+        let report = try await report([
+            Self.series { $0 > -lag ? nil : 1e6 + $0 }, Self.steady(1, destination),
+            Self.steady(1, destination.setting("response_code", to: code)),
+        ])
+        let failures = code == "503" ? lag : 0
+        #expect(report.row("cart")?.counts == [3600 + lag, failures])
+        #expect(report.text(of: "warnings").contains("missing or late") == (failures > 0))
+    }
+
     @Test func `a short job counts in full, and old counters on a scraped pod do not`() async throws
     {
         let report = try await report([
