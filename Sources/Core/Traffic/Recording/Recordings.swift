@@ -20,7 +20,7 @@ struct Recordings: Sendable {
 
     static func name(of measure: Measure) -> String { "engram:recorded:" + measure.rawValue }
 
-    /// The parts of a range that are recorded, in their order.
+    /// The parts of a range that are read from recordings, in their order.
     func times(
         of selection: TrafficSelection,
         within range: ClosedRange<Int64>
@@ -30,11 +30,25 @@ struct Recordings: Sendable {
         else { return [] }
         var recorded = Coverage()
         let ends = TimeRange(start: range.lowerBound + 1, end: range.upperBound + Slots.hour)
-        // An hour whose samples were all late has only the second pass.
-        for pass in RecordingPass.allCases {
-            for end in try await hours(of: pass, in: ends) {
-                recorded.add((end - Slots.hour...end).clamped(to: range))
-            }
+        let (first, second) = (
+            try await hours(of: .first, in: ends), try await hours(of: .second, in: ends)
+        )
+        // Until the second pass, only the series as sent have the late samples.
+        let provisional = first.suffix(Int(RecordingPass.second.delay / Slots.hour) + 1).filter {
+            $0 > second.last ?? .min
+        }
+        var lastEnd = Int64.max
+        // Retention may have cut the first hour that still has samples.
+        for end in provisional
+        where try await storage.hasSamples(
+            of: [selection.measure],
+            in: end - 2 * Slots.hour...end - Slots.hour
+        ) {
+            lastEnd = end - Slots.hour
+            break
+        }
+        for end in first + second where end <= lastEnd {
+            recorded.add((end - Slots.hour...end).clamped(to: range))
         }
         return recorded.spans
     }

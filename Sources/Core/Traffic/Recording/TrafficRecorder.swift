@@ -96,16 +96,7 @@ package struct TrafficRecorder: Sendable {
     }
 
     private func hasSamples(_ span: ClosedRange<Int64>) async throws -> Bool {
-        let range = TimeRange(start: span.lowerBound + 1, end: span.upperBound + 1)
-        for metric in [Measure.requests, .connections, .tcpBytes].flatMap(MetricKind.istio.metrics)
-        where try await !storage.values(
-            of: Labels.metricName,
-            matching: [.metric(metric.name)],
-            in: range
-        ).isEmpty {
-            return true
-        }
-        return false
+        try await storage.hasSamples(of: [.requests, .connections, .tcpBytes], in: span)
     }
 
     private func record(_ measure: Measure, _ slots: Slots, _ write: Write) async throws {

@@ -358,6 +358,14 @@ import Traffic
         #expect(report.row("cart")?.counts == [3700, 100])
     }
 
+    @Test func `late samples count in a long range before the second pass`() async throws {
+        let node = MeshNode()
+        try await node.write([Self.steady(1)])
+        try await node.record(.first, alsoIn: MeshNode())
+        try await node.write([Self.steady(1, failed)])
+        #expect(try await node.report(hours: 48).row("cart")?.counts == [14_400, 7200])
+    }
+
     @Test func `a dip is no reset, and its warning outlives the series`() async throws {
         let (node, onlyRecordings) = (MeshNode(), MeshNode())
         try await node.write([Self.series { 1e6 + $0 - ($0 == -600 ? 35 : 0) }])
