@@ -89,6 +89,16 @@ package final class MeshRecording: Service {
     /// The lease only saves work: two processes would write the same samples.
     private func recordNext(of tenant: TenantID, _ writer: any SampleWriter) async throws -> Bool {
         let (store, now) = (builder.store, builder.clock.wallClock)
+        // Such a deletion also takes what is written now, which could leave a part of an hour.
+        if try await store.deletionsInForce(of: tenant, overlapping: .all).contains(where: {
+            $0.phase == .ordered
+        }) {
+            builder.logger.info(
+                "the recording of traffic waits for a deletion",
+                metadata: ["tenant": "\(tenant)"]
+            )
+            return false
+        }
         guard
             let lease = try await store.acquireLease(
                 Self.leaseName,

@@ -57,6 +57,11 @@ package struct TrafficRecorder: Sendable {
             try await record(measure, Slots(range, length: Recordings.interval), write)
         }
         try await write([marks([Labels.metricName: Recordings.hoursName], in: range)])
+        guard try await lastHour(of: pass, at: now) ?? .min >= range.upperBound else {
+            throw TrafficError(
+                "the recordings cannot be read back; check that no relabelling, retention or deletion removes engram:recorded:*"
+            )
+        }
         return range.upperBound
     }
 

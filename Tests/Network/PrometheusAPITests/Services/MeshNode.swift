@@ -79,7 +79,7 @@ struct MeshNode {
         }
     }
 
-    private func read<Value: Sendable>(
+    func read<Value: Sendable>(
         visible: [LabelMatcher] = [],
         _ body: @escaping @Sendable (any TrafficStorage) async throws -> Value
     ) async throws -> Value {

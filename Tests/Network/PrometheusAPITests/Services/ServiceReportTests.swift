@@ -366,6 +366,16 @@ import Traffic
         #expect(try await node.report(hours: 48).row("cart")?.counts == [14_400, 7200])
     }
 
+    @Test func `recordings that vanish are a failure`() async throws {
+        let node = MeshNode()
+        try await node.write([Self.steady(1)])
+        await #expect(throws: (any Error).self) {
+            try await node.read {
+                try await TrafficRecorder(.first, of: $0).recordNext(at: TestNode.now) { _ in }
+            }
+        }
+    }
+
     @Test func `a dip is no reset, and its warning outlives the series`() async throws {
         let (node, onlyRecordings) = (MeshNode(), MeshNode())
         try await node.write([Self.series { 1e6 + $0 - ($0 == -600 ? 35 : 0) }])
