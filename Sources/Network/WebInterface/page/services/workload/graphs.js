@@ -130,7 +130,8 @@ export function workloadGraphs(change) {
       const last = view.report.rollouts.at(-1);
       fill(rollouts, last && `Upright lines are rollouts; the last one was ${last.name} at ${clock(last.time)}.`);
       // Only the destination's series know the pod that has answered.
-      if (range?.graph === "failures" && view.report.pods.length > 1) {
+      const { pods } = view.report;
+      if (range?.graph === "failures" && pods.length > 1 && pods.some(({ failed }) => failed)) {
         podChanges.show({ query: ownQueries(view).failedAttempts, start: range.start, end: range.end });
       } else podChanges.hide();
       const query = Object.values(graphs.find(({ id }) => id === range?.graph)?.lines ?? {}).at(-1);
