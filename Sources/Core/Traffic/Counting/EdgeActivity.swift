@@ -86,6 +86,19 @@ struct EdgeActivity {
         }
     }
 
+    /// Whether the cells together have an excess that was too small to count in each of them.
+    func hasUncountedExcess(over earlier: EdgeActivity, shares: [Double]) -> Bool {
+        let (cells, last) = (exact.indices.dropFirst(), exact.count - 1)
+        let own = cells.map { exact[$0].successes * (1 - shares[$0]) }.sum
+        let most = cells.map { cell in
+            (cell == 1 || cell == last ? earlier.possible : earlier.exact)[cell].all
+                + (origins[cell] == 0 ? missed(before: cell, of: earlier).all : 0)
+        }
+        // Where samples end, one reporter may be a scrape ahead.
+        let lead = cells.map { earlier.possible[$0].all - earlier.exact[$0].all }.max() ?? 0
+        return own > 1.02 * most.sum + lead + 10
+    }
+
     /// What earlier reporters have counted while this one was not scraped, and what it now repeats at most.
     private func missed(before cell: Int, of earlier: EdgeActivity) -> Events {
         var missed = Events()

@@ -40,6 +40,13 @@ struct SeriesCounting {
             try check()
             try count(entry, growth, survey.births, check: check)
         }
+        if selection.measure == .requests, let flow = survey.undercounted.first {
+            counts.doubts.insert(
+                ByteString(
+                    "\(flow.callee.name) reports more requests than its caller \(flow.caller.name), and some of them are not counted. Check that all pods of the caller are scraped."
+                )
+            )
+        }
         var input = InputCheck()
         for entry in survey.entries where selection.measure == .requests && selection.kind == .istio
         {

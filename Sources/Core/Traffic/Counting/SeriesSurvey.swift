@@ -33,6 +33,8 @@ struct SeriesSurvey {
 
     private(set) var entries: [Entry] = []
     private(set) var births = Births()
+    /// A flow of each edge of which a later reporter has more events than are counted.
+    private(set) var undercounted: [Flow] = []
     private let selection: TrafficSelection
     private let times: CountingTimes
     private let memory: MemoryAccount
@@ -156,6 +158,9 @@ struct SeriesSurvey {
                 tolerance: tolerance,
                 mayBeBypassed: members[0].entry.report.flow.reporter == "waypoint"
             )
+        }
+        if let earlier, let shares, activity.hasUncountedExcess(over: earlier, shares: shares) {
+            undercounted.append(members[0].entry.report.flow)
         }
         for edge in followed {
             var known = edges[edge]?.activity ?? EdgeActivity(cells)

@@ -16,8 +16,11 @@ struct Durations {
     /// Interpolates as `histogram_quantile` does; beyond the last bucket, the result is only its lower bound.
     func quantile(_ share: Double) -> (seconds: Double, isBeyond: Bool)? {
         guard count > 0 else { return nil }
-        let bounds = (buckets.map(\.bucket.lower) + buckets.map(\.bucket.upper)).filter(\.isFinite)
-            .sorted()
+        // Some senders write the largest number for infinity.
+        let bounds = (buckets.map(\.bucket.lower) + buckets.map(\.bucket.upper)).filter {
+            $0 < 1e30
+        }
+        .sorted()
         let index = bounds.firstIndex(from: { count(upTo: $0) >= share * count })
         guard index < bounds.count else { return bounds.last.map { ($0, true) } }
         guard index > 0 else { return (bounds[0], false) }

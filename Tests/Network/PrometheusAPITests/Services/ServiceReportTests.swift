@@ -346,6 +346,26 @@ import Traffic
         #expect(report.text(of: "warnings").contains("missing or late") == (failures > 0))
     }
 
+    @Test(arguments: [(10.0, 10.0), (10.6, 10), (11, 10), (12, 12)])
+    func `an excess that is too small to count gets a warning`(
+        rate: Double,
+        counted: Double
+    ) async throws {
+        let report = try await report([
+            Self.steady(10), Self.steady(rate, ["reporter": "destination", "pod": "b"]),
+        ])
+        #expect(
+            report.text(of: "warnings").contains("more requests than its caller web")
+                == (rate > counted)
+        )
+        #expect(report.row("cart")?.counts == [3600 * counted, 0])
+    }
+
+    @Test func `a huge bound stands for infinity`() async throws {
+        let buckets = Self.buckets(["2000", "1e308", "+Inf"]) { $0 == "2000" ? 0 : $1 }
+        #expect(try await report([Self.steady(1)] + buckets).heading.contains("more than 2 s"))
+    }
+
     @Test func `a short job counts in full, and old counters on a scraped pod do not`() async throws
     {
         let report = try await report([
