@@ -38,12 +38,7 @@ struct Recordings: Sendable {
             $0 > second.last ?? .min
         }
         var lastEnd = Int64.max
-        // Retention may have cut the first hour that still has samples.
-        for end in provisional
-        where try await storage.hasSamples(
-            of: [selection.measure],
-            in: end - 2 * Slots.hour...end - Slots.hour
-        ) {
+        for end in provisional where try await isSentInFull(selection.measure, hourUntil: end) {
             lastEnd = end - Slots.hour
             break
         }
@@ -51,6 +46,22 @@ struct Recordings: Sendable {
             recorded.add((end - Slots.hour...end).clamped(to: range))
         }
         return recorded.spans
+    }
+
+    /// Whether Istio's series begin before an hour, or together with the recordings; otherwise retention has cut them.
+    private func isSentInFull(_ measure: Measure, hourUntil end: Int64) async throws -> Bool {
+        let start = end - 2 * Slots.hour
+        guard try await storage.hasSamples(of: [measure], in: start...end) else { return false }
+        var time = end - Slots.hour
+        while time < end, try await !storage.hasSamples(of: [measure], in: start...time) {
+            time += Self.interval
+        }
+        if time == end - Slots.hour { return true }
+        return try await storage.values(
+            of: Labels.metricName,
+            matching: [.metric(Self.name(of: measure))],
+            in: TimeRange(start: start, end: time - Self.interval)
+        ).isEmpty
     }
 
     /// The ends of the hours that a pass has recorded.

@@ -380,10 +380,15 @@ import Traffic
 
     @Test func `late samples count in a long range before the second pass`() async throws {
         let node = MeshNode()
-        try await node.write([Self.steady(1)])
-        try await node.record(.first, alsoIn: MeshNode())
-        try await node.write([Self.steady(1, failed)])
-        #expect(try await node.report(hours: 48).row("cart")?.counts == [14_400, 7200])
+        let (expired, value) = (
+            MeshNode(), { (second: Double) in second < -6000 ? nil : 1e6 + second }
+        )
+        try await node.write([Self.series([:], value)])
+        try await node.record(.first, alsoIn: expired)
+        try await node.write([Self.series(failed, value)])
+        #expect(try await node.report(hours: 48).row("cart")?.counts == [12_000, 6000])
+        try await expired.write([Self.series { $0 < -4800 ? nil : value($0) }])
+        #expect(try await expired.report(hours: 48).row("cart")?.counts == [6000, 0])
     }
 
     @Test func `recordings that vanish are a failure`() async throws {
