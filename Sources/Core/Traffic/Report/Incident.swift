@@ -86,7 +86,7 @@ struct Incident: Sendable {
         }
     }
 
-    /// Joins bad slots that follow each other closely.
+    /// Joins bad slots that follow each other closely, or without requests between them.
     private static func find(
         _ kind: Kind,
         _ bad: [Double],
@@ -98,8 +98,9 @@ struct Incident: Sendable {
         var runs: [(slots: Range<Int>, bad: Double, all: Double)] = []
         for slot in bad.indices where bad[slot] > 0 && bad[slot] >= share * all[slot] {
             if let last = runs.last,
-                slots.edges[slot] - slots.edges[last.slots.upperBound]
-                    <= max(5 * Slots.minute, timeline.interval),
+                case let pause = slots.edges[slot] - slots.edges[last.slots.upperBound],
+                pause <= max(5 * Slots.minute, timeline.interval)
+                    || pause <= Slots.hour && all[last.slots.upperBound..<slot].sum == 0,
                 case let sums = (
                     bad: last.bad + bad[last.slots.upperBound...slot].sum,
                     all: last.all + all[last.slots.upperBound...slot].sum

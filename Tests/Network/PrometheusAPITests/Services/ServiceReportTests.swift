@@ -366,6 +366,14 @@ import Traffic
         #expect(try await report([Self.steady(1)] + buckets).heading.contains("more than 2 s"))
     }
 
+    @Test func `failures with nothing between them are one incident`() async throws {
+        let report = try await report([
+            Self.steady(1, failed, every: 1200),
+            Self.steady(9, ["destination_workload": "pay", "pod": "b"]),
+        ])
+        #expect(report["incidents"]?.elements.map { $0["count"] } == [.integer(3600)])
+    }
+
     @Test func `a short job counts in full, and old counters on a scraped pod do not`() async throws
     {
         let report = try await report([
