@@ -30,9 +30,8 @@ struct Recordings: Sendable {
         else { return [] }
         var recorded = Coverage()
         let ends = TimeRange(start: range.lowerBound + 1, end: range.upperBound + Slots.hour)
-        let (first, second) = (
-            try await hours(of: .first, in: ends), try await hours(of: .second, in: ends)
-        )
+        let first = try await hours(of: .first, in: ends)
+        let second = try await hours(of: .second, in: ends)
         // Until the second pass, only the series as sent have the late samples.
         let provisional = first.suffix(Int(RecordingPass.second.delay / Slots.hour) + 1).filter {
             $0 > second.last ?? .min
