@@ -22,7 +22,7 @@ struct Births {
     private static let jobTime = 10 * Slots.minute
 
     private var targets: [Labels: Target] = [:]
-    /// The same as ``Target/watched`` for all targets.
+    /// The times at which any target had been scraped before.
     private var watched = Coverage()
 
     mutating func add(_ life: Lifetime, of labels: Labels) {

@@ -27,7 +27,7 @@ struct SeriesSurvey {
     private struct Edge {
         var coverage: [Int: Coverage] = [:]
         var interval: Int64 = 0
-        /// Of the ranks that are decided.
+        /// The events of the ranks that are decided.
         var activity: EdgeActivity?
     }
 

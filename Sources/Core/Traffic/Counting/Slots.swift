@@ -35,7 +35,7 @@ struct Slots: Sendable {
         slot(of: part.lowerBound + 1)..<slot(of: part.upperBound) + 1
     }
 
-    /// The same slots, cut to a part of the range.
+    /// Returns these slots, cut to a part of the range.
     func cut(to part: ClosedRange<Int64>) -> Slots {
         Slots(edges: [part.lowerBound] + edges[indices(in: part).dropFirst()] + [part.upperBound])
     }

@@ -11,7 +11,7 @@ package struct ServiceReport: Sendable {
     package var traceService = ""
     private let range: ClosedRange<Int64>
 
-    /// With more versions, those of other workloads get no durations.
+    /// If an app has more versions, the rows of its other workloads get no durations.
     private static let maximumSiblings = 8
 
     package init(range: ClosedRange<Int64>) { self.range = range }

@@ -5,7 +5,7 @@ internal import PromQL
 /// One trace, with the service that has caused its error or taken most of its time.
 package struct TraceSummary: Sendable, JSONConvertible {
     let id: String
-    /// Of the searched service's span, in microseconds.
+    /// The times are those of the searched service's span, in microseconds.
     let start: Double
     let duration: Double
     var cause = ""
