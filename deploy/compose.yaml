@@ -26,7 +26,7 @@ x-environment: &environment
   # The service "migrate" does this once for all processes.
   ENGRAM_STORE_MIGRATE_AT_START: "false"
   ENGRAM_RING_REPLICATION_FACTOR: "3"
-  # This network does not leave the machine. Between machines, use TLS: docs/tls.md.
+  # This network does not leave the machine. Between machines, use TLS: docs/operation/tls.md.
   ENGRAM_RPC_PLAINTEXT: "true"
   # There is one distributor and one querier, so clients have no other process to go to.
   ENGRAM_HTTP_DRAIN_DELAY: "0"

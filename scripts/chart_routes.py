@@ -25,7 +25,7 @@ class Backend:
 
 
 def read_routes(reference: str) -> Iterator[Route]:
-    """All routes and their aliases in docs/api.md, which is generated from the servers' table."""
+    """All routes and their aliases in docs/reference/api.md, which is generated from the servers' table."""
     for section in reference.split("\n## "):
         introduction, *entries = section.split("\n### ")
         for entry in entries:

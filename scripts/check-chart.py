@@ -32,7 +32,7 @@ MANIFESTS: dict[str, tuple[dict[str, Any], str]] = {
     "cluster.yaml": (
         {"database": {"secret": "engram-database"}, "tls": {"secret": "engram-tls"}},
         "A cluster of Engram. It needs two Secrets: engram-database with a PostgreSQL URL as uri, and engram-tls with\n"
-        "# tls.crt, tls.key and ca.crt for the name ingester.engram.internal (docs/tls.md).",
+        "# tls.crt, tls.key and ca.crt for the name ingester.engram.internal (docs/operation/tls.md).",
     ),
 }
 
@@ -130,7 +130,7 @@ def check_objects(name: str, values: dict[str, Any]) -> None:
     if lint.returncode != 0:
         problems.append(f"{name}: {lint.stdout}{lint.stderr}")
     text = render(values, "--is-upgrade", release="x" * 53)
-    keys = (ROOT / "docs/configuration.md").read_text()
+    keys = (ROOT / "docs/reference/configuration.md").read_text()
     for word in set(re.findall(r"- (--[a-z-]+)=", text) + re.findall(r"name: (ENGRAM_\w+)", text)) - {"--config"}:
         if f"`{word}`" not in keys:
             problems.append(f"{name}: {word} is not a key of the configuration")
@@ -251,7 +251,7 @@ def check_querier_zone() -> None:
 
 def check_routes() -> None:
     """Every way in leads each path to a role that serves it, and a sidecar passes gRPC on."""
-    routes = list(chart_routes.read_routes((ROOT / "docs/api.md").read_text()))
+    routes = list(chart_routes.read_routes((ROOT / "docs/reference/api.md").read_text()))
     ways: list[dict[str, Any]] = [
         {"ingress": {"enabled": True}},
         {"ingress": {"enabled": True, "grpcAnnotations": {"protocol": "grpc"}}},
@@ -320,7 +320,10 @@ def manifests() -> Iterator[tuple[pathlib.Path, str]]:
         # Without a namespace, so that kubectl chooses it.
         lines = r"^(# Source: .*|  namespace: .*| *app.kubernetes.io/managed-by: Helm| *)\n"
         text = re.sub(lines, "", render(values, "--no-hooks"), flags=re.MULTILINE)
-        origin = "Generated from deploy/helm/engram by `scripts/run-linters --write-manifests`; see docs/kubernetes.md."
+        origin = (
+            "Generated from deploy/helm/engram by `scripts/run-linters --write-manifests`; "
+            "see docs/operation/kubernetes.md."
+        )
         yield ROOT / "deploy/kubernetes" / name, f"# {description}\n# {origin}\n{text}"
 
 

@@ -28,7 +28,7 @@ def check_compose() -> dict[str, Any]:
     compose = load(DEPLOY / "compose.yaml")
     services: dict[str, Any] = compose["services"]
     volumes = compose["volumes"]
-    documented = set(re.findall(r"`(ENGRAM_\w+)`", (ROOT / "docs/configuration.md").read_text()))
+    documented = set(re.findall(r"`(ENGRAM_\w+)`", (ROOT / "docs/reference/configuration.md").read_text()))
     ports: dict[str, str] = {}
     for name, service in services.items():
         for other in service.get("depends_on", {}):

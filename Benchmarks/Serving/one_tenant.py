@@ -3,7 +3,7 @@
     make bench NAME=tenant
 
 A distributor needs more CPU time than an ingester, so that none can keep an ingester busy on the same machine. This
-sends the messages of `docs/formats/rpc.md` itself instead, over two streams.
+sends the messages of `docs/reference/formats/rpc.md` itself instead, over two streams.
 The figures are the medians of five rounds.
 """
 

@@ -1,6 +1,6 @@
 # A cluster of Engram. It needs two Secrets: engram-database with a PostgreSQL URL as uri, and engram-tls with
-# tls.crt, tls.key and ca.crt for the name ingester.engram.internal (docs/tls.md).
-# Generated from deploy/helm/engram by `scripts/run-linters --write-manifests`; see docs/kubernetes.md.
+# tls.crt, tls.key and ca.crt for the name ingester.engram.internal (docs/operation/tls.md).
+# Generated from deploy/helm/engram by `scripts/run-linters --write-manifests`; see docs/operation/kubernetes.md.
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

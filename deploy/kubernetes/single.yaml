@@ -1,5 +1,5 @@
 # One pod of Engram, with SQLite on a volume.
-# Generated from deploy/helm/engram by `scripts/run-linters --write-manifests`; see docs/kubernetes.md.
+# Generated from deploy/helm/engram by `scripts/run-linters --write-manifests`; see docs/operation/kubernetes.md.
 ---
 apiVersion: v1
 kind: ServiceAccount

@@ -1,5 +1,5 @@
 # Sends all samples to Cortex and to Engram. Copy this section into the configuration of your Prometheus, and change
-# URLs and tenant. docs/moving-from-cortex.md says more.
+# URLs and tenant. docs/guides/moving-from-cortex.md says more.
 remote_write:
   - name: cortex
     url: https://cortex.example/api/v1/push

@@ -1,7 +1,7 @@
 # Traffic of an Istio mesh by workload, and alerts on its service levels.
 #
 # These rules are plain PromQL, so they also run in a Prometheus, but they miss the first requests of each series. In
-# Engram, prefer limits.recordServices; see docs/mesh.md.
+# Engram, prefer limits.recordServices; see docs/guides/mesh.md.
 #
 # Each sum is a sum of rates, never a rate of sums: if pods were added up first, the restart of one would look like a
 # reset of all.

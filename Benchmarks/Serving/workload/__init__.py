@@ -1,4 +1,5 @@
 """The samples that `ingest.py`, `otlp.py` and `queries.py` write to each server.
 
-The figures of docs/performance.md hold for exactly these bytes: a change here means measuring all servers again.
+The figures of docs/reference/performance.md hold for exactly these bytes: a change here means measuring all
+servers again.
 """

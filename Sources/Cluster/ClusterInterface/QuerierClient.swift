@@ -1,6 +1,6 @@
 public import MetricsModel
 
-/// The call of one querier to another, which has the same build; see `docs/decisions/large-queries.md`.
+/// The call of one querier to another, which has the same build; see `docs/design/large-queries.md`.
 public protocol QuerierClient: Sendable {
     /// Computes a part of a query; `Querying` knows the bytes of both the part and the result.
     func compute(_ part: [UInt8], for tenant: TenantID) async throws -> [UInt8]

@@ -1,6 +1,6 @@
 package import MetricsModel
 
-/// The constants of versions 1 and 2 of the block format, which `docs/formats/block.md` describes.
+/// The constants of versions 1 and 2 of the block format, which `docs/reference/formats/block.md` describes.
 public enum BlockLayout {
     /// The version of blocks that contain only plain floats.
     public static let floatsVersion: UInt8 = 1

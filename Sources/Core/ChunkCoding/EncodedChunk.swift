@@ -12,7 +12,7 @@ public struct EncodedChunk: Sendable, Hashable {
     public let maxTime: Int64
     /// Number of samples; at least 1.
     public let count: Int
-    /// The chunk's bytes, described in `docs/formats/chunk.md`.
+    /// The chunk's bytes, described in `docs/reference/formats/chunk.md`.
     public let bytes: [UInt8]
 
     /// Wraps a chunk from elsewhere.

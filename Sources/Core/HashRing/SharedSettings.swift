@@ -8,7 +8,7 @@ package struct SharedSettings: Sendable, Equatable, Codable {
         fileprivate let cause: String
 
         package var description: String {
-            cause + "; see docs/operations.md#settings-that-must-agree"
+            cause + "; see docs/operation/operations.md#settings-that-must-agree"
         }
     }
 

@@ -2,7 +2,7 @@ internal import ChunkCoding
 internal import Glibc
 internal import MetricsModel
 
-/// Copies of a head for the checkpoint of a log, in the form that `docs/formats/checkpoint.md` describes.
+/// Copies of a head for the checkpoint of a log, in the form that `docs/reference/formats/checkpoint.md` describes.
 ///
 /// ``restore(_:)`` and ``restoreSeries(_:define:)`` read them.
 extension Head {

@@ -19,7 +19,7 @@ extension RoleSettings {
     /// What a process needs besides its budgets: threads, connections, the ring.
     private static let fixedSize = 48 << 20
 
-    /// Lowers the budgets of memory to parts of ``resources``; `docs/limits.md#memory-of-a-process` has the table.
+    /// Lowers the budgets of memory to parts of ``resources``; `docs/operation/limits.md#memory-of-a-process` has the table.
     ///
     /// The budgets of all roles add up to more than there is, because they are rarely used at once. The ledger
     /// limits their sum.

@@ -1,7 +1,7 @@
 public import ClusterInterface
 internal import Glibc
 
-/// Flushed blocks and the notes on them, as files in a directory; see `docs/formats/flushed.md`.
+/// Flushed blocks and the notes on them, as files in a directory; see `docs/reference/formats/flushed.md`.
 ///
 /// The lock of the log keeps other processes away.
 public final class FlushDirectory: FlushArchive {

@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// The bytes of the files in a ``FlushDirectory``; see `docs/formats/flushed.md`.
+/// The bytes of the files in a ``FlushDirectory``; see `docs/reference/formats/flushed.md`.
 enum FlushFile {
     /// A file is not what this version has written.
     struct Damage: Error, CustomStringConvertible {

@@ -3,7 +3,7 @@ internal import Synchronization
 
 /// The file `identity` among the segments of a log: a random name of the log, and what is known of its contents.
 ///
-/// `docs/formats/write-ahead-log.md` describes its one line.
+/// `docs/reference/formats/write-ahead-log.md` describes its one line.
 public final class LogIdentityFile: Sendable {
     /// What the file says besides the name.
     public struct State: Sendable, Equatable {

@@ -1,4 +1,4 @@
-/// Measured costs; docs/scaling.md has the method and the machine.
+/// Measured costs; docs/operation/scaling.md has the method and the machine.
 public struct MeasuredFigures: Sendable, Equatable {
     /// CPU seconds of a distributor to receive a million samples and send three copies.
     public var distributorSecondsPerMillion = 0.61

@@ -8,7 +8,7 @@ struct CapacityCommand: ParsableCommand {
         abstract: "Estimate what a cluster needs for its load.",
         discussion: """
             Prints a Markdown table of processes, memory, network and database load. The
-            estimates come from measurements that docs/scaling.md explains.
+            estimates come from measurements that docs/operation/scaling.md explains.
             """
     )
 

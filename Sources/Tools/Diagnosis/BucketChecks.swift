@@ -4,7 +4,7 @@ internal import MetricsModel
 
 /// What is wrong with the bucket, and with the moves into it.
 enum BucketChecks {
-    private static let page = "docs/objects.md#failures"
+    private static let page = "docs/operation/objects.md#failures"
 
     /// Milliseconds; sweeps are at most a day apart.
     private static let sweepPatience: Int64 = 3 * 86_400_000
@@ -52,7 +52,7 @@ enum BucketChecks {
                         remedy:
                             "No block moves and no object is removed. After a restore, run engram blocks recover; after "
                             + "a move, engram blocks take-over. In a copy, set objects.move and objects.remove to false.",
-                        page: "docs/objects.md#the-owner"
+                        page: "docs/operation/objects.md#the-owner"
                     )
                 ]
             }
@@ -82,7 +82,7 @@ enum BucketChecks {
                     "The bucket has \(Words.count(state.unknownCount, "object")) that the catalog has never known.",
                     remedy:
                         "Queries may lack samples, or show deleted ones. Run engram blocks recover, first with --dry-run.",
-                    page: "docs/backup.md#recover-from-the-bucket"
+                    page: "docs/operation/backup.md#recover-from-the-bucket"
                 )
             )
         }
@@ -116,7 +116,7 @@ enum BucketChecks {
                     .warning,
                     "Moving back has not finished: blocks are still in the bucket \(state.location).",
                     remedy: "Run engram blocks move-back again, unless it is at work.",
-                    page: "docs/objects.md#move-back"
+                    page: "docs/operation/objects.md#move-back"
                 )
             )
         }

@@ -3,7 +3,7 @@ internal import StorageSchema
 
 /// What a crash or a failover of the database would cost.
 enum FailoverChecks {
-    private static let page = "docs/postgresql.md#failover"
+    private static let page = "docs/operation/postgresql.md#failover"
 
     /// Asks the servers of a store; an SQLite file has no such problems.
     static func problems(of store: any SQLStore) async throws -> [Problem] {
@@ -62,7 +62,7 @@ enum FailoverChecks {
                     .warning,
                     "The database runs with fsync = off, so a crash of its machine can destroy it.",
                     remedy: "Set fsync = on.",
-                    page: "docs/postgresql.md#settings-of-the-server"
+                    page: "docs/operation/postgresql.md#settings-of-the-server"
                 )
             )
         }

@@ -19,7 +19,7 @@ enum LossChecks {
                 .critical,
                 text,
                 remedy: "Tell the tenants, and then run engram losses acknowledge NUMBER.",
-                page: "docs/operations.md#samples-are-lost"
+                page: "docs/operation/operations.md#samples-are-lost"
             )
         }
     }
@@ -33,7 +33,7 @@ enum LossChecks {
                     + "and counts as missing until all other ingesters have flushed.",
                 remedy:
                     "This takes half a minute. If it lasts, start the ingesters that are dead, or see why flushes fail.",
-                page: "docs/operations.md#one-ingester-is-gone"
+                page: "docs/operation/operations.md#one-ingester-is-gone"
             )
         }
     }

@@ -8,7 +8,7 @@ struct ProcessChecks {
     /// Seconds since 1970.
     private let now: Double
 
-    private static let diskPage = "docs/operations.md#a-disk-is-full"
+    private static let diskPage = "docs/operation/operations.md#a-disk-is-full"
 
     init(_ report: ProcessReport, now: Double) {
         self.report = report
@@ -42,14 +42,14 @@ struct ProcessChecks {
                 .notice,
                 "\(name) is READONLY: it accepts no writes.",
                 remedy: "An operator has set it; POST /ingester/mode?mode=ACTIVE ends it.",
-                page: "docs/operations.md#scale-down"
+                page: "docs/operation/operations.md#scale-down"
             )
         case .leaving:
             return Problem(
                 .notice,
                 "\(name) is LEAVING: it flushes its samples and then leaves the ring.",
                 remedy: "Do not stop another ingester before it has left.",
-                page: "docs/operations.md#scale-down"
+                page: "docs/operation/operations.md#scale-down"
             )
         default: return reasons.isEmpty ? nil : unready(reasons)
         }
@@ -76,7 +76,7 @@ struct ProcessChecks {
             severity,
             "\(name) \(text): \(failure).",
             remedy: remedy,
-            page: "docs/operations.md#see-what-runs"
+            page: "docs/operation/operations.md#see-what-runs"
         )
     }
 
@@ -86,7 +86,7 @@ struct ProcessChecks {
             .notice,
             "\(name) does not show its metrics: /metrics answers with status \(report.metricsStatus).",
             remedy: "Pass an access token for all tenants with the scope read: --token-file FILE.",
-            page: "docs/access.md#access-tokens"
+            page: "docs/operation/access.md#access-tokens"
         )
     }
 
@@ -103,7 +103,7 @@ struct ProcessChecks {
             remedy: isStarting
                 ? "It started \(Words.span(seconds: uptime)) ago; wait until it is ready."
                 : "Look at the other problems, and at its log.",
-            page: "docs/operations.md#see-what-runs"
+            page: "docs/operation/operations.md#see-what-runs"
         )
     }
 
@@ -113,7 +113,7 @@ struct ProcessChecks {
             .critical,
             "\(name) cannot use the database.",
             remedy: "Its log says why: it does not reach the server, or refuses a former primary.",
-            page: "docs/operations.md#the-database-is-away"
+            page: "docs/operation/operations.md#the-database-is-away"
         )
     }
 
@@ -192,7 +192,7 @@ struct ProcessChecks {
             .warning,
             "The clocks of \(name) and of the database differ by \(span).",
             remedy: "Let NTP set the clocks of both machines.",
-            page: "docs/operations.md#clocks"
+            page: "docs/operation/operations.md#clocks"
         )
     }
 
@@ -206,7 +206,7 @@ struct ProcessChecks {
                 ? "\(name) refuses its overrides file and uses the limits from before."
                 : "\(name) does not understand the stored limits of \(Words.count(tenants, "tenant")) and ignores them.",
             remedy: "Its log says which limit is wrong.",
-            page: "docs/limits.md#the-overrides-file"
+            page: "docs/operation/limits.md#the-overrides-file"
         )
     }
 
@@ -221,7 +221,7 @@ struct ProcessChecks {
             "\(name) has seen a shorter retention of \(Words.list(changes.map(\.0).sorted())), "
                 + "and begins to remove samples in \(Words.span(seconds: first - now)).",
             remedy: "If that is not meant, take the change back; engram status retention shows it.",
-            page: "docs/limits.md#retention"
+            page: "docs/operation/limits.md#retention"
         )
     }
 
@@ -239,7 +239,7 @@ struct ProcessChecks {
                 "The certificate of \(name) for \(port.uppercased()) "
                     + (end < now ? "ended \(span) ago." : "ends in \(span)."),
                 remedy: "Replace its files; no restart is needed.",
-                page: "docs/tls.md#rotate-certificates"
+                page: "docs/operation/tls.md#rotate-certificates"
             )
         }
     }
@@ -259,7 +259,7 @@ struct ProcessChecks {
                 .notice,
                 "Different versions run: \(list.joined(separator: ", ")).",
                 remedy: "Finish the upgrade.",
-                page: "docs/operations.md#upgrade"
+                page: "docs/operation/operations.md#upgrade"
             )
         ]
     }
@@ -282,7 +282,7 @@ struct ProcessChecks {
                 remedy: series.labels["senders"] == "jobs"
                     ? "Let short jobs send deltas, or enable the feature use-start-timestamps."
                     : separation,
-                page: "docs/otlp.md#names-and-labels"
+                page: "docs/guides/otlp.md#names-and-labels"
             )
         }
     }

@@ -78,7 +78,7 @@ struct RingChecks {
             "No ingester is on the ring, and there is no single engram either: \(failure).",
             remedy:
                 "Start ingesters; or if one engram uses this database, name its address with --http-listen.",
-            page: "docs/operations.md#start-a-cluster"
+            page: "docs/operation/operations.md#start-a-cluster"
         )
     }
 
@@ -88,7 +88,7 @@ struct RingChecks {
         queriers: Int,
         hasEarlierVersion: Bool = false
     ) -> [Problem] {
-        let page = "docs/operations.md#start-a-cluster"
+        let page = "docs/operation/operations.md#start-a-cluster"
         let noDistributor = Problem(
             .critical,
             "No distributor runs, so nobody accepts writes.",
@@ -101,7 +101,7 @@ struct RingChecks {
                 .notice,
                 "Queriers cannot be examined: those of an earlier version are found only while they evaluate rules.",
                 remedy: "Look at /ready of each querier, or upgrade them.",
-                page: "docs/operations.md#upgrade"
+                page: "docs/operation/operations.md#upgrade"
             )
             : Problem(
                 .critical,
@@ -123,7 +123,7 @@ struct RingChecks {
                 "\(process) cannot connect to \(member.instance) at \(member.address), although it runs.",
                 remedy:
                     "Check the network and the certificates; /ring of that process has the cause.",
-                page: "docs/operations.md#start-a-cluster"
+                page: "docs/operation/operations.md#start-a-cluster"
             )
         }
     }
@@ -162,7 +162,8 @@ struct RingChecks {
                         + "Otherwise look at the log of an ingester."
                     : "Look at the log of each, and at the network between it and the database.",
                 page: isOutdated
-                    ? "docs/postgresql.md#two-primaries" : "docs/operations.md#the-database-is-away"
+                    ? "docs/operation/postgresql.md#two-primaries"
+                    : "docs/operation/operations.md#the-database-is-away"
             )
         ]
     }
@@ -181,7 +182,7 @@ struct RingChecks {
                     remedy: "With replication factor \(quorum.replicationFactor), "
                         + "\(quorum.write) must be ACTIVE, each in another zone if there are zones."
                         + assumption,
-                    page: "docs/operations.md#scale-down"
+                    page: "docs/operation/operations.md#scale-down"
                 )
             ]
         }
@@ -201,8 +202,8 @@ struct RingChecks {
                         ? " If they belong to the former cluster of a restored database, run engram ring clear."
                         : ""),
                 page: hasRestoredRing
-                    ? "docs/operations.md#too-many-ingesters-are-missing"
-                    : "docs/operations.md#one-ingester-is-gone"
+                    ? "docs/operation/operations.md#too-many-ingesters-are-missing"
+                    : "docs/operation/operations.md#one-ingester-is-gone"
             )
         ]
     }
@@ -221,7 +222,7 @@ struct RingChecks {
                 remedy: "The last heartbeat of \(oldest.instance) is "
                     + "\(Words.span(milliseconds: oldest.heartbeatAge)) old. If it is dead, start it again "
                     + "with its disk; otherwise give each its own ring.advertise.",
-                page: "docs/operations.md#one-ingester-is-gone"
+                page: "docs/operation/operations.md#one-ingester-is-gone"
             )
         }
     }
@@ -235,7 +236,7 @@ struct RingChecks {
                 .critical,
                 "The ingester \(member.instance) has the tokens of another one, so it gets no samples.",
                 remedy: "Stop it with SIGTERM, so that it leaves the ring, and start it again.",
-                page: "docs/operations.md#scale-down"
+                page: "docs/operation/operations.md#scale-down"
             )
         }
     }
@@ -249,7 +250,7 @@ struct RingChecks {
                 "The ring has \(Words.count(members.count, "ingester")), "
                     + "too few for \(quorum.replicationFactor) copies of each sample.",
                 remedy: "Start more ingesters." + assumption,
-                page: "docs/operations.md#scale-up"
+                page: "docs/operation/operations.md#scale-up"
             )
         ]
     }
@@ -264,7 +265,7 @@ struct RingChecks {
                     .warning,
                     "\(Words.list(names)) \(names.count == 1 ? "has" : "have") no zone, but other ingesters have one.",
                     remedy: "Give a zone to every ingester (ring.zone), or to none.",
-                    page: "docs/operations.md#a-zone-is-gone"
+                    page: "docs/operation/operations.md#a-zone-is-gone"
                 )
             ]
         }
@@ -278,7 +279,7 @@ struct RingChecks {
                 "Zone \(least.key) has \(Words.count(least.value, "ingester")) and zone \(most.key) has \(most.value), "
                     + "so those in zone \(least.key) have more to do.",
                 remedy: "Start as many ingesters in each zone.",
-                page: "docs/operations.md#scale-up"
+                page: "docs/operation/operations.md#scale-up"
             )
         ]
     }

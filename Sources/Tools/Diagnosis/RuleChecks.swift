@@ -7,7 +7,7 @@ struct RuleChecks {
     /// Seconds since 1970.
     private let now: Double
 
-    private static let rulesPage = "docs/rules.md#see-what-rules-do"
+    private static let rulesPage = "docs/guides/rules.md#see-what-rules-do"
     private static let whereToLook =
         "Its log, the page Alerts and /prometheus/api/v1/rules name them with their errors."
 

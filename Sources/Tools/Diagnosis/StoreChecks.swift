@@ -4,8 +4,8 @@ internal import StorageSchema
 
 /// What is wrong with the database and with the work of compactors.
 enum StoreChecks {
-    private static let databasePage = "docs/operations.md#the-database-is-away"
-    private static let rolesPage = "docs/postgresql.md#roles"
+    private static let databasePage = "docs/operation/operations.md#the-database-is-away"
+    private static let rolesPage = "docs/operation/postgresql.md#roles"
 
     /// - Parameter server: As far as it is known.
     static func problem(_ error: StoreError, _ server: DatabaseServer?) -> Problem {
@@ -20,14 +20,14 @@ enum StoreChecks {
                     ? "The store has no tables yet."
                     : "The schema has version \(found), and processes of this version need \(needed) to start.",
                 remedy: "Run engram migrate\(owner ?? "").",
-                page: "docs/postgresql.md#schema"
+                page: "docs/operation/postgresql.md#schema"
             )
         case .schemaMismatch(let found, let needed):
             return Problem(
                 .warning,
                 "The schema has version \(found), which is newer than version \(needed) of this program.",
                 remedy: "Use the engram of the version that the cluster runs.",
-                page: "docs/operations.md#upgrade"
+                page: "docs/operation/operations.md#upgrade"
             )
         // A missing privilege.
         case .unavailable(let cause) where cause.contains("42501"):
@@ -53,7 +53,7 @@ enum StoreChecks {
                 .critical,
                 "The store cannot be read: \(error).",
                 remedy: "Restore a backup if the database is damaged.",
-                page: "docs/backup.md"
+                page: "docs/operation/backup.md"
             )
         }
     }
@@ -80,7 +80,7 @@ enum StoreChecks {
                     "\(server.connectionCount) of \(server.connectionLimit) connections to the database are used.",
                     remedy:
                         "Raise max_connections, lower store.poolSize, or put pgbouncer in between.",
-                    page: "docs/postgresql.md#connections"
+                    page: "docs/operation/postgresql.md#connections"
                 )
             )
         }
@@ -120,7 +120,7 @@ enum StoreChecks {
                 remedy: space.isPublished
                     ? "Compactors give the rest back once no publication has these tables."
                     : "Compactors give the rest back, unless long transactions hold them up; engram compact does it now.",
-                page: "docs/postgresql.md#disk-space"
+                page: "docs/operation/postgresql.md#disk-space"
             )
         ]
     }
@@ -150,7 +150,7 @@ enum StoreChecks {
                 remedy: holders.isEmpty
                     ? "No process compacts now. Run a querier with the role compact, and look for failed merges in its log."
                     : "\(Words.list(holders)) is at work. Look at /compactor/status there, and run more compactors.",
-                page: "docs/operations.md#compaction"
+                page: "docs/operation/operations.md#compaction"
             )
         ]
     }
@@ -168,7 +168,7 @@ enum StoreChecks {
                 remedy: oldest.phase == .ordered
                     ? "It waits until all ingesters have flushed: look for one that does not answer."
                     : "It waits for a compactor: look for failures in the logs of the queriers.",
-                page: "docs/operations.md#delete-series"
+                page: "docs/operation/operations.md#delete-series"
             )
         ]
     }

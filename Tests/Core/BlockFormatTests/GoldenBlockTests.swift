@@ -154,7 +154,7 @@ import Testing
         place: Int,
         name: String
     ) throws {
-        let page = Checkout.file("docs/formats/block.md")
+        let page = Checkout.file("docs/reference/formats/block.md")
         let parts = try String(contentsOf: page, encoding: .utf8).split(separator: "```hex\n")
         try #require(parts.count == 3)
         let shown = parts[place].split(separator: "```").first ?? ""

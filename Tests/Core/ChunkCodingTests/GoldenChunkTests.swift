@@ -108,7 +108,7 @@ import Testing
     }
 
     @Test func `the format page shows a golden chunk byte by byte`() throws {
-        let page = Checkout.file("docs/formats/chunk.md")
+        let page = Checkout.file("docs/reference/formats/chunk.md")
         let shown =
             try String(contentsOf: page, encoding: .utf8)
             .split(separator: "```hex\n").last?.split(separator: "```").first ?? ""

@@ -6,9 +6,9 @@ import Testing
 @testable import PrometheusAPI
 
 @Suite struct APIReferenceTests {
-    /// `docs/api.md` of this checkout.
+    /// `docs/reference/api.md` of this checkout.
     private var page: URL {
-        Checkout.file("docs/api.md")
+        Checkout.file("docs/reference/api.md")
     }
 
     /// With `ENGRAM_WRITE_DOCS=1` this writes the page instead: that is what `make docs` runs.
@@ -33,7 +33,7 @@ import Testing
                 try expected.write(to: page, atomically: true, encoding: .utf8)
             }
             let found = (try? String(contentsOf: page, encoding: .utf8)) ?? ""
-            #expect(found == expected, "docs/api.md is out of date: run `make docs`")
+            #expect(found == expected, "docs/reference/api.md is out of date: run `make docs`")
         }
     }
 }

@@ -6,9 +6,9 @@ import Testing
 @testable import Settings
 
 @Suite struct ConfigurationReferenceTests {
-    /// `docs/configuration.md` of this checkout.
+    /// `docs/reference/configuration.md` of this checkout.
     private var page: URL {
-        Checkout.file("docs/configuration.md")
+        Checkout.file("docs/reference/configuration.md")
     }
 
     /// With `ENGRAM_WRITE_DOCS=1` this writes the page instead: that is what `make docs` runs.
@@ -18,11 +18,14 @@ import Testing
             try expected.write(to: page, atomically: true, encoding: .utf8)
         }
         let found = (try? String(contentsOf: page, encoding: .utf8)) ?? ""
-        #expect(found == expected, "docs/configuration.md is out of date: run `make docs`")
+        #expect(
+            found == expected,
+            "docs/reference/configuration.md is out of date: run `make docs`"
+        )
     }
 
     @Test func `the examples in docs/access are valid`() throws {
-        let access = page.deletingLastPathComponent().appending(path: "access.md")
+        let access = Checkout.file("docs/operation/access.md")
         let blocks = try String(contentsOf: access, encoding: .utf8).split(separator: "```yaml\n")
             .dropFirst().compactMap { $0.split(separator: "```").first.map(String.init) }
         let files = blocks.filter { $0.contains("auth:") }

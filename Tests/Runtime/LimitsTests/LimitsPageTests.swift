@@ -6,9 +6,9 @@ import Testing
 @testable import Limits
 
 @Suite struct LimitsPageTests {
-    /// `docs/limits.md` of this checkout.
+    /// `docs/operation/limits.md` of this checkout.
     private var page: URL {
-        Checkout.file("docs/limits.md")
+        Checkout.file("docs/operation/limits.md")
     }
 
     /// With `ENGRAM_WRITE_DOCS=1` this writes the tables instead: that is what `make docs` runs.
@@ -21,7 +21,7 @@ import Testing
         } else {
             #expect(
                 found == expected,
-                "the tables of docs/limits.md are out of date: run `make docs`"
+                "the tables of docs/operation/limits.md are out of date: run `make docs`"
             )
         }
     }

@@ -93,7 +93,7 @@ import Testing
     }
 
     @Test func `the example for a mesh keeps all that its rules record`() throws {
-        let page = try String(contentsOf: Checkout.file("docs/mesh.md"), encoding: .utf8)
+        let page = try String(contentsOf: Checkout.file("docs/guides/mesh.md"), encoding: .utf8)
         let line = try #require(page.split(separator: "\n").first { $0.contains("- {selector:") })
         let rule = try #require(try Self.policy(String(line)).rules.first)
         #expect(rule.matchers.allMatch(["__name__": "istio_requests_total", "pod": "a"]))

@@ -11,9 +11,9 @@ import Testing
 
 @Suite(.disabled(if: TestDatabase.isMissing, TestDatabase.skipReason))
 struct RoleTests {
-    /// The statements of `docs/postgresql.md`.
+    /// The statements of `docs/operation/postgresql.md`.
     private static let grants = Result {
-        let page = Checkout.file("docs/postgresql.md")
+        let page = Checkout.file("docs/operation/postgresql.md")
         return try String(contentsOf: page, encoding: .utf8).split(separator: "\n")
             .filter { $0.hasPrefix("grant ") }.joined(separator: "\n")
     }

@@ -353,7 +353,7 @@ def querier_memory(release: Release) -> None:
         return status
 
     ask('wide{n=~"000."}', {200})
-    # 429 if a query of the readers needs memory first: docs/limits.md#shares.
+    # 429 if a query of the readers needs memory first: docs/operation/limits.md#shares.
     ask("wide", {422, 429})
     queries = ['wide{n=~"00.."}', 'wide{n=~"0[0-3].."}', 'quantile(0.5, wide{n=~"0..."})', "wide * 2"] * 4
     with concurrent.futures.ThreadPoolExecutor(8) as pool:

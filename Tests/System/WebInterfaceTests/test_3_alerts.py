@@ -251,7 +251,7 @@ def test_our_runbook_is_in_the_executable(night, open_page):
     runbook = open_page(night.base + "/ui/alerts", {"rule": "Ours"}).get_by_role("region", name="Runbook")
     expect(runbook).to_contain_text("The log of the ingester says why its flushes fail. Do not delete its disk")
     expect(runbook.get_by_role("heading", name="EngramFlushesFail")).to_be_visible()
-    expect(runbook).to_contain_text("(docs/postgresql.md#roles)")
+    expect(runbook).to_contain_text("(docs/operation/postgresql.md#roles)")
 
 
 def test_hostile_alerts_stay_text(night, open_page):

@@ -78,7 +78,7 @@ def test_a_proxy_with_basic_authentication_chooses_the_tenant(folder, open_page)
     engram = Engram(folder / "basic", "--auth-mode", "header")
     users = folder / "basic" / "users"
     users.write_text("red:{PLAIN}secret\nblue:{PLAIN}other\n")
-    # As in docs/access.md.
+    # As in docs/operation/access.md.
     check = f"auth_basic Engram; auth_basic_user_file {users}; proxy_set_header X-Scope-OrgID $remote_user;"
     program, base = nginx(folder / "basic-proxy", engram.base, check)
     try:

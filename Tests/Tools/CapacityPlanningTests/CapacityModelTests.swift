@@ -6,9 +6,9 @@ import Testing
 @Suite struct CapacityModelTests {
     private static let sizes = [1e5, 1e6, 1e7, 1e8, 1e9]
 
-    /// `docs/scaling.md` of this checkout.
+    /// `docs/operation/scaling.md` of this checkout.
     private var page: URL {
-        Checkout.file("docs/scaling.md")
+        Checkout.file("docs/operation/scaling.md")
     }
 
     /// With `ENGRAM_WRITE_DOCS=1` this writes the table into the page instead: that is what `make docs` runs.
@@ -24,7 +24,7 @@ import Testing
             try text.write(to: page, atomically: true, encoding: .utf8)
         } else {
             let found = text[start.upperBound..<end.lowerBound]
-            #expect(found == table, "docs/scaling.md is out of date: run `make docs`")
+            #expect(found == table, "docs/operation/scaling.md is out of date: run `make docs`")
         }
     }
 

@@ -47,7 +47,7 @@ import Testing
         let refused = StoreError.unavailable(
             "permission denied for table access_tokens (SQLSTATE 42501)"
         )
-        #expect(StoreChecks.problem(refused, server).page == "docs/postgresql.md#roles")
+        #expect(StoreChecks.problem(refused, server).page == "docs/operation/postgresql.md#roles")
         for cause in ["connection refused", "connection refused."] {
             #expect(
                 StoreChecks.problem(.unavailable(cause), nil).text
@@ -84,7 +84,7 @@ import Testing
 
     @Test func `the worst problem is first, and none is one sentence`() {
         let problems = [Problem.Severity.notice, .critical, .warning].map { severity in
-            Problem(severity, "It is \(severity).", remedy: "Do it.", page: "docs/tls.md")
+            Problem(severity, "It is \(severity).", remedy: "Do it.", page: "docs/operation/tls.md")
         }
         let diagnosis = Diagnosis(problems)
         #expect(diagnosis.problems.map(\.severity) == [.critical, .warning, .notice])
@@ -95,7 +95,7 @@ import Testing
 
                 1. It is critical.
                    Do it.
-                   docs/tls.md
+                   docs/operation/tls.md
 
                 2. It is warning.
                 """

@@ -1,5 +1,5 @@
 # Without any value, Engram is one pod with SQLite on a volume. With database.secret, it is a cluster.
-# docs/kubernetes.md explains how to install, size, scale and upgrade it.
+# docs/operation/kubernetes.md explains how to install, size, scale and upgrade it.
 
 image:
   # No registry has this image. Build it, and push it to yours or load it into the nodes:
@@ -21,7 +21,7 @@ database:
   # A Secret whose ca.crt verifies the server, such as NAME-ca. An sslmode in the URL takes precedence.
   caSecret: ""
 
-# An S3 bucket for old blocks, see docs/objects.md. Its other keys go into config.objects.
+# An S3 bucket for old blocks, see docs/operation/objects.md. Its other keys go into config.objects.
 objects:
   # s3://bucket/prefix
   url: ""
@@ -35,7 +35,7 @@ objects:
   # A Secret whose ca.crt verifies the service.
   caSecret: ""
 
-# Keys of docs/configuration.md, for all processes. A change restarts the pods.
+# Keys of docs/reference/configuration.md, for all processes. A change restarts the pods.
 # Addresses, ports, folders, zones and certificates are set by the chart.
 config: {}
 #  auth:
@@ -45,14 +45,14 @@ config: {}
 #  rules:
 #    alertmanagers: [http://alertmanager.monitoring:9093]
 
-# Limits of single tenants, see docs/limits.md. A change needs no restart.
+# Limits of single tenants, see docs/operation/limits.md. A change needs no restart.
 overrides: {}
 #  team-a:
 #    maxGlobalSeries: 1000000
 # Instead: a ConfigMap of your own with the key overrides.yaml.
 overridesConfigMap: ""
 
-# Rule groups by tenant, see docs/rules.md. Only a new tenant restarts the pods that evaluate rules.
+# Rule groups by tenant, see docs/guides/rules.md. Only a new tenant restarts the pods that evaluate rules.
 # If config.auth.mode is none, the tenant is anonymous.
 rules: {}
 #  team-a:
@@ -158,13 +158,13 @@ service:
 # Calls to ingesters use mutual TLS. By default Helm makes a certificate for ten years, and keeps it across upgrades.
 # Argo CD and `helm template` cannot keep it, and need one of these two. Choose at the first install.
 tls:
-  # A Secret with tls.crt and tls.key for the name ingester.engram.internal, and with ca.crt; see docs/tls.md.
+  # A Secret with tls.crt and tls.key for the name ingester.engram.internal, and with ca.crt; see docs/operation/tls.md.
   secret: ""
   # Whether cert-manager makes an authority for this release, and renews the certificate.
   certManager: false
 
 # If config.auth.mode is token, an Ingress or HTTPRoute passes on all paths. Otherwise it passes on only those for
-# tenants, and the proxy must check the clients: see docs/access.md.
+# tenants, and the proxy must check the clients: see docs/operation/access.md.
 ingress:
   enabled: false
   className: ""

@@ -1,6 +1,6 @@
 package import MetricsModel
 
-/// The keys of one store in its bucket; `docs/formats/bucket.md` lists them.
+/// The keys of one store in its bucket; `docs/reference/formats/bucket.md` lists them.
 ///
 /// No key of a block is used twice. So an upload that appears late overwrites nothing, and the removal of an object cannot
 /// hit a later upload of the same block.

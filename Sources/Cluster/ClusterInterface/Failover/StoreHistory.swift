@@ -1,6 +1,6 @@
 public import MetricsModel
 
-/// The record by which processes notice that a database has gone back in time; see `docs/decisions/failover.md`.
+/// The record by which processes notice that a database has gone back in time; see `docs/design/failover.md`.
 ///
 /// A *term* is one run of one server on one copy of the data. A restart, a failover and a restore each begin a new one,
 /// and commits are lost only then. The database keeps how far each term got.

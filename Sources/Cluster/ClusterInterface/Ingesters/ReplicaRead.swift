@@ -1,6 +1,6 @@
 public import MetricsModel
 
-/// What a querier asks of one of several replicas; see `docs/decisions/merging.md`.
+/// What a querier asks of one of several replicas; see `docs/design/merging.md`.
 public struct ReplicaRead: Sendable, Equatable {
     public enum Content: Sendable, Equatable {
         /// Series with their chunks, as ``ReplicaPiece/series(_:_:)``.

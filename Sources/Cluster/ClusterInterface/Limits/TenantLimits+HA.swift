@@ -8,7 +8,7 @@ extension TenantLimits {
             """
             Whether HA deduplication is on: of the HA replicas of a cluster, only the samples of the elected one \
             are stored. It applies to requests whose first series has the cluster and the replica label; see \
-            docs/ha.md.
+            docs/guides/ha.md.
             """
         ),
         LimitDefinition(

@@ -32,7 +32,7 @@ extension TenantLimits {
             usedBy: [.querier],
             """
             Selectors whose series are kept for a shorter or longer period than `retention`; the first one that \
-            matches decides. See [docs/limits.md](limits.md#retention).
+            matches decides. See [docs/operation/limits.md](../operation/limits.md#retention).
             """
         ),
         LimitDefinition(
@@ -116,7 +116,7 @@ extension TenantLimits {
             usedBy: [.querier],
             """
             Queries that fail with status 422, or are slowed down, by their text, time range, step, client, \
-            dashboard or panel; see [docs/limits.md](limits.md#refuse-or-slow-down-queries).
+            dashboard or panel; see [docs/operation/limits.md](../operation/limits.md#refuse-or-slow-down-queries).
             """
         ),
         LimitDefinition(
@@ -130,7 +130,7 @@ extension TenantLimits {
             .boolean(\.recordServices),
             usedBy: [.querier],
             """
-            Whether Engram [records the traffic](mesh.md#recordings-and-alerts) of the tenant's Istio mesh, including its \
+            Whether Engram [records the traffic](../guides/mesh.md#recordings-and-alerts) of the tenant's Istio mesh, including its \
             past, and alerts on failing and slow workloads.
             """
         ),

@@ -52,7 +52,7 @@ extension TenantLimits {
             """
             Ingesters in the tenant's shard, which store its series and answer its queries; 0 is all. Rounded up \
             to the same number in each zone, and to `ring.replicationFactor`. It must be the same in all processes \
-            of a cluster: change it in the overrides file, see docs/limits.md.
+            of a cluster: change it in the overrides file, see docs/operation/limits.md.
             """
         ),
         LimitDefinition(

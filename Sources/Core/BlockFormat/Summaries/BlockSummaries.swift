@@ -2,7 +2,7 @@ internal import CHashing
 internal import ChunkCoding
 package import MetricsModel
 
-/// Reads the summaries of some series of one block; see `docs/decisions/summaries.md`.
+/// Reads the summaries of some series of one block; see `docs/design/summaries.md`.
 ///
 /// It does no IO itself: supply the ``neededPages``, then find and decode the summary of each series.
 package struct BlockSummaries: Sendable {

@@ -1,6 +1,6 @@
 package import MetricsModel
 
-/// The times around which one query needs the samples of one block; see `docs/decisions/summaries.md`.
+/// The times around which one query needs the samples of one block; see `docs/design/summaries.md`.
 package final class KeptTimes: Sendable {
     package let needs: SummaryUse.Needs
     /// false if a series has both kinds of samples, because a list of omitted samples has only one kind.

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// The constants of summaries, which `docs/formats/block.md` describes.
+/// The constants of summaries, which `docs/reference/formats/block.md` describes.
 enum SummaryLayout {
     /// The first byte of each page of times; the pages of values have the same version.
     static let version: UInt8 = 1

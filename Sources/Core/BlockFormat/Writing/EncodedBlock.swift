@@ -2,7 +2,7 @@ public import MetricsModel
 
 /// A finished block: its bytes and the data for the catalog.
 public struct EncodedBlock: Sendable {
-    /// Header, directory and pages, as described in `docs/formats/block.md`.
+    /// Header, directory and pages, as described in `docs/reference/formats/block.md`.
     public let body: [UInt8]
     /// The position of header and directory in the body.
     ///

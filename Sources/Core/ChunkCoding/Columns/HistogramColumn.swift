@@ -5,7 +5,7 @@ public import MetricsModel
 /// The first byte holds the format version (high four bits) and the encoding (low four), of which there is only
 /// `0`: reset hints in runs · layouts in runs, each for neighbouring histograms with the same buckets · zero
 /// counts, counts and sums as a ``ValueColumn`` each · for each layout, the counts of each bucket as a column.
-/// If only one histogram has a layout, all its counts are in one column. `docs/formats/chunk.md` describes
+/// If only one histogram has a layout, all its counts are in one column. `docs/reference/formats/chunk.md` describes
 /// every byte.
 public enum HistogramColumn {
     static let version: UInt8 = 1

@@ -6,7 +6,7 @@ public import MetricsModel
 ///
 /// The first byte holds the format version (high four bits) and the encoding (low four): `0` evenly spaced:
 /// first timestamp, step · `1` differences in frames · `2` differences of differences in frames.
-/// `docs/formats/chunk.md` describes every byte.
+/// `docs/reference/formats/chunk.md` describes every byte.
 public enum TimestampColumn {
     static let version: UInt8 = 1
 

@@ -4,7 +4,7 @@ public import MetricsModel
 ///
 /// The first byte holds the format version (high four bits), whether exceptions follow the body (bit 3) and the
 /// encoding (low three bits): `0` constant · `1` integers divided by a power of ten · `2` XOR.
-/// `docs/formats/chunk.md` describes every byte.
+/// `docs/reference/formats/chunk.md` describes every byte.
 public enum ValueColumn {
     static let version: UInt8 = 1
     private static let exceptionsFlag: UInt8 = 0x08

@@ -1,4 +1,4 @@
-/// The samples between two neighbouring samples of a summary; see `docs/decisions/summaries.md`.
+/// The samples between two neighbouring samples of a summary; see `docs/design/summaries.md`.
 ///
 /// None of them is a staleness marker, nor is one of the two samples. Each window has all of them or none.
 public struct OmittedSamples: Sendable, Equatable {

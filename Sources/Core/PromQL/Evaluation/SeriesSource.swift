@@ -47,7 +47,7 @@ public protocol SeriesSource: Sendable {
     /// Does the same if floats between the windows are not needed: they may be left out.
     func read(_ index: Int, in windows: SampleWindows, into columns: inout SampleColumns) throws
 
-    /// Whether reads omit samples that the plan does not need; see `docs/decisions/summaries.md`.
+    /// Whether reads omit samples that the plan does not need; see `docs/design/summaries.md`.
     var hasSummaries: Bool { get }
 
     /// Reads a series for a range function, if there are summaries.

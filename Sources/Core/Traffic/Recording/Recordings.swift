@@ -1,7 +1,7 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Reads the recorded counts of a mesh; `docs/decisions/services.md` has their form.
+/// Reads the recorded counts of a mesh; `docs/design/services.md` has their form.
 struct Recordings: Sendable {
     let storage: any TrafficStorage
 

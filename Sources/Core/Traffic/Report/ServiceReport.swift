@@ -1,7 +1,7 @@
 package import JSONCoding
 internal import MetricsModel
 
-/// The health of all workloads in a range, or of one; `docs/mesh.md` describes its JSON.
+/// The health of all workloads in a range, or of one; `docs/guides/mesh.md` describes its JSON.
 package struct ServiceReport: Sendable {
     /// nil, or one without samples in the range, stands for the first kind that has some.
     package var kind: MetricKind?

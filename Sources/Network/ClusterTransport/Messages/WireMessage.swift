@@ -1,4 +1,4 @@
-/// A message between Engram's processes; `docs/formats/rpc.md` shows the bytes of each.
+/// A message between Engram's processes; `docs/reference/formats/rpc.md` shows the bytes of each.
 ///
 /// Integers and columns are little-endian, which is the memory order of all supported machines.
 protocol WireMessage: Sendable {

@@ -8,7 +8,7 @@ struct FormParameters {
     private let declared: [Route.Parameter]?
 
     /// - Parameter declared: The parameters of the route. A debug build stops if the handler reads another one, because
-    ///   `docs/api.md` would not have it.
+    ///   `docs/reference/api.md` would not have it.
     init(declared: [Route.Parameter]? = nil) { self.declared = declared }
 
     /// The parameters of the URL.

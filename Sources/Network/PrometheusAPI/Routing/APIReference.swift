@@ -1,7 +1,7 @@
 internal import AccessControl
 internal import HTTPTypes
 
-/// The text of `docs/api.md`.
+/// The text of `docs/reference/api.md`.
 enum APIReference {
     static func markdown(_ sections: [RouteSection]) -> String {
         introduction + errors
@@ -38,7 +38,7 @@ enum APIReference {
         - **Tenant.** If `auth.mode` is `header`, the header `X-Scope-OrgID` names the tenant. Some routes take several
           tenants, as in `a|b`. If `auth.mode` is `none`, the header is ignored. Clients that cannot send the header can
           name the tenant in the path: `/t/team-a/prometheus/api/v1/query`. If a request has both, they must be equal.
-        - **Scope.** If `auth.mode` is `token`, each request needs an [access token](access.md) with the scope of its
+        - **Scope.** If `auth.mode` is `token`, each request needs an [access token](../operation/access.md) with the scope of its
           route.
         - **Operators.** Routes for operators need no tenant, and show or change data of the whole process. An access token
           for them must be for all tenants. In the other modes, the proxy in front should keep tenants away from them, and
@@ -63,7 +63,7 @@ enum APIReference {
         {"status":"error","errorType":"bad_data","error":"no match[] parameter provided"}
         ```
 
-        If the tenant is missing, the answer is 401. [Access tokens](access.md#use-a-token) can be refused with 401 and
+        If the tenant is missing, the answer is 401. [Access tokens](../operation/access.md#use-a-token) can be refused with 401 and
         403.
 
         | Status | `errorType` |

@@ -4,7 +4,7 @@ internal import Hummingbird
 
 /// One entry of the HTTP API.
 ///
-/// The router, the start page, the answer 405 and `docs/api.md` come from these entries. To add a route, add an entry to the
+/// The router, the start page, the answer 405 and `docs/reference/api.md` come from these entries. To add a route, add an entry to the
 /// `routes` of its API and run `make docs`.
 struct Route: Sendable {
     typealias Handler = @Sendable (Request, APIContext) async throws -> Response

@@ -1,4 +1,4 @@
-/// The routes of one topic, as the start page and `docs/api.md` show them.
+/// The routes of one topic, as the start page and `docs/reference/api.md` show them.
 struct RouteSection: Sendable {
     /// The executables of a cluster; `engram` serves the routes of all of them.
     enum Executable: String {

@@ -3,7 +3,7 @@ internal import MetricsModel
 internal import Querying
 internal import Traffic
 
-/// The health of workloads; see `docs/mesh.md`.
+/// The health of workloads; see `docs/guides/mesh.md`.
 extension QueryAPI {
     var serviceRoutes: [Route] {
         [
@@ -31,7 +31,7 @@ extension QueryAPI {
                     ),
                 ],
                 answer:
-                    "`data` is [the report](mesh.md#the-report-as-json); `warnings` say why its numbers may be wrong",
+                    "`data` is [the report](../guides/mesh.md#the-report-as-json); `warnings` say why its numbers may be wrong",
                 services
             ),
             route(

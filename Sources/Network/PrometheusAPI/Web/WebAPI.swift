@@ -61,7 +61,7 @@ public struct WebAPI: Sendable {
         self.directory = directory
     }
 
-    /// The routes of the page; `docs/web.md` describes them, as they are no API.
+    /// The routes of the page; `docs/guides/web.md` describes them, as they are no API.
     var routes: [Route] {
         [
             route(["/ui/{page}"], "Shows a page of the web interface.") { request, _ in

@@ -6,7 +6,7 @@ internal import Synchronization
 
 /// Remembers which ingesters a process has seen on the ring, and tells a database that has forgotten some.
 ///
-/// `KnownIngesters` decides; see `docs/decisions/failover.md`.
+/// `KnownIngesters` decides; see `docs/design/failover.md`.
 final class RingMemory: Sendable {
     private struct State {
         var known = KnownIngesters(text: "")

@@ -11,7 +11,7 @@ internal import TraceSending
 /// One key of the configuration: its names, its type and the property that holds its value.
 ///
 /// Everything about keys follows from the table ``all``: flags, environment variables, `--help`, `/config`,
-/// `docs/configuration.md` and the values in ``ServiceSettings``.
+/// `docs/reference/configuration.md` and the values in ``ServiceSettings``.
 package struct ConfigurationKey: Sendable {
     /// `section.someKey`.
     package let name: String

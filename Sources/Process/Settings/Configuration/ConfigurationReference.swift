@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import ConfigurationText
 internal import Limits
 
-/// The text of `docs/configuration.md`.
+/// The text of `docs/reference/configuration.md`.
 package enum ConfigurationReference {
     /// Every key with its effect, type, range and default, in the order of the table.
     package static func markdown() -> String {
@@ -77,7 +77,8 @@ package enum ConfigurationReference {
             return ""
         }
         let names = limit.definition.names.map { "`\($0)`" }.joined(separator: ", ")
-        return "- Names in files, also for single tenants ([limits](limits.md)): \(names)\n"
+        return
+            "- Names in files, also for single tenants ([limits](../operation/limits.md)): \(names)\n"
     }
 
     /// The default, or one for each group of executables that have the same.

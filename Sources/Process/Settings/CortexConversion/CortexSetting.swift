@@ -236,7 +236,7 @@ struct CortexSetting: Sendable {
         """,
         "URLs with `https` use TLS, and certificates are always checked for their hosts":
             alertmanagerClients("tls_enabled", "tls_server_name", "tls_insecure_skip_verify"),
-        "certificates and keys are read from files; see docs/tls.md":
+        "certificates and keys are read from files; see docs/operation/tls.md":
             """
         server.http_tls_config.cert server.http_tls_config.key server.http_tls_config.client_ca
         server.grpc_tls_config.cert server.grpc_tls_config.key server.grpc_tls_config.client_ca

@@ -35,7 +35,7 @@ package struct AuthSettings: Sendable, Equatable {
                 """
                 Who may send requests. `none`: everyone, and there is only the tenant `anonymous`. `header`: \
                 everyone, and the header `X-Scope-OrgID` names the tenant; a trusted proxy should set it. `token`: \
-                clients with an access token, which `engram tokens create` makes; see docs/access.md.
+                clients with an access token, which `engram tokens create` makes; see docs/operation/access.md.
                 """
             )
         ] + jwtKeys + meshKeys
@@ -48,7 +48,7 @@ package struct AuthSettings: Sendable, Equatable {
             holdsSecret: true,
             """
             The public keys of an identity provider (JWK set). If it is set, JSON Web Tokens that are signed with \
-            one of them are access tokens too; see docs/access.md. A changed file is loaded within seconds. A URL is \
+            one of them are access tokens too; see docs/operation/access.md. A changed file is loaded within seconds. A URL is \
             read every 5 minutes, and when a token names an unknown key.
             """
         ),

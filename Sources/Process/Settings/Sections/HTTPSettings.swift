@@ -78,7 +78,7 @@ package struct HTTPSettings: Sendable, Equatable {
             .optionalPath,
             """
             PEM file with the certificate of the HTTP server, and with any intermediate certificates. Together \
-            with `http.tlsKeyFile` it turns on TLS; see docs/tls.md. Changed files are loaded within seconds, \
+            with `http.tlsKeyFile` it turns on TLS; see docs/operation/tls.md. Changed files are loaded within seconds, \
             without a restart.
             """
         ),

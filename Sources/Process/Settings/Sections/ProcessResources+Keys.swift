@@ -20,7 +20,7 @@ extension ProcessResources {
             default: "the memory of the machine, or the limit of the control group",
             """
             Memory that the process may use. The defaults of its budgets are parts of it, and near it large \
-            requests are refused; see docs/limits.md#memory-of-a-process.
+            requests are refused; see docs/operation/limits.md#memory-of-a-process.
             """
         ),
     ]

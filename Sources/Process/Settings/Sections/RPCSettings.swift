@@ -51,7 +51,7 @@ package struct RPCSettings: Sendable, Equatable {
             """
             PEM file with the certificate of this process, and with any intermediate certificates. Together \
             with `rpc.tlsKeyFile` and `rpc.tlsTrustRootsFile` it turns on TLS 1.3 with certificates on both \
-            ends; see docs/tls.md. Changed files are loaded within seconds, without a restart.
+            ends; see docs/operation/tls.md. Changed files are loaded within seconds, without a restart.
             """
         ),
         ConfigurationKey(

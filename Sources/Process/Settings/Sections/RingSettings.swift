@@ -18,7 +18,7 @@ package struct RingSettings: Sendable, Equatable {
             .integer(1...8),
             """
             Ingesters that have a copy of each series; more than half of them must acknowledge a write. It must \
-            be the same in every process; see docs/operations.md#settings-that-must-agree. \
+            be the same in every process; see docs/operation/operations.md#settings-that-must-agree. \
             `engram` has only one ingester, so it accepts only 1.
             """
         ),
@@ -80,7 +80,7 @@ package struct RingSettings: Sendable, Equatable {
             default: "`5m` in a pod of Kubernetes, else `0`",
             """
             The longest time that an ingester waits after SIGTERM until the ring can spare it; see \
-            docs/operations.md#scale-down. With 0 it leaves at once.
+            docs/operation/operations.md#scale-down. With 0 it leaves at once.
             """
         ),
     ]

@@ -10,7 +10,7 @@ extension TracingSettings {
             .traceEndpoint,
             masking: TraceEndpoint.masked,
             """
-            Where the process sends its own [traces](tracing.md); without it there are none. A URL without a path gets \
+            Where the process sends its own [traces](../operation/tracing.md); without it there are none. A URL without a path gets \
             `/v1/traces`, or `/api/v2/spans` for Zipkin.
             """
         ),

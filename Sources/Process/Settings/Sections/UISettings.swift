@@ -24,7 +24,7 @@ package struct UISettings: Sendable, Equatable {
             \.ui.isEnabled,
             .boolean,
             for: [.engram, .querier],
-            "Whether the process serves the [web interface](web.md)."
+            "Whether the process serves the [web interface](../guides/web.md)."
         ),
         ConfigurationKey(
             "ui.directory",
@@ -60,7 +60,7 @@ package struct UISettings: Sendable, Equatable {
             \.ui.traceSearch,
             .link(with: "{service}"),
             for: [.engram, .querier],
-            "The [template of a search](mesh.md#traces) for traces. Jaeger needs none, because it follows from `ui.traceLink`."
+            "The [template of a search](../guides/mesh.md#traces) for traces. Jaeger needs none, because it follows from `ui.traceLink`."
         ),
         ConfigurationKey(
             "ui.jaegerURLs",
@@ -68,7 +68,7 @@ package struct UISettings: Sendable, Equatable {
             .jaegersOfTenants,
             for: [.engram, .querier],
             masking: { AlertReceiverURL.masked(list: $0) },
-            "The Jaeger of each tenant, in which Engram [finds the traces](mesh.md#traces) of a workload."
+            "The Jaeger of each tenant, in which Engram [finds the traces](../guides/mesh.md#traces) of a workload."
         ),
         ConfigurationKey(
             "ui.notice",

@@ -2,7 +2,7 @@ internal import HashRing
 
 /// Decides which replicas take back samples that they have stored although the request refuses them.
 ///
-/// A replica keeps a copy on which another request may rely; see `docs/decisions/merging.md`.
+/// A replica keeps a copy on which another request may rely; see `docs/design/merging.md`.
 struct Withdrawal {
     /// What a replica has done with its batch.
     enum Reply {

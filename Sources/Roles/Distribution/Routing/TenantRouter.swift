@@ -4,7 +4,7 @@ package import RemoteWrite
 internal import Scheduling
 internal import Synchronization
 
-/// Stores the series of one request in the tenants that a label names; see `docs/remote-write.md`.
+/// Stores the series of one request in the tenants that a label names; see `docs/guides/remote-write.md`.
 package final class TenantRouter: Sendable {
     /// A request that is decoded and divided.
     package struct Divided: Sendable {

@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import HeadStorage
 internal import MetricsModel
 
-/// A record of a checkpoint, in the form that `docs/formats/checkpoint.md` describes.
+/// A record of a checkpoint, in the form that `docs/reference/formats/checkpoint.md` describes.
 ///
 /// A tenant's record is followed by those with its series.
 enum CheckpointRecord {

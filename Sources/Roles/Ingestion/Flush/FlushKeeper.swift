@@ -7,7 +7,7 @@ internal import Telemetry
 /// The store of an ingester whose database may go back in time: keeps flushed blocks for a while, and stores them again
 /// if the database has lost them.
 ///
-/// ``FlushJournal`` decides; see `docs/decisions/failover.md`.
+/// ``FlushJournal`` decides; see `docs/design/failover.md`.
 public final class FlushKeeper: BlockStore {
     /// How much is kept.
     public struct Settings: Sendable {

@@ -4,7 +4,7 @@ internal import MetricsModel
 internal import Synchronization
 internal import WriteAheadLog
 
-/// Takes back samples that the other replicas have refused; see `docs/decisions/merging.md`.
+/// Takes back samples that the other replicas have refused; see `docs/design/merging.md`.
 extension Ingester {
     /// The most floats, and the most histograms, that are withdrawn while the head is locked.
     private static let withdrawnPerSlice = 256

@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import Scheduling
 
-/// Keeps for a moment what the store has said of a tenant's blocks and deletions; see `docs/decisions/catalog.md`.
+/// Keeps for a moment what the store has said of a tenant's blocks and deletions; see `docs/design/catalog.md`.
 final class CatalogCache: Sendable {
     private struct Key: Hashable {
         let tenant: TenantID

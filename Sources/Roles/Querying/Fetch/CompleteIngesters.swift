@@ -7,7 +7,7 @@ internal import Synchronization
 /// An ingester that no longer has all its samples of the requested times counts as missing.
 ///
 /// An acknowledged sample is in as many failure domains as a write needs. As long as fewer domains than that are
-/// missing, one of the others has the sample in memory; see `docs/decisions/catalog.md`.
+/// missing, one of the others has the sample in memory; see `docs/design/catalog.md`.
 final class CompleteIngesters: IngesterDirectory {
     private let base: any IngesterDirectory
     private let request: SelectRequest

@@ -4,7 +4,7 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
 
-/// Decides for which series a summary stands for the samples in a block; see `docs/decisions/summaries.md`.
+/// Decides for which series a summary stands for the samples in a block; see `docs/design/summaries.md`.
 extension FetchedSeries {
     /// The same series with their samples or summaries, if ``BlockReader/select(_:use:memory:probe:check:)`` has left
     /// that open.

@@ -170,7 +170,7 @@ struct Fetcher: Sendable {
     ///
     /// Usually no block has samples of a processed deletion. The exception is a block of an ingester that was away.
     /// So if a block has not seen the newest processed deletion, all of them are read; see
-    /// `docs/decisions/deletions.md`.
+    /// `docs/design/deletions.md`.
     ///
     /// - Parameters:
     ///   - known: The result of ``deletions(_:)``.

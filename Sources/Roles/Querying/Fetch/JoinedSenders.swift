@@ -3,7 +3,7 @@ internal import PromQL
 
 /// The series of another source, in which the deltas of all senders of a series are one series.
 ///
-/// `docs/decisions/deltas.md` says why they are stored apart.
+/// `docs/design/deltas.md` says why they are stored apart.
 struct JoinedSenders: SizedSource, SenderSource {
     private struct Group {
         let fingerprint: Fingerprint

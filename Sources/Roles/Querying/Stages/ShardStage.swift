@@ -3,7 +3,7 @@ internal import MetricsModel
 internal import PromQL
 internal import Scheduling
 
-/// Divides a large query among queriers by its series, before it is fetched; see `docs/decisions/large-queries.md`.
+/// Divides a large query among queriers by its series, before it is fetched; see `docs/design/large-queries.md`.
 struct ShardStage: Sendable {
     let fetch: FetchStage
     let metrics: QueryingMetrics

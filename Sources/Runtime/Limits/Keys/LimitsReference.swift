@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import ConfigurationText
 
-/// The generated tables of `docs/limits.md`; the text around them is written by hand.
+/// The generated tables of `docs/operation/limits.md`; the text around them is written by hand.
 package enum LimitsReference {
     /// Puts the tables between their markers: a line `<!-- table: NAME -->` before, and `<!-- end -->` after.
     package static func updating(_ page: String) -> String {
@@ -29,7 +29,7 @@ package enum LimitsReference {
             + LimitKey.all.map { key in
                 let standard = key.property.text(TenantLimits())
                 return [
-                    "[`\(key.name)`](configuration.md#limits\(key.name.lowercased()))",
+                    "[`\(key.name)`](../reference/configuration.md#limits\(key.name.lowercased()))",
                     ["", "[]", "{}"].contains(standard) ? "none" : "`\(standard)`",
                     key.definition.cortexDefault.map { "`\($0)`" } ?? "",
                     key.definition.names.dropFirst().map { "`\($0)`" }.joined(separator: ", "),

@@ -6,7 +6,7 @@ internal import Synchronization
 ///
 /// A feature takes a ``MemoryClaim`` for a tenant and a ``MemoryUse``, and charges it before it allocates. Each use has a
 /// limit, and so has their sum; at each of them, ``TenantShares`` decides who is refused. Charges are estimates, so the
-/// ledger also reacts to the resident memory of the process. See `docs/decisions/fairness.md`.
+/// ledger also reacts to the resident memory of the process. See `docs/design/fairness.md`.
 package final class MemoryLedger: Sendable {
     private let book: Mutex<MemoryBook>
     private let limits: LimitsTable?

@@ -33,7 +33,7 @@ struct BackupCommand: AsyncParsableCommand {
             guard case .sqlite(let path) = access.url, let store = access.database as? EmbeddedStore
             else {
                 throw CommandFailure(
-                    "PostgreSQL is backed up with its own tools; see docs/backup.md"
+                    "PostgreSQL is backed up with its own tools; see docs/operation/backup.md"
                 )
             }
             do {

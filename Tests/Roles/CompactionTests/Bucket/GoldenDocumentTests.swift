@@ -4,7 +4,7 @@ import Testing
 
 @testable import Compaction
 
-/// Version 1 of `docs/formats/bucket.md`; these bytes never change.
+/// Version 1 of `docs/reference/formats/bucket.md`; these bytes never change.
 @Suite struct GoldenDocumentTests {
     private func read<Document: BucketDocument>(_ text: String) throws -> Document {
         let bytes = Array((text + "\n").utf8)

@@ -1,6 +1,6 @@
 /// Causes faults one after the other, and repairs them.
 ///
-/// Faults stay within what the design promises to survive; see docs/decisions/simulation.md.
+/// Faults stay within what the design promises to survive; see docs/design/simulation.md.
 /// Sendable because only the thread of the simulation uses it; see ``Simulator``.
 final class FaultDirector: @unchecked Sendable {
     let cluster: SimulatedCluster

@@ -81,7 +81,7 @@ struct BackupScene {
 
     /// The lines of a page of the manual that begin with one of some words, without their indentation.
     static func lines(of page: String, beginning words: String...) throws -> [String] {
-        try String(contentsOf: Checkout.file("docs/" + page), encoding: .utf8).split(
+        try String(contentsOf: Checkout.file("docs/operation/" + page), encoding: .utf8).split(
             separator: "\n"
         )
         .map { $0.trimmingCharacters(in: .whitespaces) }.filter { line in

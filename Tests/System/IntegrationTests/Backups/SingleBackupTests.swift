@@ -7,7 +7,7 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    /// The section "One process" of `docs/backup.md`.
+    /// The section "One process" of `docs/operation/backup.md`.
     @Suite struct SingleBackupTests {}
 }
 

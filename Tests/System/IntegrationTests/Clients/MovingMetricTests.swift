@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    /// The tables of `docs/moving-from-cortex.md` that lead from metrics of Cortex to ours.
+    /// The tables of `docs/guides/moving-from-cortex.md` that lead from metrics of Cortex to ours.
     @Suite struct MovingMetricTests {}
 }
 
@@ -18,7 +18,7 @@ extension IntegrationTests.MovingMetricTests {
 
     /// The cells of the tables below "Watch it", row by row.
     private static func rows() throws -> [[Substring]] {
-        let page = try text(of: "docs/moving-from-cortex.md")
+        let page = try text(of: "docs/guides/moving-from-cortex.md")
         let section = try #require(
             page.split(separator: "\n## ").first { $0.hasPrefix("Watch it") }
         )

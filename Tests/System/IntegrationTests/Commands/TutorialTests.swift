@@ -12,7 +12,7 @@ extension IntegrationTests.TutorialTests {
         let (folder, address) = (
             try ScratchFolder("tutorial"), "127.0.0.1:\(try LoopbackPort.free())"
         )
-        let page = try String(contentsOf: Checkout.file("docs/tutorial.md"), encoding: .utf8)
+        let page = try String(contentsOf: Checkout.file("docs/guides/tutorial.md"), encoding: .utf8)
         func blocks(_ language: String) -> [Substring] {
             page.matches(of: /(?s)```(\w+)\n(.*?)\n```/).filter { $0.1 == language }.map(\.2)
         }

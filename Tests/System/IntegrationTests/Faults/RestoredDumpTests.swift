@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    /// The restore of a dump, as in `docs/backup.md`.
+    /// The restore of a dump, as in `docs/operation/backup.md`.
     @Suite(
         .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"),
         .enabled(if: Command.find("pg_dump") != nil, "pg_dump is not installed")

@@ -9,7 +9,7 @@ import Testing
 @testable import ClusterTransport
 @testable import NetworkFixtures
 
-/// What calls cost with and without TLS, both ends in this process; for `docs/performance.md`.
+/// What calls cost with and without TLS, both ends in this process; for `docs/reference/performance.md`.
 ///
 /// Runs on purpose only, with `ENGRAM_MEASURE_TRANSPORT=1` and a release build.
 @Suite(

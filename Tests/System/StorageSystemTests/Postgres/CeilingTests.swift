@@ -7,7 +7,7 @@ import SuiteScheduling
 import TestSupport
 import Testing
 
-/// Measures how fast PostgreSQL stores and returns blocks; `docs/postgresql.md` has the results.
+/// Measures how fast PostgreSQL stores and returns blocks; `docs/operation/postgresql.md` has the results.
 ///
 /// It checks no limit and only runs with `ENGRAM_STORE_BENCHMARK=1`, on its own server with fsync; nothing else
 /// should run at the same time. `ENGRAM_STORE_BENCHMARK_SETTINGS` adds settings of the server as `name=value`,

@@ -155,7 +155,7 @@ A change is refused here, because Kubernetes would refuse it only after Helm has
 {{- end -}}
 {{- $live := lookup "apps/v1" "StatefulSet" .root.Release.Namespace .name | dig "metadata" "annotations" "engram/storage-value" $wanted -}}
 {{- if ne $live $wanted -}}
-  {{- fail (printf "%s.storage of %s is %s, and Kubernetes cannot change it to %s; docs/kubernetes.md says how volumes grow" .role .name $live $wanted) -}}
+  {{- fail (printf "%s.storage of %s is %s, and Kubernetes cannot change it to %s; docs/operation/kubernetes.md says how volumes grow" .role .name $live $wanted) -}}
 {{- end -}}
 {{- $wanted -}}
 {{- end }}

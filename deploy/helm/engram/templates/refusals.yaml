@@ -82,7 +82,7 @@
   {{- $oldAuthority := lookup "v1" "Secret" .Release.Namespace $old | dig "data" "ca.crt" "old" -}}
   {{- $newAuthority := lookup "v1" "Secret" .Release.Namespace $new | dig "data" "ca.crt" "new" -}}
   {{- if or (eq $old $new) (ne $oldAuthority $newAuthority) -}}
-    {{- fail (printf "the certificate is from %s, and requests would fail while it changes to %s. Name a copy of the Secret %s as tls.secret, and rotate it as in docs/tls.md; or uninstall and install again, which keeps all samples" $before $source $old) -}}
+    {{- fail (printf "the certificate is from %s, and requests would fail while it changes to %s. Name a copy of the Secret %s as tls.secret, and rotate it as in docs/operation/tls.md; or uninstall and install again, which keeps all samples" $before $source $old) -}}
   {{- end -}}
 {{- end -}}
 
@@ -101,7 +101,7 @@
   {{- end -}}
 {{- end -}}
 {{- if and .Values.single.existingClaim .Values.database.secret -}}
-  {{- fail "single.existingClaim is not for a cluster; docs/kubernetes.md says how ingesters take existing claims" -}}
+  {{- fail "single.existingClaim is not for a cluster; docs/operation/kubernetes.md says how ingesters take existing claims" -}}
 {{- end -}}
 {{- if and .Values.overrides .Values.overridesConfigMap -}}
   {{- fail "set overrides or overridesConfigMap, not both" -}}

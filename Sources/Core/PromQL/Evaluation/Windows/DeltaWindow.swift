@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// The samples in a window of a series of deltas, each of which is the growth from its start timestamp to its time.
 ///
-/// `docs/decisions/deltas.md` says why they are added up here, and not when they are written.
+/// `docs/design/deltas.md` says why they are added up here, and not when they are written.
 struct DeltaWindow {
     /// Of the whole series, in milliseconds.
     let timestamps: [Int64]

@@ -65,7 +65,7 @@ function paragraph(pieces) {
   const parts = pieces.flatMap(({ text, isCode, target }) => {
     if (!target) return [isCode ? h("code", {}, text) : text];
     // The server has no other documents, so their names are said.
-    const isDocument = /^[\w-]+\.md/.test(target);
+    const isDocument = /^[\w/-]+\.md/.test(target);
     return [linked(target, text), isDocument && h("span.grey", {}, ` (docs/${target})`)];
   });
   return h("p", {}, parts);

@@ -22,7 +22,7 @@
 /** @typedef {"rows" | "pods" | "nodes" | "callers" | "callees" | "versions" | "operations" | "hosts"} TableName */
 
 /**
- * The server's report, which `docs/mesh.md` describes. Only that of all workloads has `detail` and `edges`, and only that
+ * The server's report, which `docs/guides/mesh.md` describes. Only that of all workloads has `detail` and `edges`, and only that
  * of one has the members after these.
  * @typedef {Record<TableName, Row[]> & {kinds: {id: string, title: string}[], kind: string, has_callers: boolean,
  *   remarks: string[], start: number, end: number, interval: number, cells: number[], headline: Sentence,

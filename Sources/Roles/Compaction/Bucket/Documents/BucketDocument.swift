@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import JSONCoding
 internal import MetricsModel
 
-/// A small JSON object in the bucket; `docs/formats/bucket.md` describes them all.
+/// A small JSON object in the bucket; `docs/reference/formats/bucket.md` describes them all.
 protocol BucketDocument {
     /// nil if a member is missing or has another type.
     init?(_ json: JSON)

@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import JSONCoding
 
-/// Decides whether a database may change its bucket; `docs/decisions/bucket.md` has the reasons.
+/// Decides whether a database may change its bucket; `docs/design/bucket.md` has the reasons.
 ///
 /// A dump or a copied file knows that it is a copy. A promoted standby looks like a snapshot that runs beside the original,
 /// so in each new term a database first watches the owner mark, and claims it only if nobody renews it. It need not

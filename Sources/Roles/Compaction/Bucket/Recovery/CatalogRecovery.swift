@@ -1,7 +1,7 @@
 package import ClusterInterface
 internal import MetricsModel
 
-/// Enters the objects of a bucket into a catalog that lacks them; `docs/decisions/bucket.md` has the reasons.
+/// Enters the objects of a bucket into a catalog that lacks them; `docs/design/bucket.md` has the reasons.
 ///
 /// It can run beside servers, and can be stopped and repeated: no block becomes live with samples that the bucket or the
 /// database knows to be deleted, and none is retired before its successors are live.
