@@ -16,6 +16,8 @@ struct CounterReading {
 
     /// After a longer pause, the time between two samples counts as not seen; in milliseconds.
     static let longestPause = 15 * Slots.minute
+    static let skippedValues: ByteString =
+        "Some samples are negative, NaN, or 1e30 and more. No counter has such values, so they are left out."
     /// The clocks of two replicas may differ by so many milliseconds.
     private static let clockSkew: Int64 = 30_000
 
@@ -23,6 +25,8 @@ struct CounterReading {
     private(set) var histograms: [Histogram] = []
     /// The scrape interval in milliseconds; nil if no two samples tell it.
     private(set) var interval: Int64?
+    /// Whether any series that was read had a value that no counter can have.
+    private(set) var hasSkippedValues = false
     private var columns = SampleColumns()
     private var omitted: [OmittedSamples] = []
     private let memory: MemoryAccount
@@ -74,10 +78,15 @@ struct CounterReading {
                 (run, followsOmitted) = (run + 1, true)
             }
             let value = isNative ? columns.histograms.values[index].count : columns.values[index]
-            // Staleness markers fail the first test too.
-            guard value >= 0, value < 1e30, range.contains(time),
-                !isNative || !columns.histograms.values[index].isStaleMarker
-            else { continue }
+            let isStale =
+                isNative
+                ? columns.histograms.values[index].isStaleMarker
+                : value.bitPattern == StaleMarker.value.bitPattern
+            guard range.contains(time), !isStale else { continue }
+            guard value >= 0, value < 1e30 else {
+                hasSkippedValues = true
+                continue
+            }
             if isNative { histograms.append(columns.histograms.values[index]) }
             points.append(
                 Point(

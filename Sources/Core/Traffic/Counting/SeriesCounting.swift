@@ -47,6 +47,9 @@ struct SeriesCounting {
                 )
             )
         }
+        if reading.hasSkippedValues || survey.reading.hasSkippedValues {
+            counts.doubts.insert(CounterReading.skippedValues)
+        }
         var input = InputCheck()
         for entry in survey.entries where selection.measure == .requests && selection.kind == .istio
         {

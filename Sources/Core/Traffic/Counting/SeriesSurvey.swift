@@ -38,7 +38,7 @@ struct SeriesSurvey {
     private let selection: TrafficSelection
     private let times: CountingTimes
     private let memory: MemoryAccount
-    private var reading: CounterReading
+    private(set) var reading: CounterReading
     private var edges: [Labels: Edge] = [:]
 
     init(_ selection: TrafficSelection, _ times: CountingTimes, in memory: MemoryAccount) {

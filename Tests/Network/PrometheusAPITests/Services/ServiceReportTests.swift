@@ -59,6 +59,16 @@ import Traffic
 
     private let failed: Labels = ["response_code": "503"]
 
+    @Test(arguments: [1e30, .infinity, .nan, -1, StaleMarker.value])
+    func `a value that no counter has is left out with a warning`(value: Double) async throws {
+        let report = try await report([Self.series { $0 == -600 ? value : 1e6 + $0 }])
+        #expect(report.row("cart")?.counts == [3600, 0])
+        #expect(
+            report.text(of: "warnings").contains("left out")
+                == (value.bitPattern != StaleMarker.value.bitPattern)
+        )
+    }
+
     @Test func `denied connections fail`() async throws {
         let report = try await report([
             Self.steady(
