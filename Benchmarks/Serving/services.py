@@ -96,7 +96,7 @@ def record(engram: peers.Peer, end: int) -> None:
     client, began = connect(engram), time.monotonic()
     while True:
         client.request(f"/api/v1/query?query=engram:recorded:hours&time={end // HOUR * HOUR - HOUR}")
-        if b"pass" in client.answer:
+        if b'"requests"' in client.answer and b'"request_seconds_bucket"' in client.answer:
             break
         time.sleep(1)
     print(f"the past is recorded after {time.monotonic() - began:.0f} s", flush=True)

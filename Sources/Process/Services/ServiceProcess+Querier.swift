@@ -41,7 +41,9 @@ extension ServiceProcess {
         if let compactor = node.compactor { parts.compactor = CompactorAPI { compactor.status } }
         services += server(parts) + node.ruleServices
         if let querier = node.querier {
-            services.append(meshRecording(sources, querier, node.writer, statisticsAPI(node.watch)))
+            services.append(
+                recordingService(sources, querier, node.writer, statisticsAPI(node.watch))
+            )
         }
         return await run(services)
     }

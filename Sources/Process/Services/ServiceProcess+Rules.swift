@@ -84,14 +84,20 @@ extension ServiceProcess {
     }
 
     /// - Parameter writer: nil if only other processes evaluate rules.
-    func meshRecording(
+    func recordingService(
         _ sources: RuleSources,
         _ querier: Querier,
         _ writer: (any SampleWriter)?,
         _ statistics: TenantStatisticsAPI
     ) -> any Service {
         let known = KnownTenants(catalog: store.kind, statistics: statistics)
-        return MeshRecording(builder, rules: sources, querier: querier, writer: writer) {
+        return RecordingService(
+            builder,
+            store: store.kind,
+            rules: sources,
+            querier: querier,
+            writer: writer
+        ) {
             await known.found()
         }
     }

@@ -58,7 +58,7 @@ extension ServiceProcess {
                 FeedService(feed, to: node.distributor, limits: limits.table, readiness: readiness)
             )
         }
-        let recording = meshRecording(sources, node.querier, node.writer, statistics)
+        let recording = recordingService(sources, node.querier, node.writer, statistics)
         let code = await run(services + rules + [recording, announcement])
         await node.close()
         return code

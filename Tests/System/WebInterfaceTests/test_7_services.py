@@ -454,7 +454,7 @@ def test_the_bad_pod_of_a_rollout_is_named_with_its_restarts(meshes, open_page):
 def test_one_limit_brings_alerts_and_keeps_the_counts_beyond_the_retention(folder, open_page):
     end = int(time.time()) // 3600 * 3600 - 3 * 86_400
     flows = [Flow("web", "cart", 3, milliseconds=8), Flow("web", "cart", 6, "500", since=9000, until=7200)]
-    engram = Engram(folder / "recorded", "--limits-record-services=true")
+    engram = Engram(folder / "recorded")
 
     def get(path, data=None):
         with urllib.request.urlopen(f"{engram.base}/prometheus/api/v1/{path}", data) as answer:
@@ -462,7 +462,10 @@ def test_one_limit_brings_alerts_and_keeps_the_counts_beyond_the_retention(folde
 
     try:
         traffic.write(engram.base, flows, end, None, 8 * 3600, 60)
-        wait_for(lambda: get(f"query?query=engram:recorded:hours&time={end}").count("pass") == 2, "both passes")
+        engram.stop()
+        engram = Engram(folder / "recorded", "--limits-record-services=true")
+        names = ['"requests"', '"request_seconds_bucket"']
+        wait_for(lambda: all(name in get("query?query=engram:recorded:rounds") for name in names), "a round")
         assert get("rules").count('"name":"Istio') == 4
         get("admin/tsdb/delete_series", b'match[]={pod!=""}')
         assert "cart" not in get(f"query?query=istio_requests_total&time={end}")

@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// Consecutive spans of time; each ends with its edge, and begins after the edge before.
 struct Slots: Sendable {
     static let minute: Int64 = 60_000
@@ -38,6 +40,33 @@ struct Slots: Sendable {
     /// Returns these slots, cut to a part of the range.
     func cut(to part: ClosedRange<Int64>) -> Slots {
         Slots(edges: [part.lowerBound] + edges[indices(in: part).dropFirst()] + [part.upperBound])
+    }
+
+    /// Adds samples that each have the events of `length` milliseconds before them; one with an edge inside is divided by time.
+    func spread(_ columns: SampleColumns, length: Int64, into row: inout [Double]) {
+        let (first, last) = (edges[0], edges[count] + length)
+        var slot = 0
+        for (end, value) in zip(columns.timestamps, columns.values)
+        where end > first && end < last && value != 0 && value.isFinite {
+            let start = end - length
+            while edges[slot + 1] <= start { slot += 1 }
+            guard start < edges[slot] || end > edges[slot + 1] else {
+                row[slot] += value
+                continue
+            }
+            for slot in (slot..<row.count).prefix(while: { edges[$0] < end }) {
+                row[slot] +=
+                    value * Double(min(end, edges[slot + 1]) - max(start, edges[slot]))
+                    / Double(length)
+            }
+        }
+    }
+}
+
+extension TimeRange {
+    /// The times after the start of a span, and up to its end.
+    init(after span: ClosedRange<Int64>) {
+        self.init(start: span.lowerBound + 1, end: span.upperBound + 1)
     }
 }
 

@@ -6,9 +6,7 @@ struct TrafficCounter: Sendable {
     let storage: any TrafficStorage
 
     /// A range up to this length is counted from the series as sent while these exist, because they are more exact.
-    private static let shortRange = 6 * Slots.hour
-    /// The next part of a range is twice as long if the last one took fewer bytes.
-    private static let smallPartSize = 24 << 20
+    static let shortRange = 6 * Slots.hour
 
     /// Refuses ranges whose times could overflow, or whose days would take long even if they are empty.
     static func check(_ range: ClosedRange<Int64>) throws {
@@ -43,51 +41,27 @@ struct TrafficCounter: Sendable {
         in slots: Slots
     ) async throws -> TrafficCounts {
         let range = slots.range
+        guard selection.kind == .istio,
+            let recording = Recording.ofMesh.first(where: { $0.id == selection.measure.rawValue })
+        else { return try await countSent(selection, in: slots) }
         var sent: TrafficCounts?
         if range.length <= Self.shortRange { sent = try await countSent(selection, in: slots) }
         if let sent, sent.sampled.contains(range.lowerBound) { return sent }
-        let recordings = Recordings(storage: storage)
-        let recorded = try await recordings.times(of: selection, within: range)
+        let reader = RecordingReader(recording: recording, storage: storage)
+        let recorded = try await reader.times(within: range)
         if let sent, recorded.isEmpty { return sent }
-        var (counts, start) = (TrafficCounts(slots, in: storage.memory), range.lowerBound)
-        for span in recorded + [range.upperBound...range.upperBound] {
-            try await add(start...span.lowerBound, to: &counts) {
-                try await countPart(selection, $0, $1)
-            }
-            try await add(span, to: &counts) { try await recordings.count(selection, $0, $1) }
-            start = span.upperBound
+        return try await reader.count(recorded, of: slots, matching: selection.matchers) {
+            try await countSent(selection, in: $0)
         }
-        return counts
     }
 
     /// Counts without recordings.
     func countSent(_ selection: TrafficSelection, in slots: Slots) async throws -> TrafficCounts {
         var counts = TrafficCounts(slots, in: storage.memory)
-        try await add(slots.range, to: &counts) { try await countPart(selection, $0, $1) }
-        return counts
-    }
-
-    private func add(
-        _ range: ClosedRange<Int64>,
-        to counts: inout TrafficCounts,
-        _ count: (Slots, MemoryAccount) async throws -> TrafficCounts
-    ) async throws {
-        var (start, days) = (range.lowerBound, Int64(1))
-        while start < range.upperBound {
-            let isLast = range.upperBound - start <= Self.shortRange
-            let end =
-                isLast
-                ? range.upperBound
-                : min(range.upperBound, start.roundedDown(to: Slots.day) + days * Slots.day)
-            let memory = storage.memory.part()
-            let part = try await count(counts.slots.cut(to: start...end), memory)
-            try counts.add(part)
-            // An empty part says nothing about the size of the next one.
-            days =
-                memory.peak < Self.smallPartSize && !part.flows.isEmpty
-                ? min(2 * days, 16) : max(1, days / 2)
-            start = end
+        try await counts.addInParts(slots.range, from: storage, sources: try selection.sources()) {
+            try await countPart(selection, $0, $1)
         }
+        return counts
     }
 
     private func countPart(
@@ -95,7 +69,7 @@ struct TrafficCounter: Sendable {
         _ slots: Slots,
         _ memory: MemoryAccount
     ) async throws -> TrafficCounts {
-        let matchers = try selection.kind.storedMatchers(for: selection.matchers)
+        let matchers = try selection.storedMatchers()
         let counts = try await count(selection, from: matchers, CountingTimes(slots), memory)
         // That a pod was scraped before may show only in its calls to other workloads, or before an outage. For buckets,
         // this search would take too long.

@@ -28,6 +28,9 @@ struct TrafficCounts: Sendable {
     private var indexes: [Labels: Int] = [:]
     private let memory: MemoryAccount
 
+    /// A smaller count is what remains if fractions and their corrections cancel out.
+    static let roundingError = 1e-9
+
     init(_ slots: Slots, in memory: MemoryAccount) {
         (self.slots, self.memory) = (slots, memory.part())
     }
@@ -72,7 +75,8 @@ struct TrafficCounts: Sendable {
             for (bucket, values) in counts.rows {
                 // Series that should fit together may not, such as buckets of which one has missed a reset.
                 try change(flow, bucket) { row in
-                    for (slot, value) in values.enumerated() where value > 0 && value.isFinite {
+                    for (slot, value) in values.enumerated()
+                    where value > Self.roundingError && value.isFinite {
                         row[first + slot] += value
                     }
                 }

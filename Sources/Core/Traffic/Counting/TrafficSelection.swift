@@ -6,4 +6,14 @@ struct TrafficSelection: Sendable {
     let measure: Measure
     /// For the labels of a ``Flow``.
     var matchers: [LabelMatcher] = []
+
+    /// Lists of matchers that together find the stored series of any of its metrics, each series once.
+    func storedMatchers() throws -> [[LabelMatcher]] { try kind.storedMatchers(for: matchers) }
+
+    /// The selectors of all stored series that it counts.
+    func sources() throws -> [[LabelMatcher]] {
+        try storedMatchers().flatMap { matchers in
+            kind.metrics(of: measure).map { [.metric($0.name)] + matchers }
+        }
+    }
 }

@@ -36,22 +36,6 @@ package protocol TrafficStorage: Sendable {
     ) async throws -> Value
 }
 
-extension TrafficStorage {
-    /// Whether Istio's series have a sample after the start of a span, and up to its end.
-    func hasSamples(of measures: [Measure], in span: ClosedRange<Int64>) async throws -> Bool {
-        let range = TimeRange(start: span.lowerBound + 1, end: span.upperBound + 1)
-        for metric in measures.flatMap(MetricKind.istio.metrics)
-        where try await !values(
-            of: Labels.metricName,
-            matching: [.metric(metric.name)],
-            in: range
-        ).isEmpty {
-            return true
-        }
-        return false
-    }
-}
-
 /// A request for traffic is invalid, or too large.
 package struct TrafficError: Error, CustomStringConvertible {
     package let description: String

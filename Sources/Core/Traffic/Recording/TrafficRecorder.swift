@@ -1,158 +1,118 @@
 package import MetricsModel
 internal import PromQL
 
-/// Each hour is counted twice, and the series of both passes add up.
-package enum RecordingPass: String, CaseIterable, Sendable {
-    case first = "1"
-    /// Records what late samples have added since the first pass.
-    case second = "2"
-
-    /// How long after its end an hour is recorded, in milliseconds.
-    var delay: Int64 { self == .first ? 15 * Slots.minute : 25 * Slots.hour }
-}
-
-/// Makes the samples of ``Recordings``.
-///
-/// It goes from the oldest hour to the newest, so no sample is out of order. Its only state is the series of recorded hours.
+/// Writes the samples of a ``Recording`` for some hours.
 package struct TrafficRecorder: Sendable {
+    /// Writes samples, and returns false if a series already has another sample at one of their times, or a later one.
     package typealias Write =
-        @Sendable ([(labels: Labels, samples: SampleColumns)]) async throws -> Void
+        @Sendable ([(labels: Labels, samples: SampleColumns)]) async throws -> Bool
 
-    private let storage: any TrafficStorage
-    private let pass: RecordingPass
+    let reader: RecordingReader
+    let write: Write
 
-    /// The most milliseconds that one call records.
-    private static let stepLength = 6 * Slots.hour
     private static let seriesPerWrite = 500
 
-    package init(_ pass: RecordingPass, of storage: any TrafficStorage) {
-        (self.pass, self.storage) = (pass, storage)
-    }
+    private var recording: Recording { reader.recording }
 
-    /// Records the next hours that are due, and returns their end; nil if there are none.
-    package func recordNext(at now: Int64, write: Write) async throws -> Int64? {
-        var due = (now - pass.delay).roundedDown(to: Slots.hour)
-        if pass == .second { due = min(due, try await lastHour(of: .first, at: now) ?? 0) }
-        guard
-            let start = try await firstHourWithSamples(
-                from: try await lastHour(of: pass, at: now) ?? 0,
-                before: due
-            )
-        else { return nil }
-        var range = start...min(due, start.roundedDown(to: Self.stepLength) + Self.stepLength)
-        // While a sender is behind, the hours that it has not reached stay unrecorded.
-        while range.length > Slots.hour,
-            try await !hasSamples(range.upperBound - Slots.hour...range.upperBound)
-        {
-            range = start...range.upperBound - Slots.hour
-        }
-        // The last hour of a sender that has stopped is recorded a day later, because the sender may still catch up.
-        if range.upperBound > now - RecordingPass.second.delay,
-            try await !hasSamples(range.upperBound...now)
-        {
-            guard range.length > Slots.hour else { return nil }
-            range = start...range.upperBound - Slots.hour
-        }
-        for measure in Recordings.measures {
-            try await record(measure, Slots(range, length: Recordings.interval), write)
-        }
-        try await write([marks([Labels.metricName: Recordings.hoursName], in: range)])
-        guard try await lastHour(of: pass, at: now) ?? .min >= range.upperBound else {
-            throw TrafficError(
-                "the recordings cannot be read back; check that no relabelling, retention or deletion removes engram:recorded:*"
+    /// Writes the difference between the counts of the sources and what is recorded already.
+    ///
+    /// - Parameter hours: The end of each hour with the number of its samples, ascending.
+    func record(_ hours: SampleColumns) async throws {
+        guard let first = hours.timestamps.first, let last = hours.timestamps.last else { return }
+        // The pass is chosen before anything is counted, so two processes that find the same difference write the same series.
+        let pass = try await freePass(after: first - Slots.hour)
+        let slots = Slots(first - Slots.hour...last, length: Recording.interval)
+        let counts = try await recording.countSent(slots, reader.storage)
+        let known = try await reader.count(slots, reader.storage.memory.part())
+        let wanted = hours.timestamps.flatMap { slots.indices(in: $0 - Slots.hour...$0) }
+        let ownPass = [LabelMatcher(name: Recording.passLabel, equals: "\(pass)")]
+        let leftovers =
+            known.flows.isEmpty
+            ? known : try await reader.count(slots, matching: ownPass, reader.storage.memory.part())
+        var batch = counts.doubts.map {
+            (
+                labels: labels([Recording.doubts.label: $0.string], Recording.doubts.name, pass),
+                samples: hours
             )
         }
-        return range.upperBound
-    }
-
-    /// A series with a sample at the end of each hour.
-    private func marks(
-        _ labels: Labels,
-        in range: ClosedRange<Int64>
-    ) -> (labels: Labels, samples: SampleColumns) {
-        let hours = Array(Slots(range, length: Slots.hour).edges.dropFirst())
-        return (
-            labels.setting(Recordings.passLabel, to: pass.rawValue),
-            SampleColumns(timestamps: hours, values: hours.map { _ in 1 })
+        var isWhole = true
+        let gone = known.flows.filter { counts[$0.labels] == nil }.map {
+            FlowCounts(labels: $0.labels)
+        }
+        for flow in counts.flows + gone {
+            let series = difference(of: flow, from: known[flow.labels], in: wanted, of: slots, pass)
+            // Ingesters do not notice every second value for a time, so the series of an interrupted attempt get none.
+            guard series.isEmpty || leftovers[flow.labels] == nil else {
+                isWhole = false
+                continue
+            }
+            batch += series
+            if batch.count >= Self.seriesPerWrite, try await !write(exchange(&batch, with: [])) {
+                isWhole = false
+            }
+        }
+        if !batch.isEmpty, try await !write(batch) { isWhole = false }
+        // Zeros use up the pass without completing the hours, so that the next attempt corrects them in another one.
+        let marks = SampleColumns(
+            timestamps: hours.timestamps,
+            values: hours.values.map { isWhole ? $0 : 0 }
         )
-    }
-
-    private func lastHour(of pass: RecordingPass, at now: Int64) async throws -> Int64? {
-        for start in [now - pass.delay - 3 * Slots.hour, 0] {
-            let hours = try await Recordings(storage: storage).hours(
-                of: pass,
-                in: TimeRange(start: start, end: now)
-            )
-            if let last = hours.last { return last }
-        }
-        return nil
-    }
-
-    private func firstHourWithSamples(from start: Int64, before end: Int64) async throws -> Int64? {
-        guard start < end else { return nil }
-        if try await hasSamples(start...start + Slots.hour) { return start }
-        guard try await hasSamples(start...end) else { return nil }
-        var (low, high) = (start, end)
-        while high - low > Slots.hour {
-            let middle = ((low + high) / 2).roundedDown(to: Slots.hour)
-            if try await hasSamples(low...middle) { high = middle } else { low = middle }
-        }
-        return low
-    }
-
-    private func hasSamples(_ span: ClosedRange<Int64>) async throws -> Bool {
-        try await storage.hasSamples(of: [.requests, .connections, .tcpBytes], in: span)
-    }
-
-    private func record(_ measure: Measure, _ slots: Slots, _ write: Write) async throws {
-        let selection = TrafficSelection(kind: .istio, measure: measure)
-        let counts = try await TrafficCounter(storage: storage).countSent(selection, in: slots)
-        let known =
-            pass == .second
-            ? try await Recordings(storage: storage).count(selection, slots, storage.memory.part())
-            : nil
-        var batch = (Mesh.volumes.contains(measure) ? counts.doubts : []).map {
-            marks(
-                [
-                    Labels.metricName: Recordings.doubts.name, Recordings.doubts.label: $0.string,
-                    "of": measure.rawValue,
-                ],
-                in: slots.range
+        guard try await write([(labels(.empty, Recording.hoursName, pass), marks)]), isWhole else {
+            throw TrafficError(
+                "an earlier attempt has left other samples, or the samples are too old"
             )
         }
-        for flow in counts.flows {
-            let rows =
-                measure.hasBuckets || !flow.rows.isEmpty
-                ? flow.rows : [.whole: Array(repeating: 0, count: slots.count)]
-            for (bucket, values) in rows {
-                let recorded = known?[flow.labels]?.rows[bucket]
-                var samples = SampleColumns()
-                for (slot, value) in values.enumerated() {
-                    let new = value - (recorded?[slot] ?? 0)
-                    // A zero tells an idle workload from one without samples.
-                    let isIdle =
-                        pass == .first && !measure.hasBuckets
-                        && flow.coverage.contains(slots[slot].upperBound)
-                    if new > 1e-9 * value || isIdle {
-                        samples.append(timestamp: slots[slot].upperBound, value: new, start: 0)
-                    }
-                }
-                if !samples.isEmpty {
-                    batch.append((labels(flow.labels, measure, bucket), samples))
+    }
+
+    /// The lowest pass whose series can take samples after a time in order.
+    private func freePass(after start: Int64) async throws -> Int {
+        let used = try await reader.storage.values(
+            of: Recording.passLabel,
+            matching: recording.selector(Recording.hoursName),
+            in: TimeRange(start: start + 1, end: TimeRange.all.end)
+        )
+        let numbers = Set(used.compactMap { Int($0) })
+        return (1...).first { !numbers.contains($0) } ?? 1
+    }
+
+    private func difference(
+        of flow: FlowCounts,
+        from known: FlowCounts?,
+        in wanted: [Int],
+        of slots: Slots,
+        _ pass: Int
+    ) -> [(labels: Labels, samples: SampleColumns)] {
+        let buckets: Set<Bucket> =
+            recording.hasBuckets ? Set(flow.rows.keys).union((known?.rows ?? [:]).keys) : [.whole]
+        return buckets.compactMap { bucket in
+            let (values, recorded) = (flow.rows[bucket], known?.rows[bucket])
+            var samples = SampleColumns()
+            for slot in wanted {
+                let (end, value) = (slots[slot].upperBound, values?[slot] ?? 0)
+                let change = value - (recorded?[slot] ?? 0)
+                // A zero tells an idle workload from one without samples.
+                let isNewlySeen =
+                    !recording.hasBuckets && flow.coverage.contains(end)
+                    && known?.coverage.contains(end - 1) != true
+                if abs(change) > TrafficCounts.roundingError * max(1, value) || isNewlySeen {
+                    samples.append(timestamp: end, value: change, start: 0)
                 }
             }
-            if batch.count >= Self.seriesPerWrite { try await write(exchange(&batch, with: [])) }
+            guard !samples.isEmpty else { return nil }
+            let labels = labels(flow.labels, recording.metric, pass)
+            guard recording.hasBuckets else { return (labels, samples) }
+            let (lower, upper) = Recording.boundLabels
+            return (
+                labels.setting(lower, to: FloatText.api(bucket.lower)).setting(
+                    upper,
+                    to: FloatText.api(bucket.upper)
+                ), samples
+            )
         }
-        if !batch.isEmpty { try await write(batch) }
     }
 
-    private func labels(_ flow: Labels, _ measure: Measure, _ bucket: Bucket) -> Labels {
-        let labels = flow.setting(Labels.metricName, to: Recordings.name(of: measure)).setting(
-            Recordings.passLabel,
-            to: pass.rawValue
-        )
-        guard measure.hasBuckets else { return labels }
-        return labels.setting(Recordings.boundLabels.lower, to: FloatText.api(bucket.lower))
-            .setting(Recordings.boundLabels.upper, to: FloatText.api(bucket.upper))
+    private func labels(_ own: Labels, _ metric: String, _ pass: Int) -> Labels {
+        own.setting(Labels.metricName, to: metric).setting(Recording.idLabel, to: recording.id)
+            .setting(Recording.passLabel, to: "\(pass)")
     }
 }

@@ -20,7 +20,7 @@ extension MetricKind: JSONConvertible {
         func exists(_ kind: MetricKind) -> Bool {
             Mesh.volumes.flatMap(kind.metrics).contains { names.contains(ByteString($0.name)) }
                 || kind == .istio && storage.isWholeTenant
-                    && Mesh.volumes.map(Recordings.name).contains { names.contains(ByteString($0)) }
+                    && Mesh.volumes.map(Recording.name).contains { names.contains(ByteString($0)) }
         }
         // The name that collectors have today is the longest.
         func rank(_ name: String) -> (Int, Int, String) {

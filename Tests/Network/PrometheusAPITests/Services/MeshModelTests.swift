@@ -131,21 +131,31 @@ import Traffic
         #expect(web["rollouts"]?.elements.count == scenario.plan.workloads[2].rollouts.count)
         _ = await node.node.ingester.flushAll()
         try await scenario.check(node, hours: 96, "blocks")
-        try await node.record(.first, alsoIn: onlyRecordings)
+        try await node.record(alsoIn: onlyRecordings)
         try await scenario.check(onlyRecordings, hours: 2, "recordings")
     }
 
-    @Test func `the second pass records samples that came late`() async throws {
-        let (scenario, node, onlyRecordings) = (Scenario(seed: 3), MeshNode(), MeshNode())
-        let middle = Scenario.incident.upperBound - 10 * MeshNode.minute
-        for (pass, isLate) in [(RecordingPass.first, false), (.second, true)] {
+    /// Each seed holds back other samples: the end, the beginning, a gap, or all that callers report.
+    @Test(arguments: [3, 6, 9, 10, 11, 13, 14, 17] as [UInt64])
+    func `recordings are corrected by samples that come late`(seed: UInt64) async throws {
+        let (scenario, node, onlyRecordings) = (Scenario(seed: seed), MeshNode(), MeshNode())
+        func isLate(_ labels: Labels, _ time: Int64) -> Bool {
+            let age = (MeshNode.end - time) / MeshNode.minute
+            return [
+                age < 45, age >= 60, (60..<80).contains(age),
+                labels.value(of: "reporter") == "source",
+            ][Int(seed / 3 % 4)]
+        }
+        for late in [false, true] {
             let part = scenario.series.map { labels, samples in
                 var samples = samples
-                samples.removeAll { ($0 > middle) != isLate }
+                samples.removeAll { isLate(labels, $0) != late }
                 return (labels, samples)
             }
             try await node.write(part.filter { !$0.1.isEmpty })
-            try await node.record(pass, alsoIn: onlyRecordings)
+            #expect(try await node.record(alsoIn: onlyRecordings))
+            _ = await node.node.ingester.flushAll()
+            #expect(try await !node.record(alsoIn: onlyRecordings))
         }
         try await scenario.check(onlyRecordings, hours: 2, "recordings")
         // The recordings have no label by which this token's selector could hide a pod.

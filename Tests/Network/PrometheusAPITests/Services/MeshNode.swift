@@ -36,11 +36,15 @@ struct MeshNode {
     }
 
     func write(_ series: [(labels: Labels, samples: SampleColumns)]) async throws {
-        let answer = try await writer.write(
+        try #require(try await offer(series))
+    }
+
+    /// Returns whether all samples were taken.
+    func offer(_ series: [(labels: Labels, samples: SampleColumns)]) async throws -> Bool {
+        try await writer.write(
             series.map { SampledSeries(labels: $0, samples: $1) },
             of: .anonymous
-        )
-        try #require(answer.refusedCount == 0, "\(answer.message ?? "")")
+        ).refusedCount == 0
     }
 
     /// The report with its warnings.
@@ -66,17 +70,38 @@ struct MeshNode {
             .samples.values.first
     }
 
-    /// Records all that is due, here and in another node.
-    func record(_ pass: RecordingPass, alsoIn other: MeshNode) async throws {
-        var steps = 0
-        while try await read({
-            try await TrafficRecorder(pass, of: $0).recordNext(at: TestNode.now) { series in
-                for node in [self, other] { try await node.write(series) }
-            }
-        }) != nil {
-            steps += 1
-            try #require(steps < 20)
+    /// Runs a round of some recordings, as if all samples had just been stored, and writes here and to another node.
+    ///
+    /// - Returns: Whether any hour was recorded.
+    @discardableResult
+    func record(
+        _ recordings: [Recording] = Recording.ofMesh,
+        alsoIn other: MeshNode
+    ) async throws -> Bool {
+        try await record(recordings) { series in
+            _ = try await other.offer(series)
+            return try await offer(series)
         }
+    }
+
+    func record(
+        _ recordings: [Recording] = Recording.ofMesh,
+        write: @escaping TrafficRecorder.Write
+    ) async throws -> Bool {
+        var hasRecorded = false
+        for recording in recordings {
+            var round = RecordingRound(recording, blocks: [(.all, TestNode.now)], at: TestNode.now)
+            for _ in 0..<30 where !round.isDone {
+                round = try await read { [round] in
+                    var round = round
+                    try await round.step(in: $0, write: write)
+                    return round
+                }
+                hasRecorded = hasRecorded || round.recordedUntil != nil
+            }
+            try #require(round.isDone)
+        }
+        return hasRecorded
     }
 
     func read<Value: Sendable>(

@@ -395,38 +395,4 @@ import Traffic
         ])
         #expect(report.row("cart")?.counts == [3700, 100])
     }
-
-    @Test func `late samples count in a long range before the second pass`() async throws {
-        let node = MeshNode()
-        let (expired, value) = (
-            MeshNode(), { (second: Double) in second < -6000 ? nil : 1e6 + second }
-        )
-        try await node.write([Self.series([:], value)])
-        try await node.record(.first, alsoIn: expired)
-        try await node.write([Self.series(failed, value)])
-        #expect(try await node.report(hours: 48).row("cart")?.counts == [12_000, 6000])
-        try await expired.write([Self.series { $0 < -4800 ? nil : value($0) }])
-        #expect(try await expired.report(hours: 48).row("cart")?.counts == [6000, 0])
-    }
-
-    @Test func `recordings that vanish are a failure`() async throws {
-        let node = MeshNode()
-        try await node.write([Self.steady(1)])
-        await #expect(throws: (any Error).self) {
-            try await node.read {
-                try await TrafficRecorder(.first, of: $0).recordNext(at: TestNode.now) { _ in }
-            }
-        }
-    }
-
-    @Test func `a dip is no reset, and its warning outlives the series`() async throws {
-        let (node, onlyRecordings) = (MeshNode(), MeshNode())
-        try await node.write([Self.series { 1e6 + $0 - ($0 == -600 ? 35 : 0) }])
-        try await node.record(.first, alsoIn: onlyRecordings)
-        let report = try await onlyRecordings.report()
-        #expect(
-            report.row("cart")?.counts == [3605, 0]
-                && report.text(of: "warnings").contains("fall without a restart")
-        )
-    }
 }

@@ -1,0 +1,39 @@
+internal import MetricsModel
+internal import PromQL
+
+extension TrafficCounts {
+    /// The next part of a range is longer if the last one took fewer bytes.
+    private static let smallPartSize = 24 << 20
+
+    /// Counts a span a few days at a time, so that the samples of only one part are in memory.
+    ///
+    /// - Parameter sources: If given, times in which these selectors have no samples are skipped.
+    mutating func addInParts(
+        _ span: ClosedRange<Int64>,
+        from storage: any TrafficStorage,
+        sources: [[LabelMatcher]]? = nil,
+        _ count: (Slots, MemoryAccount) async throws -> TrafficCounts
+    ) async throws {
+        var (start, days) = (span.lowerBound, Int64(1))
+        while start < span.upperBound {
+            let isLast = span.upperBound - start <= TrafficCounter.shortRange
+            let end =
+                isLast
+                ? span.upperBound
+                : min(span.upperBound, start.roundedDown(to: Slots.day) + days * Slots.day)
+            let memory = storage.memory.part()
+            let part = try await count(slots.cut(to: start...end), memory)
+            try add(part)
+            // An empty part says nothing about the size of the next one.
+            days =
+                memory.peak < Self.smallPartSize && !part.flows.isEmpty
+                ? min(2 * days, 16) : max(1, days / 2)
+            start = end
+            if part.flows.isEmpty, let sources {
+                guard let next = try await storage.firstHour(of: sources, in: end...span.upperBound)
+                else { return }
+                start = max(end, next.roundedDown(to: Slots.day))
+            }
+        }
+    }
+}

@@ -1,0 +1,57 @@
+internal import MetricsModel
+
+/// Counts that are stored for each five minutes, so that they outlive the series that they come from.
+///
+/// `docs/design/services.md` has their form.
+package struct Recording: Sendable {
+    /// Unique within a tenant.
+    package let id: String
+    /// The name of the series with the counts.
+    let metric: String
+    /// The selectors of the series that are counted.
+    let sources: [[LabelMatcher]]
+    var hasBuckets = false
+    /// How far back the first round goes, in milliseconds.
+    var reach = Int64.max
+    /// Counts from the sources, without any recording.
+    let countSent: @Sendable (Slots, any TrafficStorage) async throws -> TrafficCounts
+
+    /// Each sample has the events of so many milliseconds before it.
+    static let interval = 5 * Slots.minute
+    static let prefix = "engram:recorded:"
+    /// At the end of each recorded hour, this metric has the number of samples that the sources had in it.
+    static let hoursName = prefix + "hours"
+    /// This metric has a sample at the start of each round that was completed.
+    static let roundsName = prefix + "rounds"
+    /// This metric has a sample at the end of each hour whose counts may be wrong, and the reason in a label.
+    static let doubts = (name: prefix + "doubts", label: "text")
+    static let idLabel = "engram_recording"
+    /// A sample cannot be overwritten, so corrections go to series with another value of this label, and all add up.
+    static let passLabel = "engram_pass"
+    /// The labels for the bounds of a ``Bucket``; `le` would say that buckets are cumulative.
+    static let boundLabels = (lower: "above", upper: "up_to")
+
+    /// The recordings of `limits.recordServices`.
+    package static let ofMesh: [Recording] = [
+        Measure.requests, .connections, .failedConnections, .tcpBytes, .durations, .durationSum,
+    ].map { measure in
+        Recording(
+            id: measure.rawValue,
+            metric: name(of: measure),
+            sources: MetricKind.istio.metrics(of: measure).map { [.metric($0.name)] },
+            hasBuckets: measure.hasBuckets
+        ) { slots, storage in
+            try await TrafficCounter(storage: storage).countSent(
+                TrafficSelection(kind: .istio, measure: measure),
+                in: slots
+            )
+        }
+    }
+
+    static func name(of measure: Measure) -> String { prefix + measure.rawValue }
+
+    /// Selects the series of a metric that belong to this recording.
+    func selector(_ metric: String) -> [LabelMatcher] {
+        [.metric(metric), LabelMatcher(name: Self.idLabel, equals: id)]
+    }
+}

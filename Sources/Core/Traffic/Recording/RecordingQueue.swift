@@ -1,0 +1,65 @@
+internal import MetricsModel
+
+/// Decides which recording of one tenant makes the next step; times are milliseconds since the Unix epoch.
+package struct RecordingQueue: Sendable {
+    /// A recording begins a round whenever one of these changes.
+    private struct Cause: Equatable {
+        var dueHour: Int64 = 0
+        /// When the last block with samples of more than a day ago was stored; readers find newer samples themselves.
+        var oldBlockAt: Int64 = 0
+    }
+
+    private var cause = Cause()
+    /// The cause of the last round of each recording.
+    private var causes: [ByteString: Cause] = [:]
+    private var rounds: [(round: RecordingRound, notBefore: Int64)] = []
+    private var updatedAt: Int64 = 0
+
+    /// The milliseconds between two looks at the blocks; an import counts as finished if it stores none for so long.
+    private static let pause: Int64 = 30_000
+    private static let retryPause: Int64 = 120_000
+
+    package init() {}
+
+    package func needsUpdate(for wanted: [Recording], at now: Int64) -> Bool {
+        abs(now - updatedAt) >= Self.pause || wanted.contains { causes[ByteString($0.id)] == nil }
+    }
+
+    /// Begins the rounds that are due, and drops those of recordings that are no longer wanted.
+    package mutating func update(
+        for wanted: [Recording],
+        blocks: [RecordingRound.StoredBlock],
+        oldest: Int64,
+        at now: Int64
+    ) {
+        (updatedAt, cause.dueHour) = (now, RecordingRound.lastDueHour(at: now))
+        let newest =
+            blocks.lazy.filter { $0.range.start < now - Slots.day }.map(\.storedAt).max() ?? 0
+        if now - newest >= Self.pause { cause.oldBlockAt = newest }
+        let ids = Set(wanted.map { ByteString($0.id) })
+        causes = causes.filter { ids.contains($0.key) }
+        rounds.removeAll { !ids.contains(ByteString($0.round.recording.id)) }
+        let running = Set(rounds.map { ByteString($0.round.recording.id) })
+        for recording in wanted where !running.contains(ByteString(recording.id)) {
+            guard causes.updateValue(cause, forKey: ByteString(recording.id)) != cause else {
+                continue
+            }
+            rounds.append((RecordingRound(recording, blocks: blocks, oldest: oldest, at: now), now))
+        }
+    }
+
+    package func hasWork(at now: Int64) -> Bool { rounds.contains { $0.notBefore <= now } }
+
+    /// Takes the round whose turn it is; it has to be put back after its step.
+    package mutating func take(at now: Int64) -> RecordingRound? {
+        rounds.firstIndex { $0.notBefore <= now }.map { rounds.remove(at: $0).round }
+    }
+
+    package mutating func putBack(_ round: RecordingRound, hasFailed: Bool, at now: Int64) {
+        var round = round
+        // The next hour brings a new round, because this one may fail for hours that have become too old to be written.
+        if hasFailed, causes[ByteString(round.recording.id)]?.dueHour != cause.dueHour { return }
+        if hasFailed { round.shortenStep() }
+        if !round.isDone { rounds.append((round, hasFailed ? now + Self.retryPause : now)) }
+    }
+}

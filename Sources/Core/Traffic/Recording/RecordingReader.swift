@@ -1,0 +1,187 @@
+internal import MetricsModel
+internal import PromQL
+
+/// Reads the series of a ``Recording``.
+struct RecordingReader: Sendable {
+    let recording: Recording
+    let storage: any TrafficStorage
+
+    /// Late samples are usual in so many milliseconds before the newest recorded hour, and are recorded only after their flush.
+    private static let provisionalTime = 26 * Slots.hour
+
+    /// Counts some spans of the slots from the recording, and lets a function count the others.
+    ///
+    /// - Parameter recorded: The result of ``times(within:)``.
+    func count(
+        _ recorded: [ClosedRange<Int64>],
+        of slots: Slots,
+        matching matchers: [LabelMatcher] = [],
+        otherwise countRest: (Slots) async throws -> TrafficCounts
+    ) async throws -> TrafficCounts {
+        guard !recorded.isEmpty else { return try await countRest(slots) }
+        var (counts, start) = (TrafficCounts(slots, in: storage.memory), slots.range.lowerBound)
+        for span in recorded + [slots.range.upperBound...slots.range.upperBound] {
+            if start < span.lowerBound {
+                try counts.add(try await countRest(slots.cut(to: start...span.lowerBound)))
+            }
+            try await counts.addInParts(span, from: storage) {
+                try await count($0, matching: matchers, $1)
+            }
+            start = span.upperBound
+        }
+        return counts
+    }
+
+    /// The parts of a range that are read from the recording, in their order.
+    func times(within range: ClosedRange<Int64>) async throws -> [ClosedRange<Int64>] {
+        guard storage.isWholeTenant else { return [] }
+        var ends = try await samples(
+            of: Recording.hoursName,
+            in: range.lowerBound...range.upperBound + Self.provisionalTime + Slots.hour
+        )
+        .filter { $0.value > 0 && $0.key.isMultiple(of: Slots.hour) }.keys.sorted()
+        guard let newest = ends.last else { return [] }
+        ends.removeAll { $0 - Slots.hour >= range.upperBound }
+        for end in ends where end > newest - Self.provisionalTime {
+            guard try await isSentInFull(hourUntil: end) else { continue }
+            ends.removeAll { $0 >= end }
+            break
+        }
+        var recorded = Coverage()
+        for end in ends { recorded.add((end - Slots.hour...end).clamped(to: range)) }
+        return recorded.spans
+    }
+
+    /// Whether the sources begin before an hour, or together with the recording; otherwise retention has cut them.
+    private func isSentInFull(hourUntil end: Int64) async throws -> Bool {
+        let (start, sources) = (end - 2 * Slots.hour, recording.sources)
+        guard try await storage.hasSamples(sources, in: start...end) else { return false }
+        var time = end - Slots.hour
+        while time < end, try await !storage.hasSamples(sources, in: start...time) {
+            time += Recording.interval
+        }
+        if time == end - Slots.hour { return true }
+        return try await !storage.hasSamples(
+            [recording.selector(recording.metric)],
+            in: start...time - Recording.interval - 1
+        )
+    }
+
+    /// The highest value that a metric of the recording has at each time after the start of a span, and up to its end.
+    func samples(
+        of metric: String,
+        matching matchers: [LabelMatcher] = [],
+        in span: ClosedRange<Int64>
+    ) async throws -> [Int64: Double] {
+        let (range, memory) = (TimeRange(after: span), storage.memory.part())
+        let source = try await storage.series(
+            recording.selector(metric) + matchers,
+            in: range,
+            use: nil,
+            memory: memory
+        )
+        guard source.count > 0 else { return [:] }
+        return try await storage.compute { check in
+            var (highest, columns) = ([Int64: Double](), SampleColumns())
+            for series in 0..<source.count {
+                try check()
+                try source.read(series, into: &columns)
+                try memory.charge(48 * columns.count)
+                for (time, value) in zip(columns.timestamps, columns.values)
+                where range.contains(time) {
+                    highest[time] = max(highest[time] ?? 0, value)
+                }
+            }
+            return highest
+        }
+    }
+
+    /// Adds up all passes, whether their hours are complete or not.
+    func count(
+        _ slots: Slots,
+        matching matchers: [LabelMatcher] = [],
+        _ memory: MemoryAccount
+    ) async throws -> TrafficCounts {
+        let range = TimeRange(
+            start: slots.range.lowerBound + 1,
+            end: slots.range.upperBound + Recording.interval
+        )
+        let source = try await storage.series(
+            recording.selector(recording.metric) + matchers,
+            in: range,
+            use: nil,
+            memory: memory
+        )
+        let doubts = try await doubts(in: slots.range)
+        let bounds =
+            recording.hasBuckets ? [Recording.boundLabels.lower, Recording.boundLabels.upper] : []
+        let ownNames = LabelNameSet(
+            [Labels.metricName, Recording.idLabel, Recording.passLabel] + bounds
+        )
+        return try await storage.compute { check in
+            var (counts, columns) = (TrafficCounts(slots, in: memory), SampleColumns())
+            (counts.interval, counts.doubts) = (Recording.interval, doubts)
+            for series in 0..<source.count {
+                try check()
+                try source.read(series, into: &columns)
+                let (labels, coverage) = (
+                    source.labels(at: series), Self.coverage(columns.timestamps, in: range)
+                )
+                guard !coverage.isEmpty,
+                    let bucket = recording.hasBuckets ? Self.bucket(labels) : .whole
+                else { continue }
+                counts.sampled.add(coverage)
+                let flow = try counts.flow(labels.dropping(ownNames), covering: coverage)
+                try counts.change(flow, bucket) {
+                    slots.spread(columns, length: Recording.interval, into: &$0)
+                }
+            }
+            return counts
+        }
+    }
+
+    /// A doubt holds only if its value is that of the last count of its hour.
+    private func doubts(in range: ClosedRange<Int64>) async throws -> Set<ByteString> {
+        let (ends, (name, label)) = (
+            range.lowerBound...range.upperBound + Slots.hour - 1, Recording.doubts
+        )
+        let texts = try await storage.values(
+            of: label,
+            matching: recording.selector(name),
+            in: TimeRange(after: ends)
+        )
+        guard !texts.isEmpty else { return [] }
+        let hours = try await samples(of: Recording.hoursName, in: ends)
+        var doubts: Set<ByteString> = []
+        for text in texts.prefix(20) {
+            let own = try await samples(
+                of: name,
+                matching: [LabelMatcher(name: label, equals: text)],
+                in: ends
+            )
+            if own.contains(where: { $1 >= hours[$0] ?? 0 }) { doubts.insert(ByteString(text)) }
+        }
+        return doubts
+    }
+
+    private static func bucket(_ labels: Labels) -> Bucket? {
+        guard let lower = Double(labels.first(of: Recording.boundLabels.lower)),
+            let upper = Double(labels.first(of: Recording.boundLabels.upper)),
+            0 <= lower, lower <= upper
+        else { return nil }
+        return Bucket(lower: lower, upper: upper)
+    }
+
+    private static func coverage(_ times: [Int64], in range: TimeRange) -> Coverage {
+        var (coverage, run) = (Coverage(), ClosedRange<Int64>?.none)
+        for time in times where range.contains(time) {
+            if let last = run, time - last.upperBound > CounterReading.longestPause {
+                coverage.add(last)
+                run = nil
+            }
+            run = (run?.lowerBound ?? time - Recording.interval)...time
+        }
+        if let run { coverage.add(run) }
+        return coverage
+    }
+}

@@ -1,0 +1,205 @@
+package import Assembly
+internal import BackgroundWork
+package import ClusterInterface
+internal import Logging
+package import MetricsModel
+internal import PromQL
+package import Querying
+package import Ruling
+internal import ServiceLifecycle
+package import StorageSchema
+internal import Synchronization
+internal import Traffic
+
+/// Gives the tenants with `limits.recordServices` their alerts, and records their traffic.
+package final class RecordingService: Service {
+    private let builder: RoleBuilder
+    private let store: any SQLStore
+    private let rules: RuleSources
+    private let querier: Querier
+    private let writer: (any SampleWriter)?
+    private let allTenants: @Sendable () async -> [TenantID]
+    private let recordings = Mutex<[TenantID: [Recording]]>([:])
+
+    private static let leaseName = "recordings/services"
+    /// A tenant begins no further step after so many milliseconds of its turn.
+    private static let turnLength: Int64 = 1000
+    /// The milliseconds that a tenant waits if the store is away, or if a deletion or another process is in the way.
+    private static let pause: Int64 = 30_000
+
+    /// - Parameters:
+    ///   - writer: nil if this process evaluates no rules, and only lists them.
+    ///   - allTenants: Lists the tenants that have samples.
+    package init(
+        _ builder: RoleBuilder,
+        store: any SQLStore,
+        rules: RuleSources,
+        querier: Querier,
+        writer: (any SampleWriter)?,
+        allTenants: @escaping @Sendable () async -> [TenantID]
+    ) {
+        (self.builder, self.rules, self.querier, self.writer, self.allTenants) = (
+            builder, rules, querier, writer, allTenants
+        )
+        self.store = store
+        rules.awaitBuiltInGroups()
+    }
+
+    package func run() async throws {
+        let alerts = try RuleGroupDocument(yaml: MeshAlerts.group, features: .standard).group
+        await withDiscardingTaskGroup { tasks in
+            if let writer { tasks.addTask { await self.record(with: writer) } }
+            await PeriodicJob(every: .milliseconds(50), startsAtOnce: true, on: builder.clock).run(
+                until: self.builder.areLimitsRead()
+            ) {}
+            var known: Set<TenantID> = []
+            await PeriodicJob(every: .seconds(1), startsAtOnce: true, on: builder.clock).run {
+                [self] in
+                let limits = builder.limits
+                // During an outage the list may lack tenants, so none is forgotten.
+                if limits.defaults.recordServices { known.formUnion(await allTenants()) }
+                let wanted = Set(
+                    known.union(limits.overrides.keys).filter {
+                        limits.limits(for: $0).recordServices
+                    }
+                )
+                recordings.withLock {
+                    $0 = Dictionary(uniqueKeysWithValues: wanted.map { ($0, Recording.ofMesh) })
+                }
+                rules.provide(alerts, in: MeshAlerts.namespace, to: wanted)
+            }
+        }
+    }
+
+    /// Tenants take turns, and each rests as long as its turn took, so that the long past of one does not hold up the others.
+    private func record(with writer: any SampleWriter) async {
+        var tenants: [TenantID: (queue: RecordingQueue, dueAt: Int64)] = [:]
+        await PeriodicJob(every: .milliseconds(250), on: builder.clock).run { [self] in
+            let (wanted, clock) = (recordings.withLock { $0 }, builder.clock)
+            tenants = tenants.filter { wanted[$0.key] != nil }
+            for (tenant, recordings) in wanted where tenants[tenant]?.dueAt ?? .min <= clock.uptime
+            {
+                var (queue, pause) = (tenants[tenant]?.queue ?? RecordingQueue(), Self.pause)
+                let start = clock.uptime
+                do {
+                    try await update(&queue, for: recordings, of: tenant)
+                    if !queue.hasWork(at: clock.wallClock) {
+                        pause = Self.turnLength
+                    } else if try await takeTurn(of: tenant, &queue, writer) {
+                        pause = clock.uptime - start
+                    }
+                } catch {
+                    warn(error, of: tenant)
+                }
+                tenants[tenant] = (queue, clock.uptime + pause)
+            }
+        }
+    }
+
+    private func update(
+        _ queue: inout RecordingQueue,
+        for recordings: [Recording],
+        of tenant: TenantID
+    ) async throws {
+        let now = builder.clock.wallClock
+        guard queue.needsUpdate(for: recordings, at: now) else { return }
+        let blocks = try await store.blockTimes(of: tenant)
+        // The first hour has to stay young enough while it is written.
+        let age = builder.limits.limits(for: tenant).maxSampleAgeMilliseconds
+        queue.update(
+            for: recordings,
+            blocks: blocks,
+            oldest: age == 0 ? 0 : now - age + 7_200_000,
+            at: now
+        )
+    }
+
+    /// Returns false if the tenant has to wait.
+    ///
+    /// The lease only saves work: two processes would write the same samples.
+    private func takeTurn(
+        of tenant: TenantID,
+        _ queue: inout RecordingQueue,
+        _ writer: any SampleWriter
+    ) async throws -> Bool {
+        let (store, clock) = (builder.store, builder.clock)
+        // Such a deletion also takes what is written now, which could leave a part of an hour.
+        if try await store.deletionsInForce(of: tenant, overlapping: .all).contains(where: {
+            $0.phase == .ordered
+        }) {
+            builder.logger.info(
+                "the recording of traffic waits for a deletion",
+                metadata: ["tenant": "\(tenant)"]
+            )
+            return false
+        }
+        guard
+            let lease = try await store.acquireLease(
+                Self.leaseName,
+                of: tenant,
+                holder: builder.settings.instanceID,
+                lasting: .seconds(120)
+            )
+        else { return false }
+        let end = clock.uptime + Self.turnLength
+        var recordedUntil: Int64?
+        while clock.uptime < end, !Task.isCancelled, let round = queue.take(at: clock.wallClock) {
+            do {
+                let next = try await step(round, of: tenant, writer)
+                recordedUntil = next.recordedUntil ?? recordedUntil
+                queue.putBack(next, hasFailed: false, at: clock.wallClock)
+            } catch {
+                warn(error, of: tenant, round.recording)
+                queue.putBack(round, hasFailed: true, at: clock.wallClock)
+            }
+        }
+        if let recordedUntil {
+            builder.logger.info(
+                "traffic recorded",
+                metadata: [
+                    "tenant": "\(tenant)",
+                    "hours_behind": "\((clock.wallClock - recordedUntil) / 3_600_000)",
+                ]
+            )
+        }
+        try await store.releaseLease(lease)
+        return true
+    }
+
+    private func step(
+        _ round: RecordingRound,
+        of tenant: TenantID,
+        _ writer: any SampleWriter
+    ) async throws -> RecordingRound {
+        let now = builder.clock.wallClock
+        return try await querier.readTraffic(
+            of: TenantSet(tenant),
+            in: TimeRange(start: now, end: now),
+            for: "recording of \(round.recording.id)"
+        ) { storage in
+            var round = round
+            try await round.step(in: storage) { series in
+                let answer = try await writer.write(
+                    series.map { SampledSeries(labels: $0, samples: $1) },
+                    of: tenant
+                )
+                if answer.refusedCount > answer.conflictCount {
+                    throw QueryError.limit(answer.message ?? "samples were refused")
+                }
+                return answer.refusedCount == 0
+            }
+            return round
+        }.value
+    }
+
+    private func warn(_ error: any Error, of tenant: TenantID, _ recording: Recording? = nil) {
+        guard !Task.isCancelled else { return }
+        builder.logger.warning(
+            "traffic cannot be recorded, and is tried again",
+            metadata: [
+                "tenant": "\(tenant)", "recording": "\(recording?.id ?? "all")",
+                "error": "\(error)",
+            ]
+        )
+    }
+}
