@@ -455,7 +455,7 @@ let tools = layer("Tools") {
         "RuleScripts",
         [
             "ClusterInterface", "MetricsModel", "PromQL", "QueryScripts", "Querying", "Ruling",
-            "YAMLCoding",
+            "Traffic", "YAMLCoding",
         ]
     )
     plain("BlockInspection", ["BlockFormat", "ClusterInterface", "MetricsModel"])

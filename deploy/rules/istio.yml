@@ -1,12 +1,14 @@
 # Traffic of an Istio mesh by workload, and alerts on its service levels.
 #
-# These rules are plain PromQL, so they also run in a Prometheus, but they miss the first requests of each series. In
-# Engram, prefer limits.recordServices; see docs/guides/mesh.md.
+# limits.recordServices gives the same alerts without this file; see docs/guides/mesh.md.
+#
+# The error ratio, the p99 and the alerts count as the page Services does, so they work only in Engram. The rates keep
+# Istio's labels for queries of your own. They are plain PromQL, which misses the first requests of each series.
 #
 # Each sum is a sum of rates, never a rate of sums: if pods were added up first, the restart of one would look like a
 # reset of all.
 #
-# Several proxies report the same request. For each pair of caller and workload, the rules take the reporter source,
+# Several proxies report the same request. For each pair of caller and workload, the rates take the reporter source,
 # else waypoint, else destination. The source comes first because it sees requests that never arrive, and only the last
 # result of a retried one. The recordings hold each request once, so do not filter them by reporter.
 #
@@ -87,29 +89,39 @@ groups:
           workload:istio_requests:rate5m{response_code=~"0|5.."}
           or
           workload:istio_requests:rate5m{grpc_response_status=~"2|4|12|13|14|15"}
+      - record: workload:istio_request_errors:ratio_rate5m
+        expr: |
+          sum without (workload, namespace) (label_join(label_join(
+            sum by (workload, namespace) (rate(engram:requests{outcome="failure", workload!~"|PassthroughCluster|BlackHoleCluster"}[5m]))
+            / sum by (workload, namespace) (rate(engram:requests[5m])),
+            "destination_workload", "", "workload"), "destination_workload_namespace", "", "namespace"
+          ))
       # Failures without a workload are divided by all requests to their service, so that a few do not read as 100 %.
       - record: workload:istio_request_errors:ratio_rate5m
         expr: |
-          sum by (destination_workload, destination_workload_namespace) (
-            workload:istio_request_errors:rate5m{destination_workload!="unknown"}
-          )
-          /
-          sum by (destination_workload, destination_workload_namespace) (
-            workload:istio_requests:rate5m
-          )
-          or
-          sum by (destination_workload, destination_workload_namespace, destination_service) (
-            workload:istio_request_errors:rate5m{destination_workload="unknown"}
-          )
-          / on (destination_service) group_left ()
-          sum by (destination_service) (
-            workload:istio_requests:rate5m
-          )
+          sum without (host) (label_join(
+            sum by (host) (rate(engram:requests{outcome="failure", workload=~"|PassthroughCluster|BlackHoleCluster"}[5m]))
+            / sum by (host) (rate(engram:requests[5m])),
+            "destination_service", "", "host"
+          ))
+        labels: {destination_workload: unknown, destination_workload_namespace: unknown}
       - record: workload:istio_request_duration_milliseconds:p99_rate5m
         expr: |
-          histogram_quantile(0.99, workload:istio_request_duration_milliseconds:rate5m)
-          or
-          histogram_quantile(0.99, workload:istio_request_duration_milliseconds_bucket:rate5m)
+          sum without (workload, namespace) (label_join(label_join(
+            histogram_quantile(0.99, sum by (le, workload, namespace) (
+              rate(engram:request_seconds_bucket{workload!~"|PassthroughCluster|BlackHoleCluster"}[5m])
+            )) * 1000,
+            "destination_workload", "", "workload"), "destination_workload_namespace", "", "namespace"
+          ))
+      - record: workload:istio_request_duration_milliseconds:p99_rate5m
+        expr: |
+          sum without (host) (label_join(
+            histogram_quantile(0.99, sum by (le, host) (
+              rate(engram:request_seconds_bucket{workload=~"|PassthroughCluster|BlackHoleCluster"}[5m])
+            )) * 1000,
+            "destination_service", "", "host"
+          ))
+        labels: {destination_workload: unknown, destination_workload_namespace: unknown}
 
       - alert: IstioRequestsFail
         expr: workload:istio_request_errors:ratio_rate5m > 0.01

@@ -3,6 +3,7 @@ package import MetricsModel
 package import PromQL
 internal import Querying
 internal import Synchronization
+internal import Traffic
 
 /// Samples of one tenant in memory, which rules read and write.
 package final class MemoryTenant: ExpressionEvaluator, SampleWriter {
@@ -35,7 +36,7 @@ package final class MemoryTenant: ExpressionEvaluator, SampleWriter {
         reading sources: [TenantID],
         at time: Int64
     ) async throws -> [SampledSeries] {
-        try query(expression, at: time).elements()
+        try await query(expression, at: time).elements()
     }
 
     package func result(
@@ -44,7 +45,7 @@ package final class MemoryTenant: ExpressionEvaluator, SampleWriter {
         reading sources: [TenantID],
         at time: Int64
     ) async throws -> ExpressionResult {
-        let result = try query(expression, at: time)
+        let result = try await query(expression, at: time)
         return ExpressionResult(
             elements: try result.elements(),
             samplesRead: result.statistics.samplesRead
@@ -57,14 +58,14 @@ package final class MemoryTenant: ExpressionEvaluator, SampleWriter {
         reading sources: [TenantID],
         at time: Int64
     ) async throws -> [SampledSeries] {
-        try query(expression, at: time, options: .operandOrder).elements()
+        try await query(expression, at: time, options: .operandOrder).elements()
     }
 
     func query(
         _ expression: String,
         at time: Int64,
         options: EvaluationFeatures = []
-    ) throws -> QueryResult {
+    ) async throws -> QueryResult {
         let plan = try QueryPlan(
             expression: try Parser.parse(expression, features: features),
             text: expression,
@@ -76,18 +77,7 @@ package final class MemoryTenant: ExpressionEvaluator, SampleWriter {
                 features: options
             )
         )
-        let contents = contents
-        return try Evaluator.evaluate(
-            plan,
-            data: plan.selectors.map { selector in
-                contents.filter { selector.matchers.allMatch($0.labels) }.compactMap { series in
-                    var samples = series.samples
-                    samples.removeAll { !selector.range.contains($0) }
-                    return samples.isEmpty
-                        ? nil : SeriesSamples(labels: series.labels, samples: samples)
-                }
-            }
-        )
+        return try await evaluate(plan, memory: memory)
     }
 
     /// Refuses samples that are not newer than the newest one of their series, unless they are equal to it.

@@ -533,3 +533,16 @@ tests:
         eval_time: 20m
         exp_samples:
           - {labels: '{destination_workload="cart"}', value: 1}
+
+  - name: failures that arrive as a new series count
+    interval: 1m
+    input_series:
+      - series: istio_requests_total{reporter="source",destination_workload="cart",destination_workload_namespace="shop",response_code="200",pod="a"}
+        values: 0+168x20
+      - series: istio_requests_total{reporter="source",destination_workload="cart",destination_workload_namespace="shop",response_code="503",pod="a"}
+        values: _x10 280x10
+    promql_expr_test:
+      - expr: round(100 * workload:istio_request_errors:ratio_rate5m)
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{destination_workload="cart",destination_workload_namespace="shop"}', value: 25}

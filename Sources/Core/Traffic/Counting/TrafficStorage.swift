@@ -30,6 +30,9 @@ package protocol TrafficStorage: Sendable {
         in range: TimeRange
     ) async throws -> [(Labels, [Exemplar])]
 
+    /// Lets other requests compute first if it is their turn, and throws if this one has to end; only for work in ``compute(_:)``.
+    func giveWay() throws
+
     /// Runs long work in the time slices of the tenant; the work calls its argument often.
     func compute<Value: Sendable>(
         _ work: @escaping @Sendable (_ check: () throws -> Void) throws -> Value

@@ -64,6 +64,8 @@ struct TrafficRead: TrafficStorage {
         return found
     }
 
+    func giveWay() throws { try read.giveWay() }
+
     func compute<Value: Sendable>(
         _ work: @escaping @Sendable (_ check: () throws -> Void) throws -> Value
     ) async throws -> Value {

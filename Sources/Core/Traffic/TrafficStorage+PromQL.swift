@@ -1,0 +1,33 @@
+internal import MetricsModel
+package import PromQL
+
+extension TrafficStorage {
+    /// Evaluates a query over the stored series and the metrics `engram:…`.
+    package func evaluate(_ plan: QueryPlan, memory: MemoryAccount) async throws -> QueryResult {
+        try TrafficMetric.checkUses(in: plan.expression)
+        var sources: [any SeriesSource] = []
+        for selector in plan.selectors {
+            if let metric = TrafficMetric(selector.matchers) {
+                sources.append(
+                    SeriesList(try await metric.series(for: selector, from: self).series)
+                )
+            } else {
+                sources.append(
+                    try await series(
+                        selector.matchers,
+                        in: selector.range,
+                        use: nil,
+                        memory: memory
+                    )
+                )
+            }
+        }
+        let control = EvaluationControl(memory: memory, isCancelled: { (try? giveWay()) == nil })
+        return try await compute { [sources] check in
+            let result = Result { try Evaluator.evaluate(plan, sources: sources, control: control) }
+            // The request knows better than the evaluation why it had to end.
+            try check()
+            return try result.get()
+        }
+    }
+}
