@@ -9,11 +9,11 @@ public enum AccessRefusal: Error, Equatable, CustomStringConvertible {
     /// The token is right, but too old.
     case expired
     case webToken(JWTRefusal)
-    /// There is no token, and the mesh identity is forwarded by an address that is not believed.
+    /// There is no token, and the mesh identity is forwarded by an untrusted address.
     case unknownProxy
     /// There is no token, and the mesh identity comes through a sidecar that cannot read the request.
     case sidecarWithTLS
-    /// The proxy of the mesh does not say who the client is.
+    /// The proxy of the mesh does not identify the client.
     case noIdentity
     /// No rule is about the mesh identity.
     case foreignIdentity(String)

@@ -5,9 +5,9 @@ public struct AccessToken: Sendable {
     public var id: String
     /// ``PresentedToken/hash`` of the token.
     public var hash: String
-    /// Milliseconds since the Unix epoch; nil if it is valid for ever.
+    /// The expiry time in milliseconds since the Unix epoch; nil if it is valid for ever.
     public var expiresAt: Int64?
-    /// Whoever presents the token.
+    /// The caller that the token identifies.
     public var caller: Caller
 
     public init(id: String, hash: String, expiresAt: Int64?, caller: Caller) {
@@ -29,7 +29,7 @@ public struct AccessTokens: Sendable {
         self.tokens = Dictionary(tokens.map { (ByteString($0.id), $0) }) { first, _ in first }
     }
 
-    /// Finds out who presents a token.
+    /// Identifies the caller that presents a token.
     ///
     /// - Parameter now: Milliseconds since the Unix epoch.
     public func caller(presenting text: String, at now: Int64) throws(AccessRefusal) -> Caller {

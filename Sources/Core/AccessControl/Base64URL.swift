@@ -12,7 +12,7 @@ public enum Base64URL {
             count -= 8
             bytes.append(UInt8(truncatingIfNeeded: bits >> UInt32(count)))
         }
-        // What is left over are fewer bits than a character has, and all are 0.
+        // The leftover bits must be fewer than one character encodes, and all 0.
         guard count < 6, bits & (1 << UInt32(count) - 1) == 0 else { return nil }
         return bytes
     }

@@ -5,13 +5,13 @@ public struct Caller: Sendable, Equatable {
     /// The tenants whose data a caller may use.
     public enum Tenants: Sendable, Equatable {
         case all
-        /// Never empty.
+        /// The listed tenants; never empty.
         case only([TenantID])
 
         /// Stands for ``all`` in lists of names.
         static let allName = "*"
 
-        /// With each tenant once: an identity provider may shorten two groups to the same name.
+        /// The tenants without duplicates: an identity provider may shorten two groups to the same name.
         fileprivate var distinct: Tenants {
             guard case .only(let tenants) = self else { return self }
             var seen: Set<TenantID> = []
@@ -38,7 +38,7 @@ public struct Caller: Sendable, Equatable {
         self.visible = visible
     }
 
-    /// nil if the caller may use all tenants.
+    /// The caller's tenants; nil if the caller may use all tenants.
     package var listedTenants: [TenantID]? {
         if case .only(let own) = tenants { own } else { nil }
     }

@@ -1,4 +1,4 @@
-/// What Envoy says in the header `x-forwarded-client-cert` about the client that connected to it.
+/// The client identity that Envoy forwards in the header `x-forwarded-client-cert`.
 ///
 /// Each proxy on the way may add an element after a comma. Only the last one is by the proxy that connects to us.
 ///

@@ -1,7 +1,7 @@
 internal import JSONCoding
 internal import MetricsModel
 
-/// Which JSON Web Tokens are accepted, and how their claims say what a client may do.
+/// The rules for accepting JSON Web Tokens and for mapping their claims to permissions.
 public struct JWTPolicy: Sendable, Equatable {
     /// The required `iss`, or ``wildcard``; while it is empty, every token is refused.
     public var issuer = ""
@@ -11,10 +11,10 @@ public struct JWTPolicy: Sendable, Equatable {
     public var tenantClaim = "tenants"
     /// A token has the scopes of all of these.
     public var scopeClaims = ["scope"]
-    /// What stands before and after the name of a scope in those claims.
+    /// The text before and after the name of a scope in those claims.
     public var scopePrefix = ""
     public var scopeSuffix = ""
-    /// Empty if no token has selectors.
+    /// The name of the claim with selectors; empty if no token has selectors.
     public var selectorClaim = ""
     /// The scopes of tokens without any of ``scopeClaims``.
     public var defaultScopes: [Scope] = []
@@ -23,7 +23,7 @@ public struct JWTPolicy: Sendable, Equatable {
     public static let wildcard = "*"
     /// How far the clock of an issuer may be from ours, milliseconds.
     static let leeway: Int64 = 30_000
-    /// Most bytes of `sub`, which gets into logs.
+    /// The maximum size in bytes of `sub`, which appears in logs.
     private static let maximumSubjectSize = 255
 
     public init() {}
@@ -38,10 +38,10 @@ public struct JWTPolicy: Sendable, Equatable {
         return keys.isEmpty ? nil : .missingSettings(keys)
     }
 
-    /// Who presents a token with these claims.
+    /// Derives the caller from the claims of a token.
     ///
     /// - Parameters:
-    ///   - claims: Of a token with the right signature.
+    ///   - claims: The claims of a token whose signature was verified.
     ///   - now: Milliseconds since the Unix epoch.
     ///   - selector: Parses a selector.
     /// - Returns: The caller, and the time at which the token becomes too old.

@@ -2,12 +2,12 @@ internal import JSONCoding
 public import MetricsModel
 internal import Synchronization
 
-/// Finds out who presents a JSON Web Token.
+/// Verifies a JSON Web Token and identifies its caller.
 ///
 /// It remembers callers until their tokens expire, so that most requests need no check of a signature.
 public final class JWTVerifier: Sendable {
     private struct State {
-        /// nil before the first one is known.
+        /// The key set; nil until the first one is known.
         var keys: JWTKeySet?
         /// Counts the key sets.
         var generation = 0

@@ -1,9 +1,9 @@
-/// Who presents tokens that were checked before, until these expire.
+/// A cache of the callers of verified tokens, kept until the tokens expire.
 struct KnownCallers {
     private var callers: [Digest: (caller: Caller, expiresAt: Int64)] = [:]
     private let capacity: Int
 
-    /// - Parameter capacity: Most tokens that are remembered.
+    /// - Parameter capacity: The maximum number of tokens that are remembered.
     init(capacity: Int = 10_000) { self.capacity = capacity }
 
     /// All times are in milliseconds since the Unix epoch.

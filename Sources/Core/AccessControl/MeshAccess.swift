@@ -1,6 +1,6 @@
 /// Finds out which workload of a service mesh sends a request.
 public struct MeshAccess: Sendable, Equatable {
-    /// The proxies that are believed.
+    /// The networks of trusted proxies.
     public var proxies: [IPNetwork] = []
     /// The first one that is about an identity counts.
     public var rules: [MeshRule] = []
@@ -10,7 +10,7 @@ public struct MeshAccess: Sendable, Equatable {
 
     public init() {}
 
-    /// Whether some of the proxies are sidecars, which are not believed on connections with TLS.
+    /// Whether some of the proxies are sidecars, which are not trusted on connections with TLS.
     public var hasSidecars: Bool {
         proxies.contains { proxy in Self.sidecars.contains(where: proxy.overlaps) }
     }

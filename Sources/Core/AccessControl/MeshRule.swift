@@ -1,14 +1,14 @@
 internal import MetricsModel
 
-/// What workloads of a service mesh may do: `spiffe://cluster.local/ns/team-a/* team-a read write`.
+/// The permissions of workloads in a service mesh: `spiffe://cluster.local/ns/team-a/* team-a read write`.
 ///
 /// The parts are an identity, the tenants with `|` between them, and scopes. The identity may end with `/*`, which stands
 /// for anything. If a part of it is `{tenant}`, so are the tenants, and the part names the tenant.
 public struct MeshRule: Sendable, Equatable, CustomStringConvertible {
     public let description: String
-    /// What is between the slashes of the identity.
+    /// The slash-separated segments of the identity.
     private let parts: [ByteString]
-    /// nil if the identity names the tenant.
+    /// The tenants that the rule grants; nil if the identity names the tenant.
     private let tenants: Caller.Tenants?
     private let scopes: Set<Scope>
 

@@ -15,10 +15,10 @@ enum SignatureAlgorithm: String {
     /// The newer name of the only curve that we have for EdDSA (RFC 9864).
     case ed25519 = "Ed25519"
 
-    /// What the algorithm needs as a key.
+    /// The kind of key that the algorithm needs.
     enum KeyKind: Equatable {
         case rsa
-        /// An elliptic curve; each of the two numbers of a point and of a signature has so many bytes.
+        /// An elliptic curve; each of the two numbers of a point and of a signature has `size` bytes.
         case curve(size: Int)
         case ed25519
     }

@@ -104,7 +104,7 @@ final class VerificationKey: @unchecked Sendable {
 }
 
 extension SignatureAlgorithm {
-    /// nil for Ed25519, which has a digest of its own.
+    /// The digest algorithm; nil for Ed25519, which has a digest of its own.
     fileprivate var digest: OpaquePointer? {
         switch self {
         case .rs256, .ps256, .es256: EVP_sha256()
@@ -117,7 +117,7 @@ extension SignatureAlgorithm {
 
 /// Names of algorithms in ASN.1 (RFC 3279, RFC 5480 and RFC 8410).
 private enum ObjectID {
-    /// With its parameter, which is null.
+    /// The RSA algorithm identifier with its parameter, which is null.
     static let rsa: [UInt8] = DER.sequence(
         [0x06, 9, 0x2A, 0x86, 0x48, 0x86, 0xF7, 0x0D, 0x01, 0x01, 0x01],
         [0x05, 0]
@@ -125,7 +125,7 @@ private enum ObjectID {
     static let curve: [UInt8] = [0x06, 7, 0x2A, 0x86, 0x48, 0xCE, 0x3D, 0x02, 0x01]
     static let ed25519: [UInt8] = DER.sequence([0x06, 3, 0x2B, 0x65, 0x70])
 
-    /// By their names in keys, with the size of a number.
+    /// The coordinate size and object ID of each curve, by its name in a JSON Web Key.
     static let curves: [String: (size: Int, name: [UInt8])] = [
         "P-256": (32, [0x06, 8, 0x2A, 0x86, 0x48, 0xCE, 0x3D, 0x03, 0x01, 0x07]),
         "P-384": (48, [0x06, 5, 0x2B, 0x81, 0x04, 0x00, 0x22]),

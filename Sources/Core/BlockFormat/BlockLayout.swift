@@ -8,17 +8,17 @@ public enum BlockLayout {
     public static let version: UInt8 = 2
     /// A page is closed when it has this many bytes before compression.
     public static let pageTargetSize = 64 << 10
-    /// The most bytes of any page before compression.
+    /// The maximum size in bytes of any page before compression.
     public static let pageMaximumSize = 1 << 20
-    /// The most bytes of a directory before compression.
+    /// The maximum size in bytes of a directory before compression.
     public static let directoryMaximumSize = 64 << 20
     /// The number of samples in a column; only the last column of a series may have fewer.
     public static let samplesPerColumn = 4096
-    /// The most histograms in a chunk; it has fewer if they have many buckets.
+    /// The maximum number of histograms in a chunk; it has fewer if they have many buckets.
     public static let histogramsPerChunk = 256
-    /// The most rows of a label table.
+    /// The maximum number of rows of a label table.
     static let rowsPerTable = 4096
-    /// The most samples of one series in one block: one each millisecond for 24 days.
+    /// The maximum number of samples of one series in one block: one each millisecond for 24 days.
     static let maximumSamplesPerSeries = 1 << 31
 
     /// First bytes of every block.

@@ -58,7 +58,7 @@ public struct EncodedChunk: Sendable, Hashable {
     /// Decodes streams, too. For other kinds it throws; use ``decode(maximumCount:into:)``.
     ///
     /// - Parameters:
-    ///   - maximumCount: The most samples that the caller accepts to allocate.
+    ///   - maximumCount: The maximum number of samples that the caller accepts to allocate.
     ///   - needed: Which values the caller needs.
     public func decode(
         maximumCount: Int,
@@ -81,7 +81,7 @@ public struct EncodedChunk: Sendable, Hashable {
     /// After an error the columns are unchanged.
     ///
     /// - Parameters:
-    ///   - maximumCount: The most samples that the caller accepts to allocate.
+    ///   - maximumCount: The maximum number of samples that the caller accepts to allocate.
     ///   - needed: Which values of floats the caller needs.
     public func decode(
         maximumCount: Int,

@@ -32,7 +32,7 @@ public enum HistogramChunk {
     ///
     /// - Parameters:
     ///   - bytes: The whole chunk and nothing after it. Not trusted.
-    ///   - maximumCount: The most samples that the caller accepts to allocate.
+    ///   - maximumCount: The maximum number of samples that the caller accepts to allocate.
     public static func decode(
         _ bytes: Span<UInt8>,
         maximumCount: Int,

@@ -11,7 +11,7 @@ internal import MetricsModel
 public enum SampleStream {
     /// Bytes of the first sample.
     public static let firstSize = 16
-    /// The most bytes that ``write(step:change:to:)`` may write.
+    /// The maximum number of bytes that ``write(step:change:to:)`` may write.
     public static let maximumSize = 19
 
     public static func writeFirst(
@@ -154,7 +154,7 @@ public enum SampleStream {
     ///
     /// - Parameters:
     ///   - bytes: At least ``firstSize`` bytes and ``padding``.
-    ///   - timestamps: Has room for at least one.
+    ///   - timestamps: A buffer with room for at least one timestamp.
     /// - Returns: The number of samples, and the offset of the next one in `bytes`.
     private static func decode(
         _ bytes: UnsafeRawBufferPointer,

@@ -1,7 +1,7 @@
 /// Decides when an ingester flushes early, because other members lack copies of its samples.
 ///
-/// A block needs no replicas, so a flush makes up for all missing copies. All times are milliseconds of a clock that does
-/// not go back.
+/// A block needs no replicas, so a flush compensates for all missing copies. All times are milliseconds of a clock
+/// that does not go back.
 package struct CopyRepair: Sendable {
     /// Why a flush is due.
     package struct Cause: Sendable, Hashable, CustomStringConvertible {
@@ -14,7 +14,7 @@ package struct CopyRepair: Sendable {
             case arrival
             /// Distributors do not reach some member that sends heartbeats.
             case disconnection
-            /// They reach it again.
+            /// Distributors reach that member again.
             case reconnection
         }
 
@@ -28,7 +28,7 @@ package struct CopyRepair: Sendable {
         }
     }
 
-    /// What the last reading said of a member.
+    /// The state of a member at the last read of the ring.
     private struct Sighting {
         let epoch: Int64
         let isDead: Bool

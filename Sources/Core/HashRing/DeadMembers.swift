@@ -10,7 +10,7 @@ public struct DeadMembers: Sendable {
         var since: Int64
     }
 
-    /// Milliseconds.
+    /// The heartbeat timeout in milliseconds.
     private let heartbeatTimeout: Int64
     private let quorum: Quorum
     private var sightings: [String: Sighting] = [:]

@@ -6,7 +6,7 @@
 ///
 /// All times are milliseconds of a clock that does not go back.
 public struct GapRepair: Sendable {
-    /// What to do after a reading of the ring.
+    /// An action to take after a read of the ring.
     public enum Effect: Sendable, Equatable {
         /// Store all that is in memory.
         case flushEverything
@@ -34,13 +34,13 @@ public struct GapRepair: Sendable {
     public private(set) var knowsPredecessor = false
     /// When earlier processes took samples that were in no block; nil if the ring had no such member.
     private var unstored: ClosedRange<Int64>?
-    /// All that earlier processes took before this time is in blocks; nil if they have not told it.
+    /// The time before which everything that earlier processes accepted is in blocks; nil if they did not report it.
     private var storedThrough: Int64?
     private var recordedLoss: (times: ClosedRange<Int64>, at: Int64)?
 
     /// - Parameters:
-    ///   - isLogComplete: What the disk says; false for a new one.
-    ///   - logStamp: What the disk says; see ``RingMember/logStamp``.
+    ///   - isLogComplete: Whether the disk records the log as complete; false for a new disk.
+    ///   - logStamp: The stamp recorded on the disk; see ``RingMember/logStamp``.
     ///   - writeMargin: How long after one replica another may still take the same write.
     ///   - lossDelay: How long queriers may need to learn of a recorded loss.
     public init(
@@ -77,7 +77,7 @@ public struct GapRepair: Sendable {
 
     /// The age for the member's row: stored samples stay stored, even if a replay does not tell since when.
     ///
-    /// - Parameter own: What the ingester knows itself, as ``RingMember/unstoredAge``.
+    /// - Parameter own: The age known to the ingester itself, as ``RingMember/unstoredAge``.
     public func unstoredAge(_ own: Int64?, at now: Int64) -> Int64? {
         [own, storedThrough.map { now - $0 }].compactMap(\.self).min()
     }

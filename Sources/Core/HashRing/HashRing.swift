@@ -3,17 +3,17 @@
 /// A token marks the end of the arc that its member owns. A series belongs to the member with the first token at or
 /// after the series' own token, clockwise. Its other copies go to the members that follow.
 public struct HashRing: Sendable {
-    /// Sorted by instance.
+    /// The members, sorted by instance.
     ///
     /// Their ages are those of the time when the ring was made.
     public let members: [RingMember]
     /// For each member, whether it gets series.
     public let isHealthy: [Bool]
-    /// Sorted by token.
+    /// The positions on the ring, sorted by token.
     ///
     /// If two members hold the same token, it belongs to the one whose instance sorts first.
     private let places: [Place]
-    /// For each value of the upper bits of a token, the place where the search starts.
+    /// For each value of the upper bits of a token, the index at which the search starts.
     private let buckets: [UInt32]
     private let bucketShift: UInt32
     /// Healthy members that hold tokens.
@@ -180,7 +180,7 @@ public struct HashRing: Sendable {
         failureDomain(of: member, byZone: hasZones(for: replicationFactor))
     }
 
-    /// The same for readers; ``ZoneHistory`` tells them whether zones count.
+    /// The failure domain of a member for readers; ``ZoneHistory`` tells them whether zones count.
     public func failureDomain(of member: Int, byZone: Bool) -> UInt32 {
         byZone ? zones[member] : UInt32(member)
     }

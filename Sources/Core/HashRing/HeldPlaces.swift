@@ -1,13 +1,13 @@
-/// Keeps the places of members in tenant shards until queriers know their successors.
+/// Keeps members in their tenant shards until queriers know their successors.
 ///
 /// A member that becomes read-only or leaves still answers, so a querier with an older ring has no reason to ask its
 /// successor. That does no harm unless successors alone can acknowledge a write. Times are milliseconds.
 package struct HeldPlaces: Sendable {
     private let quorum: Quorum
     private let delay: Int64
-    /// The members that had a place at the last reading.
+    /// The members that were eligible for tenant shards at the last read of the ring.
     private var placed: Set<String> = []
-    /// When members were first seen without their place.
+    /// The time at which each member was first seen to be no longer eligible.
     private var stops: [String: Int64] = [:]
 
     /// - Parameter delay: The time after which every querier knows a change of the ring.

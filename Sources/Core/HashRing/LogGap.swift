@@ -2,9 +2,9 @@
 ///
 /// Times are ages in milliseconds, as all times in the ring.
 public struct LogGap: Sendable, Equatable {
-    /// All that the ingester took earlier is in blocks.
+    /// The age of the gap's start; everything that the ingester accepted earlier is in blocks.
     public var startAge: Int64
-    /// Its log has all that it took later.
+    /// The age of the gap's end; the log has everything that the ingester accepted later.
     public var endAge: Int64
 
     public init(startAge: Int64, endAge: Int64) {

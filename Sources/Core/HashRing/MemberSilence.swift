@@ -3,10 +3,10 @@
 /// After an outage of the store, all heartbeats are old. A member that was alive before counts as alive until it had
 /// time for another heartbeat.
 public struct MemberSilence: Sendable {
-    /// If two reads of the ring are further apart, the store was away in between; in milliseconds.
+    /// If two reads of the ring are further apart, the store was unavailable in between; in milliseconds.
     private let longestPause: Int64
     private var readAt: Int64?
-    /// By instance, in milliseconds.
+    /// How long each instance has been silent, in milliseconds.
     private var silences: [String: Int64] = [:]
 
     public init(longestPause: Int64) { self.longestPause = longestPause }

@@ -9,7 +9,7 @@ package struct NameClaim: Sendable {
     private var lastAge: Int64?
     private var heartbeatCount = 0
 
-    /// A registration is tried every second, so after a longer pause the store was away.
+    /// A registration is tried every second, so after a longer pause the store was unavailable.
     private static let longestPause: Int64 = 2000
 
     package init(heartbeatInterval: Int64, heartbeatTimeout: Int64) {

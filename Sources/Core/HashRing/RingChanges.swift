@@ -1,9 +1,9 @@
-/// What a process that has read the ring before needs to know it again, in a size that does not grow with the ring.
+/// An incremental update for a process that has read the ring before; its size does not grow with the ring.
 ///
 /// Heartbeats change every row all the time, so rows are told apart by what they say. A member is *steady* if it is
 /// active, has a recent heartbeat and no gap, has told what it has stored, and is neither new nor just back. Only the others are read.
 public struct RingChanges: Sendable, Equatable {
-    /// Which members are read; times are milliseconds.
+    /// Selects the members to read; times are milliseconds.
     public struct Request: Sendable, Equatable {
         /// A member whose heartbeat is older is not steady.
         public var heartbeatAge: Int64
@@ -44,7 +44,7 @@ public struct RingChanges: Sendable, Equatable {
         self.rest = rest
     }
 
-    /// What a store with these members answers.
+    /// Computes the response of a store that has these members.
     public init(of all: [RingMember], for request: Request) {
         let named = Set(request.instances)
         self.init(members: [], rest: Rest())

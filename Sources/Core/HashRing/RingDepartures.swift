@@ -47,7 +47,7 @@ public struct RingDepartures: Sendable {
     /// Takes departures that no reading may have shown; the next ``update(_:at:)`` has the members that are present.
     ///
     /// - Parameters:
-    ///   - members: Their ages tell when they left.
+    ///   - members: The departed members, whose ages tell when they left.
     ///   - others: The time of the latest departure that is not among them.
     package mutating func add(_ members: some Sequence<RingMember>, others: Int64, at now: Int64) {
         unnamed = isFirst ? others : max(unnamed, others)

@@ -1,11 +1,11 @@
-/// What a process knows of the ring's past: which members may hold a tenant's samples that are in no block yet.
+/// A process's record of the ring's past: which members may hold a tenant's samples that are in no block yet.
 ///
 /// Each member tells since when it has unstored samples. It got these as a member of tenants' shards, which this
 /// process knows if it has watched the ring for long enough. All times are milliseconds of a clock that does not go
 /// back.
 public struct RingHistory: Sendable {
     private struct Sighting {
-        /// Since when it has been eligible for shards without a break; nil if it is not eligible.
+        /// The time since which the member has been eligible for shards without a break; nil if it is not eligible.
         var placedSince: Int64?
         /// Everything it took before this time is in blocks; nil if it never told.
         var storedThrough: Int64?
@@ -77,7 +77,7 @@ public struct RingHistory: Sendable {
 extension RingHistory.LookBack {
     /// The members that may hold a tenant's samples which are in no block yet; nil if all members may.
     ///
-    /// - Parameter shard: With the largest size that was in force since ``since``.
+    /// - Parameter shard: The tenant shard, with the largest size that was in force since ``since``.
     /// - Returns: Indexes in the ring's list of members, ascending.
     public func readers(
         of shard: ShuffleShard,

@@ -2,7 +2,7 @@
 public enum MemberState: String, Sendable, CaseIterable, Codable {
     /// Registered, but has no tokens yet.
     case pending = "PENDING"
-    /// Has tokens and replays its log; takes writes only.
+    /// The member has tokens and replays its log; takes writes only.
     case joining = "JOINING"
     /// Takes writes and reads.
     case active = "ACTIVE"
@@ -18,7 +18,7 @@ public enum MemberState: String, Sendable, CaseIterable, Codable {
 
 /// One ingester on the ring, as stored in its row.
 public struct RingMember: Sendable, Equatable {
-    /// The same after each restart.
+    /// The instance name, which is stable across restarts.
     ///
     /// A new machine with the same name takes over the tokens.
     public var instance: String
@@ -29,11 +29,11 @@ public struct RingMember: Sendable, Equatable {
     /// The zone that fails together; empty if there are no zones.
     public var zone: String
     public var state: MemberState
-    /// Ascending.
+    /// The member's tokens, ascending.
     ///
     /// Each token marks the end of an arc that the member owns.
     public var tokens: [UInt32]
-    /// Grows by one each time a process registers under this name.
+    /// A counter that grows by one each time a process registers under this name.
     ///
     /// A process with an older epoch must stop.
     public var epoch: Int64
@@ -42,7 +42,7 @@ public struct RingMember: Sendable, Equatable {
     /// Age of the oldest sample that may be in no block yet, by the time it was taken, in milliseconds before the row
     /// was read; nil if it is not known.
     public var unstoredAge: Int64?
-    /// Set if deletions were processed while the member was away: the number of the last one before.
+    /// Set if deletions were processed while the member was unavailable: the number of the last one before.
     ///
     /// Nil if it missed none.
     ///
@@ -54,13 +54,13 @@ public struct RingMember: Sendable, Equatable {
     public var logID = ""
     /// The stamp that the member's log has reached; a log with a smaller one is an older copy.
     public var logStamp: Int64 = 0
-    /// What the member took and its log has lost; nil if other members have stored their copies.
+    /// The period of accepted samples that the member's log has lost; nil if other members have stored their copies.
     public var gap: LogGap?
     /// Age of the row, in milliseconds; nil if it is not known.
     public var registeredAge: Int64?
     /// How long the member has held its place in tenant shards without a break, in milliseconds; nil if it is not known.
     package var placedAge: Int64?
-    /// nil if an earlier version has registered.
+    /// The member's shared settings; nil if an earlier version registered it.
     package var settings: SharedSettings?
 
     /// Whether the member may hold samples, so that a complete answer needs it.

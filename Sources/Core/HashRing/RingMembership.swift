@@ -25,7 +25,7 @@ public struct RingMembership: Sendable {
         /// Waits for its registration, its replay or both.
         case starting
         /// Flushes the samples that it came back with, before queriers may ask it: some were deleted while it was
-        /// away.
+        /// unavailable.
         case restoring
         case serving
         /// Flushes everything before it leaves.
@@ -35,7 +35,7 @@ public struct RingMembership: Sendable {
         case stopped
     }
 
-    /// What has happened.
+    /// An input to the membership state machine.
     public enum Event: Sendable, Equatable {
         case started
         /// The store has the row.
@@ -62,13 +62,13 @@ public struct RingMembership: Sendable {
         case unregistered
     }
 
-    /// What the caller has to do.
+    /// An action that the caller has to perform.
     public enum Effect: Sendable, Equatable {
         case register(RingMember)
         case heartbeat(RingMember)
         case unregister(RingMember)
         case replayLog
-        /// Which requests to take from now on.
+        /// Sets which requests are accepted from now on.
         case serve(reads: Bool, writes: Bool)
         case flushEverything
         /// The number of the last deletion that blocks stored from now on reflect; nil if the store knows it.
@@ -98,7 +98,8 @@ public struct RingMembership: Sendable {
     private var isReplayed = false
     private var wantsReadOnly = false
     private var isResumed = false
-    /// Set if the store is away and the last known ring has the row of this ingester; the next tick resumes that row.
+    /// Set if the store is unavailable and the last known ring has the row of this ingester; the next tick resumes
+    /// that row.
     package var wantsResume = false
     private var wantsStop = false
     /// When the store is called next; nil while a call is pending.
@@ -176,7 +177,7 @@ public struct RingMembership: Sendable {
         case (.serving, .stopRequested):
             return drain(at: now)
         case (_, .stopRequested):
-            // It is leaving already.
+            // The member is already leaving.
             return []
         case (.restoring, .flushed):
             return restored()
@@ -250,7 +251,7 @@ public struct RingMembership: Sendable {
         return [.serve(reads: true, writes: member.state.takesWrites)] + beat()
     }
 
-    /// The state joining keeps queriers away, and so does the empty row of a newcomer.
+    /// Begins to restore; queriers skip the member meanwhile, because it is joining or has the empty row of a new member.
     ///
     /// New samples are flushed like those that were there before.
     private mutating func restore() -> [Effect] {

@@ -13,7 +13,7 @@ public struct ShardSizes: Sendable {
     /// Older ones are combined.
     static let maximumCount = 16
 
-    /// Oldest first.
+    /// The former sizes, oldest first.
     private var former: [String: [Former]] = [:]
 
     public init() {}

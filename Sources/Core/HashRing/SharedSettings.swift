@@ -13,7 +13,7 @@ package struct SharedSettings: Sendable, Equatable, Codable {
     }
 
     package let replicationFactor: Int
-    /// In milliseconds, as all times here.
+    /// The poll interval, in milliseconds like all times in this type.
     package let pollInterval: Int64
     package let heartbeatInterval: Int64
 

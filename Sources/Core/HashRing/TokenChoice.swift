@@ -6,7 +6,7 @@
 /// If there are as many zones as copies, each zone holds every series once, and its members divide the series among
 /// themselves.
 public enum TokenChoice {
-    /// Enough to spread the series of a leaving member evenly over the others.
+    /// The default number of tokens, enough to spread the series of a leaving member evenly over the others.
     public static let defaultCount = 512
 
     /// Unused tokens for a new member, ascending.
@@ -69,7 +69,7 @@ private struct Donors {
         var size: UInt64
     }
 
-    /// For each member its arcs, smallest first.
+    /// For each member, its arcs, smallest first.
     private var arcs: [[Arc]]
     private var shares: [UInt64]
 

@@ -7,7 +7,7 @@
 /// The time before the first reading is unknown: a ring that has enough zones then is treated as if it always had
 /// them. The first seconds of a cluster, in which its members join one by one, do not count either.
 public struct ZoneHistory: Sendable {
-    /// Since when the ring has had enough zones, in milliseconds; nil if it has not.
+    /// The time since which the ring has had enough zones, in milliseconds; nil if it has not.
     private var since: Int64?
     private var isFirst = true
     /// Whether missing answers are counted by zone now.

@@ -51,7 +51,7 @@ extension Head {
 
     /// Copies labels that were added since the last copy; call it before ``copySeries(_:definedIn:after:)``.
     ///
-    /// - Parameter copied: What earlier copies have.
+    /// - Parameter copied: The labels that earlier copies already contain.
     /// - Returns: The copy, and whether it has all labels.
     public func copyLabels(
         _ copied: inout CopiedLabels,
@@ -65,7 +65,7 @@ extension Head {
     /// Strings and pairs that are copied at once, so that no write waits for long.
     private static let labelsPerCopy = 50_000
 
-    /// Copies series with the places of their labels, and all their samples.
+    /// Copies series with the table positions of their labels, and all their samples.
     ///
     /// - Parameters:
     ///   - numbers: A part of ``seriesNumbers``.
@@ -129,7 +129,7 @@ extension Head {
         var others: [EncodedChunk] = []
         /// The newest sample if it is a histogram.
         var newestHistogram: [UInt8] = []
-        /// The most bytes that the copy can have.
+        /// The maximum number of bytes that the copy can have.
         var size: Int
 
         /// All fields of a series, or of a chunk, with the longest possible numbers.
@@ -217,11 +217,11 @@ extension Head {
     }
 }
 
-/// What the copy of a series contains.
+/// Flags that describe the contents of a copied series.
 struct CopiedSeriesFlags: OptionSet {
     let rawValue: UInt8
 
-    /// The log segment in question defines the series.
+    /// The log segment given for the copy defines the series.
     static let isDefined = CopiedSeriesFlags(rawValue: 1)
     static let hasOpenChunk = CopiedSeriesFlags(rawValue: 2)
     static let newestIsHistogram = CopiedSeriesFlags(rawValue: 4)

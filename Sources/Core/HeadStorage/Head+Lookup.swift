@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// Finds the sample that a series already has at a timestamp.
 extension Head {
-    /// If a lookup decodes or passes so many chunks, the samples of its window are put into a table.
+    /// If a lookup decodes or passes this many chunks, the samples of its window are put into a table.
     private static let costlyLookup = (decodedCount: 3, passedCount: 256)
 
     /// The bytes of the tables for late samples, which take far more than the samples themselves.

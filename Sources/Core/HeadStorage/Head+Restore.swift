@@ -4,7 +4,7 @@ public import MetricsModel
 
 /// Reads what ``copyOutline()`` and ``copySeries(_:definedIn:)`` have written, into a new head.
 ///
-/// After an error the head is incomplete. Chunks are not decoded: whoever kept the copy has compared its checksum.
+/// After an error the head is incomplete. Chunks are not decoded: the caller has verified the checksum of the copy.
 extension Head {
     /// Restores windows and pending cuts; call it before ``restoreSeries(_:define:)``.
     ///

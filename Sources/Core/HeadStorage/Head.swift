@@ -13,11 +13,11 @@ public struct Head: ~Copyable, Sendable {
     var records = PagedTable<SeriesRecord>(pageShift: 9)
     var chunks = ClosedChunks()
     var outOfOrder: [UInt32: OutOfOrderSamples] = [:]
-    /// By series number: samples that are neither plain floats nor in a chunk yet.
+    /// The samples that are neither plain floats nor in a chunk yet, by series number.
     ///
     /// Series keep their entry when it is empty.
     var others: [UInt32: OtherSamples] = [:]
-    /// By series number, up to the last series that has any: the start timestamp of the newest float with one.
+    /// The start timestamp of each series' newest float that has one, by series number, up to the last such series.
     var latestStarts = PagedTable<Int64>(pageShift: 12)
     var lookup = SampleLookup()
     var labelIndex = LabelIndex()
@@ -45,8 +45,8 @@ public struct Head: ~Copyable, Sendable {
     var fingerprints = FingerprintIndex()
     /// Numbers of series that left memory; new series use them again.
     var freeNumbers: [UInt32] = []
-    /// Without a field that has an address, the compiler copies all 900 bytes of a head to the stack for each
-    /// call of a method that only reads it.
+    /// A field with a fixed address, which keeps the compiler from copying all 900 bytes of a head to the stack for
+    /// each call of a read-only method.
     ///
     /// The value has no meaning.
     private let pin = Atomic<UInt8>(0)
@@ -139,7 +139,7 @@ public struct Head: ~Copyable, Sendable {
         prefetchFullChunks(of: series)
     }
 
-    /// Does the same after ``lookUp(_:into:)``, which has fetched the records.
+    /// Prefetches the full chunks of series whose records ``lookUp(_:into:)`` has already fetched.
     package func prefetchFullChunks(of series: [SeriesReference?]) {
         withUnsafeTemporaryAllocation(of: UInt32.self, capacity: series.count) { cells in
             var count = 0
@@ -196,7 +196,7 @@ public struct Head: ~Copyable, Sendable {
 
     /// Adds a series whose labels are in the index.
     ///
-    /// - Parameter number: One that is not in use, or the next one.
+    /// - Parameter number: A free series number, or the next new one.
     mutating func addSeries(
         _ fingerprint: Fingerprint,
         serial: UInt32,

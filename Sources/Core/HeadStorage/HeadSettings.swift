@@ -4,7 +4,7 @@ public struct HeadSettings: Sendable, Equatable {
     ///
     /// No chunk crosses a multiple of it.
     public var windowDuration: Int64 = 2 * 3600 * 1000
-    /// The most samples of an open chunk, 1 … 65,535.
+    /// The maximum number of samples of an open chunk, 1 … 65,535.
     ///
     /// Open samples take two to three times the memory of closed ones.
     public var samplesPerChunk = 120
@@ -22,7 +22,7 @@ public struct HeadSettings: Sendable, Equatable {
 
     public init() {}
 
-    /// The most samples for a new open chunk.
+    /// The maximum number of samples for a new open chunk.
     ///
     /// - Parameter place: Any number that is evenly distributed over the scrape targets.
     func sampleLimit(isFirstOfWindow: Bool, place: @autoclosure () -> UInt32) -> Int {

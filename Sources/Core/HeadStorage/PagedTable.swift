@@ -72,7 +72,7 @@ struct PagedTable<Element>: ~Copyable, @unchecked Sendable {
 
     /// Removes the elements from a number on, and frees their pages except the first one.
     ///
-    /// - Precondition: There are at least so many elements.
+    /// - Precondition: There are at least `count` elements.
     mutating func truncate(to count: Int) {
         precondition((0...self.count).contains(count), "\(count) of \(self.count) elements")
         self.count = count

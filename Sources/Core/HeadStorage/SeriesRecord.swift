@@ -37,7 +37,7 @@ struct SeriesRecord {
     var serial: UInt32 = 0
     /// Number of samples in the open chunk; 0 if there is no open chunk.
     var sampleCount: UInt16 = 0
-    /// The most samples for the open chunk.
+    /// The maximum number of samples for the open chunk.
     var sampleLimit: UInt16 = 0
     /// Number of cells in the chain that begins at `spilled`.
     var spilledCount: UInt16 = 0

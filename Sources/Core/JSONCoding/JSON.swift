@@ -61,7 +61,7 @@ package enum JSON: Sendable, Equatable {
         }
     }
 
-    /// The same with the members of all objects in the order of their names.
+    /// The same value with the members of all objects in the order of their names.
     package var sorted: JSON {
         switch self {
         case .array(let elements): .array(elements.map(\.sorted))

@@ -89,7 +89,7 @@ package struct JSONReader {
             if names.insert(ByteString(name)).inserted {
                 members.append(member)
             } else if !isLenient {
-                // Of two members with one name, another reader may take the other one.
+                // Duplicate member names are ambiguous: another parser may choose a different member.
                 throw failure
             }
         } while hasItem(before: "}")

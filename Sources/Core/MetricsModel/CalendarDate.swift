@@ -1,11 +1,11 @@
 /// The civil date and time (UTC, proleptic Gregorian calendar) of a number of seconds.
 package struct CalendarDate {
     package let year: Int64
-    /// From 1.
+    /// The month, starting at 1.
     package let month: Int64
-    /// From 1.
+    /// The day of the month, starting at 1.
     package let day: Int64
-    /// From 1.
+    /// The day of the year, starting at 1.
     package let dayOfYear: Int64
     /// Sunday is 0.
     package let dayOfWeek: Int64

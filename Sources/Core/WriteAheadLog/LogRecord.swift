@@ -64,7 +64,7 @@ public struct LoggedSamples: Sendable, Equatable {
     public var definitions: [SeriesDefinition]
     /// The keys of all definitions, without separators.
     public var keys: [UInt8]
-    /// For each sample the reference of its series, which this record or an earlier one of the segment defines.
+    /// For each sample, the reference of its series, which this record or an earlier one of the segment defines.
     public var references: [UInt32]
     /// Milliseconds since the Unix epoch.
     public var timestamps: [Int64]
@@ -72,7 +72,7 @@ public struct LoggedSamples: Sendable, Equatable {
     /// Samples that are not plain floats, in the order in which they were stored; they come after the plain
     /// ones.
     public var others: [LoggedSample]
-    /// What has left memory; a record that has it has no definitions and no samples.
+    /// The data removed from memory; a record with a removal has no definitions and no samples.
     ///
     /// It is not a case of ``LogRecord``, because a new case would break the switches of the library's users.
     package var removal: LoggedRemoval?

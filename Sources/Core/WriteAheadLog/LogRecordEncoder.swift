@@ -65,7 +65,7 @@ public struct LogRecordEncoder: Sendable {
         sampleCount += 1
     }
 
-    /// Does the same for columns of the same length.
+    /// Adds samples from columns of the same length.
     package mutating func add(
         references: ArraySlice<UInt32>,
         timestamps: ArraySlice<Int64>,

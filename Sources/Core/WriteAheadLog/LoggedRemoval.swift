@@ -1,6 +1,6 @@
 package import MetricsModel
 
-/// What has left the memory of a tenant because it was deleted, or because memory was short.
+/// Data that has left the memory of a tenant because it was deleted, or because memory was short.
 package struct LoggedRemoval: Sendable, Equatable {
     /// The exemplars of one series in a time range.
     package struct Exemplars: Sendable, Equatable {

@@ -40,7 +40,7 @@ public struct SegmentHeader: Sendable, Equatable {
 
     /// Reads the header or, if it is damaged, its copy.
     ///
-    /// - Throws: What is wrong with the first copy.
+    /// - Throws: The damage in the first copy.
     public init(reading bytes: UnsafeRawBufferPointer) throws(SegmentDamage.Reason) {
         do throws(SegmentDamage.Reason) {
             try self.init(bytes, at: 0)

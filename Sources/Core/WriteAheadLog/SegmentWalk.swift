@@ -16,7 +16,7 @@ public struct SegmentWalk: Sendable {
         case end
     }
 
-    /// What was found so far; complete after ``Step/end``.
+    /// The findings so far; complete after ``Step/end``.
     public private(set) var report = SegmentReport()
     private let size: Int
     private let start: Int

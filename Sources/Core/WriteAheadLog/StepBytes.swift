@@ -4,7 +4,7 @@ internal import MetricsModel
 ///
 /// The samples of a scrape have the same time and often consecutive references, so a few bytes hold a whole column.
 struct StepBytes {
-    /// Only the first `size` bytes are valid.
+    /// The buffer; only the first `size` bytes are valid.
     private var bytes: [UInt8] = []
     private(set) var size = 0
     private var previous: Int64 = 0

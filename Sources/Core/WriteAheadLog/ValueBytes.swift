@@ -8,7 +8,7 @@ internal import MetricsModel
 /// The kind has four bits: 0 … 7 is the number of bytes of a difference, 8 … 15 the number of bytes of another value, less
 /// one.
 struct ValueBytes {
-    /// Only the first `size` bytes are valid.
+    /// The buffer; only the first `size` bytes are valid.
     private var bytes: [UInt8] = []
     private(set) var size = 0
     private var previous: Int64 = 0

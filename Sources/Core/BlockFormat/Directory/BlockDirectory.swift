@@ -18,7 +18,7 @@ public struct BlockDirectory: Sendable {
     public var labelNames: [String] {
         labelNameBytes.map { String(decoding: $0, as: UTF8.self) }
     }
-    /// In order of name.
+    /// The metrics, in order of name.
     public let metrics: [BlockMetric]
     /// The label names as written; they may be invalid UTF-8.
     let labelNameBytes: [[UInt8]]
@@ -31,7 +31,7 @@ public struct BlockDirectory: Sendable {
     /// The last page is the index of the others.
     let exemplarPages: [BlockPage]
     let metadataPages: [BlockPage]
-    /// Each is empty, or has an item for each row; there are no values without times.
+    /// The summary pages; each list is empty or has an item for each row, and there are no values without times.
     let summaryTimePages: [BlockPage]
     let summaryValuePages: [BlockPage]
     /// The end of the last page, as an offset into the body.
@@ -90,7 +90,7 @@ public struct BlockDirectory: Sendable {
     /// Whether it has their values too.
     package var hasSummaries: Bool { !summaryValuePages.isEmpty }
 
-    /// The size of the summaries, which ``sectionSizes`` leaves out; nil if there are none.
+    /// The size of the summaries, which ``sectionSizes`` omits; nil if there are none.
     ///
     /// Its ``BlockSectionSize/section`` is that of values.
     package var summarySize: BlockSectionSize? {
@@ -113,7 +113,7 @@ public struct BlockDirectory: Sendable {
 
     /// The size of each section in the body.
     ///
-    /// The directory comes first; empty sections are left out.
+    /// The directory comes first; empty sections are omitted.
     public var sectionSizes: [BlockSectionSize] {
         let directorySize = allPages.map(\.range.lowerBound).min() ?? bodySize
         let directory = BlockSectionSize(

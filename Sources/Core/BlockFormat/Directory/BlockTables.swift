@@ -29,7 +29,7 @@ public struct BlockTables: Sendable {
 ///
 /// Label names are examined once for each table, so a series costs only the labels that remain.
 public struct BlockSeriesKeys: Sendable {
-    /// For each table the labels that remain.
+    /// For each table, the labels that remain.
     let parts: [[LabelTable.KeyPart]]
 
     /// Appends the key of a series.

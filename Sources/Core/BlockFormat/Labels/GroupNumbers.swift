@@ -2,14 +2,14 @@ internal import MetricsModel
 
 /// Numbers the distinct values of some labels in rows of label tables.
 struct GroupNumbers: Sendable {
-    /// By number.
+    /// The labels of each group, by group number.
     private(set) var labels: [Labels] = []
     private var numbers: [[UInt8]: UInt32] = [:]
     /// The labels of the current table that remain.
     private var parts: [LabelTable.KeyPart] = []
-    /// Their columns, with the index of the value in the row before.
+    /// The columns of those labels, each with the index of its value in the previous row.
     private var columns: [(column: LabelColumn, index: Int)] = []
-    /// Of the row before; nil at the start of a table.
+    /// The group number of the previous row; nil at the start of a table.
     private var previous: UInt32?
     private var key: [UInt8] = []
 

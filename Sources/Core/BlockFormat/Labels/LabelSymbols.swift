@@ -19,7 +19,7 @@ struct LabelSymbols: Sendable {
     private var values: [Values]
     /// Approximate number of bytes of the known values in memory.
     var size: Int { values.reduce(0) { $0 + $1.size } }
-    /// For each label of the previous series the index of its name; -1 for `__name__`.
+    /// For each label of the previous series, the index of its name; -1 for `__name__`.
     private var previousNames: [Int] = []
     private static let metricName = Array(Labels.metricName.utf8)
 

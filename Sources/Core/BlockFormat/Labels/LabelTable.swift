@@ -13,9 +13,9 @@ final class LabelTable: Sendable {
     let timestampColumns: [Int]
     /// First value column of each row.
     let valueColumns: [Int]
-    /// What each row has besides plain floats; empty in version 1.
+    /// The samples that each row has besides plain floats; empty in version 1.
     let others: [OtherSamples]
-    /// By ascending name.
+    /// The label columns, ordered by ascending name.
     let columns: [LabelColumn]
     /// The value of `__name__`; empty for series without it.
     let metricName: [UInt8]

@@ -4,7 +4,7 @@ internal import MetricsModel
 enum LabelTableWriter {
     /// One series, as far as its label table needs it.
     struct Row {
-        /// By ascending name, without `__name__`.
+        /// The labels, ordered by ascending name, without `__name__`.
         let labels: [LabelSymbols.Label]
         let floatCount: Int
         /// 0 if there are no floats.

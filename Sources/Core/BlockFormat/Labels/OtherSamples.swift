@@ -1,4 +1,4 @@
-/// What a row of a label table has besides plain floats.
+/// Describes the samples that a row of a label table has besides plain floats.
 struct OtherSamples: Sendable {
     /// The columns with start timestamps of its floats, by number in the block; empty if all are unknown.
     var startColumns = 0..<0

@@ -3,7 +3,7 @@
 /// Rows are sorted by their labels, so that neighbours differ in few of them.
 struct RowKeys {
     let table: LabelTable
-    /// For each label the index of its value in the key, and its bytes there.
+    /// For each label, the index of its value in the key, and its bytes there.
     private var labels: [(part: LabelTable.KeyPart, index: Int, size: Int)]
     private var key: [UInt8] = []
     private var label: [UInt8] = []

@@ -12,16 +12,16 @@ public struct BlockExemplars: Sendable {
     public static let maximumDistance: Int64 = 7_200_000
 
     private let directory: BlockDirectory
-    /// Ascending.
+    /// The rows, ascending.
     private let rows: [Int]
     private let range: TimeRange
     private var step: Step
-    /// By row.
+    /// The exemplars found so far, by row.
     private var found: [Int: [Exemplar]] = [:]
     /// The number of exemplars found so far.
     public private(set) var count = 0
 
-    /// The most pages that are requested at the same time.
+    /// The maximum number of pages that are requested at the same time.
     private static let pagesPerStep = 32
 
     private enum Step: Sendable {

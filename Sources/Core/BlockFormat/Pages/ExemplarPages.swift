@@ -211,7 +211,7 @@ struct ExemplarPage: Sendable {
         let exemplars: Range<Int>
     }
 
-    /// By ascending number.
+    /// The rows, ordered by ascending number.
     let rows: [Row]
     let exemplars: [Exemplar]
 }

@@ -8,7 +8,7 @@ public struct SeriesDigest: Sendable, Hashable {
     public let fingerprint: Fingerprint
     /// Samples of all kinds.
     public let sampleCount: Int
-    /// For plain floats ``checksum(timestamps:values:)``, otherwise ``checksum(of:)``.
+    /// The checksum of the samples: ``checksum(timestamps:values:)`` for plain floats, otherwise ``checksum(of:)``.
     public let checksum: UInt64
 
     public init(fingerprint: Fingerprint, sampleCount: Int, checksum: UInt64) {

@@ -10,7 +10,7 @@ struct SharedTimestamps: @unchecked Sendable {
         var count: Int32 = 0
     }
 
-    /// By column number, beginning with ``first``; empty after decoding.
+    /// The columns, indexed by column number, beginning with ``first``; empty after decoding.
     private var columns: [Column] = []
     /// The timestamps by column number, beginning with ``first``; empty if a column is not kept.
     private var decoded: [[Int64]] = []
@@ -21,14 +21,14 @@ struct SharedTimestamps: @unchecked Sendable {
     /// Bytes of all timestamps that are kept.
     private(set) var size = 0
 
-    /// The most bytes to keep.
+    /// The maximum number of bytes to keep.
     ///
     /// Series with their own timestamps gain nothing from this.
     private static let maximumSize = 8 << 20
     /// The largest range of column numbers for which this is done.
     private static let maximumSpan = 1 << 16
 
-    /// - Parameter series: Whose columns exist.
+    /// - Parameter series: Series whose timestamp columns exist.
     init(of series: [BlockSeries]) {
         var lowest = Int.max
         var end = 0
@@ -53,7 +53,7 @@ struct SharedTimestamps: @unchecked Sendable {
 
     /// Decodes the columns that are used more than once.
     ///
-    /// A column that cannot be decoded is left out; the error appears when a series is read.
+    /// A column that cannot be decoded is omitted; the error appears when a series is read.
     ///
     /// - Parameter decode: Appends a column with the given number of timestamps, or nothing if it is not worth keeping.
     mutating func decode(

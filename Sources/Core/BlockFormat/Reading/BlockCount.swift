@@ -30,15 +30,15 @@ package struct BlockCount: Sendable {
     /// The labels of each ``CountedRow/group``.
     package var groups: [Labels] { groupNumbers.labels }
 
-    /// The most rows and, approximately, bytes of samples of one part, unless a single label page has more.
+    /// The maximum number of rows and, approximately, bytes of samples of one part, unless a single label page has more.
     private static let (partRowCount, partSize) = (1 << 16, 16 << 20)
-    /// About the most bytes of the label pages of a part; only long labels reach it.
+    /// The approximate maximum size in bytes of the label pages of a part; only long labels reach it.
     private static let partLabelSize = 4 << 20
 
     /// Divides the work for a selection into parts of bounded memory.
     ///
     /// - Parameters:
-    ///   - pages: Its ``BlockSelection/neededPages(_:)``.
+    ///   - pages: The selection's ``BlockSelection/neededPages(_:)``.
     ///   - range: Shorter than 2³¹ milliseconds.
     package static func parts(
         of selection: BlockSelection,
@@ -72,7 +72,7 @@ package struct BlockCount: Sendable {
         }
     }
 
-    /// nil when the count is complete.
+    /// The pages to supply next; nil when the count is complete.
     package var neededPages: [NeededPage]? {
         switch phase {
         case .labels(let pages), .digests(let pages): pages

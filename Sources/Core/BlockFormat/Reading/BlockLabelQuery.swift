@@ -4,7 +4,7 @@ public import MetricsModel
 ///
 /// If the directory is not enough for that, it reads label pages, but never samples.
 public struct BlockLabelQuery: Sendable {
-    /// What to find.
+    /// The kind of result that the query looks for.
     public enum Question: Sendable, Hashable {
         case labelNames
         /// The values of the label with this name.
@@ -59,7 +59,7 @@ public struct BlockLabelQuery: Sendable {
     /// The pages to supply, in order; empty when the answer is complete.
     public var neededPages: [NeededPage] { isDone ? [] : pages }
 
-    /// The same without pages in which no series can match; see ``BlockSelection/neededPages(_:)``.
+    /// The pages to supply, without those in which no series can match; see ``BlockSelection/neededPages(_:)``.
     public func neededPages(_ filter: (NeededPage) -> LabelPageFilter?) -> [NeededPage] {
         plan.narrow(neededPages, filter)
     }

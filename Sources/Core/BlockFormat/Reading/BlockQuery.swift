@@ -29,7 +29,7 @@ public struct BlockQuery: Sendable {
     /// The byte ranges of the body to supply next, ascending; empty when the query is complete.
     public var need: [Range<Int>] { samples?.need ?? selection.need }
 
-    /// In the order of the block; empty until the first round is complete.
+    /// The selected series, in the order of the block; empty until the first round is complete.
     public var series: [BlockSeries] { selection.series }
 
     /// Continues the query.

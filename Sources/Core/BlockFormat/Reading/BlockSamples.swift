@@ -175,9 +175,9 @@ public struct BlockSamples: Sendable {
         )
     }
 
-    /// Does the same for the position of the floats.
+    /// Decodes the floats at a position.
     ///
-    /// - Parameter windows: If there are any, floats outside of them are left out, and `needed` has no effect.
+    /// - Parameter windows: If there are any, floats outside of them are omitted, and `needed` has no effect.
     public func decode(
         _ floats: FloatPosition,
         needed: NeededValues,
@@ -238,10 +238,10 @@ public struct BlockSamples: Sendable {
         )
     }
 
-    /// Does the same within a limit on memory; a few stored bytes can stand for megabytes of samples.
+    /// Decodes a series within a limit on memory; a few stored bytes can stand for megabytes of samples.
     ///
     /// - Parameters:
-    ///   - range: Histograms outside of it are left out; nil keeps all.
+    ///   - range: Histograms outside of it are omitted; nil keeps all.
     ///   - mayGrow: Called with the bytes of the floats before they are decoded, and with those of each chunk of
     ///     histograms before the next one is. If it returns false, the call throws ``BlockFormatError/cancelled``.
     ///   - kept: The times around which histograms are needed; nil for all.
@@ -315,7 +315,7 @@ public struct BlockSamples: Sendable {
         }
     }
 
-    /// - Parameter take: Called after each chunk with the index of its first histogram; returns whether to go on.
+    /// - Parameter take: Called after each chunk with the index of its first histogram; returns whether to continue.
     @discardableResult
     func decodeHistograms(
         of series: BlockSeries,

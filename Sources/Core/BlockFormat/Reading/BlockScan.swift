@@ -30,11 +30,11 @@ public struct BlockScan: Sendable {
     private var labelSize = 0
     private var sampleSize = 0
 
-    /// The most samples whose pages are in memory at a time.
+    /// The maximum number of samples whose pages are in memory at a time.
     ///
     /// A single series may have more.
     private static let samplesPerSlice = 1 << 16
-    /// The most bytes before compression of pages in memory at a time.
+    /// The maximum uncompressed size in bytes of the pages in memory at a time.
     ///
     /// A single series may need more.
     private static let sliceMaximumSize = 8 << 20
@@ -129,7 +129,8 @@ public struct BlockScan: Sendable {
         try samples?.decode(current, into: &columns)
     }
 
-    /// Does the same, unless the samples take more than a number of bytes; the columns are then unchanged.
+    /// Decodes the samples into the columns, unless the samples take more than a number of bytes; the columns are
+    /// then unchanged.
     ///
     /// - Returns: The bytes that the samples take; nil if they are too many.
     package func decode(

@@ -26,7 +26,7 @@ public struct BlockSelection: Sendable {
         self.init(directory: directory, matchers: matchers, seed: seed, shards: .all)
     }
 
-    /// Begins a selection that leaves out the series of other shards.
+    /// Begins a selection that omits the series of other shards.
     public init(
         directory: BlockDirectory,
         matchers: [LabelMatcher],
@@ -46,7 +46,7 @@ public struct BlockSelection: Sendable {
 
     /// The pages to supply, without those in which no series can match.
     ///
-    /// - Parameter filter: What is known about a page; nil if it has to be read.
+    /// - Parameter filter: Returns the filter of a page; nil if the page has to be read.
     public func neededPages(_ filter: (NeededPage) -> LabelPageFilter?) -> [NeededPage] {
         plan.narrow(neededPages, filter)
     }
@@ -92,7 +92,7 @@ public struct BlockSelection: Sendable {
     /// Reads the pages of ``neededPages`` or ``neededPages(_:)``, in the same order.
     public mutating func supply(_ open: [OpenPage]) { supply(open, check: Self.goOn) }
 
-    /// Does the same, but calls a check before each table.
+    /// Supplies opened pages, and calls `check` before each table.
     ///
     /// If the check throws, nothing has changed.
     public mutating func supply<Failure: Error>(

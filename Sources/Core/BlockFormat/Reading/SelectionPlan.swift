@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// What follows from the directory for a set of matchers: which metrics and pages may contain matching series.
+/// The metrics and pages that, according to the directory, may contain series for a set of matchers.
 struct SelectionPlan: Sendable {
     /// Indexes of the metrics that may match, ascending.
     let metrics: [Int]
@@ -27,7 +27,7 @@ struct SelectionPlan: Sendable {
 
     /// The pages with labels that can pass the tests.
     ///
-    /// - Parameter filter: What is known about a page; nil if it has to be read.
+    /// - Parameter filter: Returns the filter of a page; nil if the page has to be read.
     func narrow(
         _ pages: [NeededPage],
         _ filter: (NeededPage) -> LabelPageFilter?

@@ -6,7 +6,7 @@ package import MetricsModel
 ///
 /// It does no IO itself: supply the ``neededPages``, then find and decode the summary of each series.
 package struct BlockSummaries: Sendable {
-    /// In the order of the body.
+    /// The pages to read, in the order of the body.
     package let neededPages: [NeededPage]
     private(set) var times: [SummaryTimesPage] = []
     private let hasValues: Bool
@@ -33,7 +33,7 @@ package struct BlockSummaries: Sendable {
         }
     }
 
-    /// - Parameter rows: Of the series, ascending.
+    /// - Parameter rows: The rows of the series, ascending.
     package init(directory: BlockDirectory, rows: [Int]) {
         hasValues = directory.hasSummaries
         neededPages = [directory.summaryTimePages, directory.summaryValuePages]
@@ -125,7 +125,7 @@ package struct BlockSummaries: Sendable {
         }
     }
 
-    /// nil if the kept samples tell all.
+    /// The summary column that holds a fact; nil if the kept samples are enough.
     private static func column(of fact: SummaryFact, _ kind: SummaryLayout.Kind) -> Int? {
         switch (fact, kind) {
         case (.changes, _): 1
@@ -153,7 +153,7 @@ package struct BlockSummaries: Sendable {
         }
     }
 
-    /// Moves the last values, which have no timestamps yet, to the places of the omitted samples.
+    /// Moves the last values, which have no timestamps yet, to the positions of the omitted samples.
     private static func insertExtremes(
         after omitted: UnsafeBufferPointer<OmittedSamples>,
         into columns: inout SampleColumns
@@ -177,7 +177,7 @@ package struct BlockSummaries: Sendable {
 }
 
 extension [SummaryTimesPage] {
-    /// nil if the row has no summary, or its page is not among these, which are in order.
+    /// The summary times of a row; nil if it has no summary, or its page is not among the sorted pages here.
     func times(ofRow row: Int) -> SummaryTimes? {
         var (low, high) = (0, count)
         while low < high {

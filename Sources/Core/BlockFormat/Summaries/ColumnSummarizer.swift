@@ -3,13 +3,13 @@ internal import MetricsModel
 
 /// Makes the summary of a column of values for the edges of one query.
 struct ColumnSummarizer {
-    /// nil if the reader needs to know nothing of omitted samples.
+    /// The fact that the reader needs about omitted samples; nil if it needs none.
     let fact: SummaryFact?
     let addsUp: Bool
     /// The indexes of the samples to keep; see ``KeptTimes/find(in:into:)``.
     let kept: UnsafeBufferPointer<Range<Int>>
 
-    /// What takes the place of the samples between two kept ones.
+    /// The replacement for the samples between two kept samples.
     private struct Replacement {
         /// The value of one sample that stands for them.
         var value: Double?
@@ -30,7 +30,7 @@ struct ColumnSummarizer {
         _ omitted: inout [OmittedSamples]
     ) throws(ChunkError) {
         let (start, count) = (values.count, known?.count ?? timestamps.count - values.count)
-        // Of a column that never falls, the kept values tell the resets and the extremes.
+        // If a column never decreases, the kept values are enough to find the resets and the extremes.
         var hasOnlyKept = false
         if !addsUp, fact != .changes {
             let needsRising = (fact ?? .nothing) != .nothing
@@ -106,7 +106,7 @@ struct ColumnSummarizer {
         return written
     }
 
-    /// nil if the samples have to stay.
+    /// The replacement for a run of samples; nil if the samples have to stay.
     private func replacement(
         of run: Range<Int>,
         in values: UnsafeMutableBufferPointer<Double>?

@@ -5,7 +5,7 @@ package final class KeptTimes: Sendable {
     package let needs: SummaryUse.Needs
     /// false if a series has both kinds of samples, because a list of omitted samples has only one kind.
     package let omitsFloats: Bool
-    /// Ascending by start; the samples in each are kept, with two before and one after it.
+    /// The time ranges, ascending by start; the samples in each are kept, with two before and one after it.
     private let ranges: [TimeRange]
 
     /// - Parameters:
@@ -29,7 +29,7 @@ package final class KeptTimes: Sendable {
         }
     }
 
-    /// The most ranges that ``find(in:into:)`` writes.
+    /// The maximum number of ranges that ``find(in:into:)`` writes.
     var capacity: Int { ranges.count + 2 }
 
     /// Finds the samples to keep of a column, among them the first one and the last three: a pair and a marker.

@@ -7,7 +7,7 @@ internal import MetricsModel
 struct SeriesSummarizer: Sendable {
     /// The timestamps of the latest series, as an item of a page of times; empty if it has no summary.
     private(set) var times: [UInt8] = []
-    /// Its values, as an item of a page of values.
+    /// The summary's values, as an item of a page of values.
     private(set) var values: [UInt8] = []
     /// Indexes of samples, ascending.
     private var kept: [Int] = []
@@ -22,9 +22,10 @@ struct SeriesSummarizer: Sendable {
     /// If samples are frequent, both sides of a longer pause are kept, so that the summary tells when the series is
     /// present.
     private static let longestPause: Int64 = 300_000
-    /// The last two values of a slot are kept for `irate` if they are at most so many milliseconds apart.
+    /// The last two values of a slot are kept for `irate` if they are at most this many milliseconds apart.
     ///
-    /// Of such series the last minute mostly has both anyway. The summaries of others would grow by a half.
+    /// For such series, the last minute usually contains both values anyway. Keeping both for other series would
+    /// enlarge their summaries by half.
     private static let longestPair: Int64 = 40_000
 
     /// - Parameter withValues: false if only ``times`` are needed, which tell when the series is present.

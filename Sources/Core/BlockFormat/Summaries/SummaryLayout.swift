@@ -12,7 +12,7 @@ enum SummaryLayout {
     static let valuesSection: UInt8 = 10
     /// Smaller than other pages, so that a few series take few bytes.
     static let pageTargetSize = 16 << 10
-    /// A flushed block with so many series gets the pages of times, for counting them.
+    /// The minimum number of series at which a flushed block gets pages of times, which are used to count series.
     static let fewestSeries = 1024
     /// A series of which more samples would have to be kept has no summary.
     static let maximumKeptCount = 2048
@@ -27,7 +27,7 @@ enum SummaryLayout {
     }
 }
 
-/// What the samples between two kept ones add to the results of functions.
+/// The contribution of the samples between two kept samples to the results of functions.
 struct OmittedFacts {
     private(set) var changes = 0
     /// -1 if a NaN hides that the second kept sample is lower than the first.

@@ -6,12 +6,12 @@ internal import MetricsModel
 final class SummaryTimesPage: @unchecked Sendable {
     /// The rows of the block that it has.
     let items: Range<Int>
-    /// For each row the number of its list, from 1 on; 0 if it has no summary.
+    /// For each row, the number of its list, from 1 on; 0 if it has no summary.
     private let numbers: [Int32]
     private let lists: [SummaryTimes]
     private let content: Content
 
-    /// What all lists have, one list after the other.
+    /// The concatenated contents of all lists.
     private struct Content {
         var timestamps: [Int64] = []
         var omitted: [OmittedSamples] = []
@@ -74,7 +74,7 @@ final class SummaryTimesPage: @unchecked Sendable {
             + MemoryLayout<OmittedSamples>.stride * content.omitted.capacity
     }
 
-    /// nil if the row has no summary; valid as long as this page.
+    /// The summary times of a row; nil if the row has no summary; valid as long as this page.
     func times(ofRow row: Int) -> SummaryTimes? {
         let number = Int(numbers[row - items.lowerBound])
         return number == 0 ? nil : lists[number - 1]
@@ -137,7 +137,7 @@ struct SummaryTimes {
     let longestDistance: Int64
     /// Whether the last two values before the end of each slot are kept.
     let keepsPairs: Bool
-    /// Of the kept samples, ascending; at least one.
+    /// The timestamps of the kept samples, ascending; at least one.
     let timestamps: UnsafeBufferPointer<Int64>
     let omitted: UnsafeBufferPointer<OmittedSamples>
     /// The timestamps of staleness markers, all of which are kept.
@@ -145,7 +145,7 @@ struct SummaryTimes {
 }
 
 extension Array {
-    /// Valid as long as the array exists and does not change.
+    /// A pointer to a range of elements, valid as long as the array exists and does not change.
     fileprivate func pointer(_ range: Range<Int>) -> UnsafeBufferPointer<Element> {
         withUnsafeBufferPointer { UnsafeBufferPointer(rebasing: $0[range]) }
     }

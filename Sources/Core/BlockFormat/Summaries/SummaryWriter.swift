@@ -8,16 +8,16 @@ struct SummaryWriter {
     /// The distinct lists of the open page of times, with their numbers from 1 on, and their bytes in that order.
     private var numbers: [[UInt8]: Int] = [:]
     private var lists: [UInt8] = []
-    /// For each row of that page the number of its list.
+    /// For each row of that page, the number of its list.
     private var rows: [UInt8] = []
     private var rowCount = 0
     private var openValues = ColumnPageWriter(targetSize: SummaryLayout.pageTargetSize)
     /// For each page of values, including the open one, the samples of its rows.
     private var sampleCounts = [0]
 
-    /// Summaries make a block larger by at most one part in so many.
+    /// Summaries enlarge a block by at most `1 / share` of its size.
     private static let share = 10
-    /// The most bytes of a page in the directory.
+    /// The maximum size in bytes of a page's entry in the directory.
     private static let entrySize = 17
 
     var storedSize: Int {
@@ -49,7 +49,7 @@ struct SummaryWriter {
 
     /// Closes the pages, and drops as many as are needed to stay within the share.
     ///
-    /// Those that save the fewest samples for their bytes go first.
+    /// The pages that save the fewest samples per byte are dropped first.
     ///
     /// - Parameter blockSize: Bytes of all other pages.
     mutating func finish(

@@ -1,6 +1,6 @@
 /// One defect of a stored block.
 public struct BlockDamage: Sendable, Equatable, CustomStringConvertible {
-    /// What is wrong.
+    /// The kind of damage.
     public enum Problem: Sendable, Equatable {
         /// The bytes cannot be decoded.
         case format(BlockFormatError)

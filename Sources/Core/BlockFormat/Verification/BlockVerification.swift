@@ -15,7 +15,7 @@ public struct BlockVerification: Sendable {
         case missing(String)
     }
 
-    /// What the catalog says about the block.
+    /// The properties of the block according to the catalog.
     public struct Facts: Sendable {
         public var seriesCount: Int
         public var sampleCount: Int
@@ -23,7 +23,7 @@ public struct BlockVerification: Sendable {
         public var size: Int
         /// The position of the directory in the body.
         public var directory: Range<Int>
-        /// From the time of the first sample to one past that of the last one.
+        /// The time range from the first sample to one past the last.
         public var range: TimeRange
 
         public init(
@@ -41,7 +41,7 @@ public struct BlockVerification: Sendable {
         }
     }
 
-    /// The most defects that are listed; further ones are only counted.
+    /// The maximum number of defects that are listed; further ones are only counted.
     public static let maximumListed = 100
     /// How many pages that no series uses are read at once.
     private static let restPerStep = 64

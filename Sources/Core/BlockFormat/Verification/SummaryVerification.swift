@@ -1,7 +1,7 @@
 internal import MetricsModel
 
 extension BlockSummaries {
-    /// What the summary of a series says wrongly about its samples; nil if it is right, or if there is none.
+    /// Describes how the summary of a series contradicts its samples; nil if the summary is correct or absent.
     func contradiction(
         of series: BlockSeries,
         _ samples: SampleColumns

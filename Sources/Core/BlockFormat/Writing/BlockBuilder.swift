@@ -9,7 +9,7 @@ public struct BlockBuilder: Sendable {
     private var summarizer = SeriesSummarizer()
     /// The times of the summary of each series, in the order in which they were added.
     private var summaryTimes = ColumnArena()
-    /// By metric; if metadata of a metric is added several times, the newest.
+    /// The metadata by metric; the newest entry wins if a metric is added several times.
     private var metadata: [MetricMetadata] = []
 
     /// - Parameter range: The window of the block, half-open, in milliseconds.

@@ -16,6 +16,6 @@ public struct EncodedBlock: Sendable {
     public let maxTime: Int64
     public let seriesCount: Int
     public let sampleCount: Int
-    /// In order of name.
+    /// The metrics, in order of name.
     public let metrics: [BlockMetric]
 }

@@ -65,7 +65,7 @@ public struct SortedBlockBuilder: ~Copyable, Sendable {
     ///
     /// Series must be in order of metric, then of labels.
     ///
-    /// - Precondition: That of ``BlockBuilder/add(labels:fingerprint:samples:)``; also, the version of the
+    /// - Precondition: The same as for ``BlockBuilder/add(labels:fingerprint:samples:)``; also, the version of the
     ///   merged blocks can hold the samples.
     /// - Throws: ``BlockBuildError/duplicateSeries(key:)``, also if the order is wrong.
     public mutating func add(

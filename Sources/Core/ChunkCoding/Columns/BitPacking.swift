@@ -125,7 +125,7 @@ enum BitPacking {
         }
     }
 
-    /// Does the same for numbers of at most 8 bits: eight of them are in one word, which takes half of the time.
+    /// Unpacks numbers of at most 8 bits: eight of them are in one word, which takes half of the time.
     ///
     /// - Parameter indexes: From one multiple of 8 to another.
     @inline(__always)

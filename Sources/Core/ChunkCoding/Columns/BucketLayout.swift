@@ -20,7 +20,7 @@ struct BucketLayout {
     /// How many counts each histogram has.
     var bucketCount: Int { positive.count &+ negative.count }
 
-    /// What each histogram adds to ``EncodedChunk/maximumElementCount``.
+    /// The number of elements that each histogram counts towards ``EncodedChunk/maximumElementCount``.
     var elementCount: Int { bucketCount &+ customBounds.count }
 
     // MARK: Writing

@@ -111,7 +111,7 @@ enum DeltaColumn {
     ///
     /// Unlike the range from lowest to highest number, this is not dominated by a single outlier.
     private struct Spread {
-        /// By how much ``logarithm(_:)`` grows when a sum doubles.
+        /// The amount by which ``logarithm(_:)`` grows when a sum doubles.
         static let logarithmOfTwo = 8
 
         private(set) var none: UInt64 = 0

@@ -145,7 +145,7 @@ enum IntegerFrames {
     ) throws(ChunkError) -> (packed: UnsafeRawPointer, reference: Int64, width: Int)? {
         let header = try Header(&reader, count: count)
         let size = BitPacking.byteCount(of: count, width: header.width)
-        // For the eight bytes, see `unpack`.
+        // `unpack` explains why eight more bytes are needed.
         guard header.exceptionCount == 0, header.width <= PackedSums.widest,
             reader.remaining >= size &+ 8, let packed = reader.rest.baseAddress
         else {
@@ -194,7 +194,7 @@ enum IntegerFrames {
         }
     }
 
-    /// What stands before the packed numbers of a frame.
+    /// The fields that precede the packed numbers of a frame.
     private struct Header {
         let width: Int
         let reference: Int64

@@ -1,4 +1,4 @@
-/// Which histograms of a chunk are built; building one takes far longer than decoding its counts.
+/// Selects which histograms of a chunk are built; building one takes far longer than decoding its counts.
 struct KeptRows {
     private var isKept: [Bool]
 

@@ -8,7 +8,7 @@ struct PackedSums {
     private let groupShift: Int
     /// The bits of every second number of a group.
     private var everySecond: UInt64 = 0
-    /// Has a bit for each pair, which moves it to the highest bits.
+    /// A factor with one bit set for each pair, so that multiplying moves the pair to the highest bits.
     private var multiplier: UInt64 = 0
 
     /// Two numbers must fit into a word.
@@ -54,7 +54,7 @@ struct PackedSums {
 
     /// The sum of the numbers before an index.
     ///
-    /// - Parameter sums: What ``addUp(_:count:into:)`` has written.
+    /// - Parameter sums: The sums that ``addUp(_:count:into:)`` has written.
     @inline(__always)
     func sum(before index: Int, of packed: UnsafeRawPointer, _ sums: UnsafePointer<Int64>) -> Int64
     {

@@ -59,8 +59,7 @@ public enum ValueColumn {
         out.append(version &<< 4 | flag | encoding.rawValue)
     }
 
-    /// Appends the value's bits with the bytes in reverse order, so that the zeros of a round number are left
-    /// out.
+    /// Appends the value's bits with the bytes in reverse order, so that the zeros of a round number are omitted.
     private static func appendConstant(
         _ value: Double,
         exceptions: ValueExceptions,
@@ -179,7 +178,7 @@ public enum ValueColumn {
         }
     }
 
-    /// Does the same if the other values can stay packed, and returns whether it has.
+    /// Decodes only some values if the others can stay packed, and returns whether it did.
     ///
     /// No value of such a column is NaN, except perhaps the last, where a series that ends has its staleness marker.
     ///

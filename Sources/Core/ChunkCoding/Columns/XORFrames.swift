@@ -2,10 +2,10 @@ internal import MetricsModel
 
 /// The bits of doubles, each XORed with the previous one, in frames of 128.
 ///
-/// This is the idea of Gorilla (Pelkonen et al. 2015), but with the same range of bits for a whole frame, so
-/// that a frame can be unpacked without branches. The first value is stored in full (eight bytes). A frame is:
-/// width byte (bit 7: there is a bitmap) · if the width is not 0, the number of low bits that are left out ·
-/// bitmap of the values that differ from the previous one, if any · their packed XORs.
+/// This is the idea of Gorilla (Pelkonen et al. 2015), but with the same range of bits for a whole frame, so that a
+/// frame can be unpacked without branches. The first value is stored in full (eight bytes). A frame is: width byte
+/// (bit 7: there is a bitmap) · if the width is not 0, the number of low bits that are omitted · bitmap of the
+/// values that differ from the previous one, if any · their packed XORs.
 enum XORFrames {
     private static let bitmapFlag: UInt8 = 0x80
 

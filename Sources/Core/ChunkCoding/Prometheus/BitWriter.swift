@@ -67,7 +67,7 @@ extension BitWriter {
             write(0xff, bits: 8)
             return write(value, bits: 64)
         }
-        // As many ones as steps, and a zero.
+        // The prefix is `step + 1` one bits, followed by a zero bit.
         write(UInt64(1) << UInt64(step + 2) - 2, bits: step + 2)
         write(value, bits: Self.widths[step])
     }

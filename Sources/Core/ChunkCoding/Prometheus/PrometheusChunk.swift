@@ -26,7 +26,7 @@ package struct PrometheusChunk: Sendable, Equatable {
     /// The number of samples.
     package var count: Int { Int(bytes[0] & 0x3f) << 8 | Int(bytes[1]) }
 
-    /// As many samples has a chunk in Prometheus.
+    /// The maximum number of samples in a chunk, which is the usual chunk length in Prometheus.
     package static let maximumCount = 120
 
     /// The chunks of a series, by time.

@@ -54,7 +54,7 @@ enum PrometheusHistograms {
         )
     }
 
-    /// What is known of a reset before the chunk, in the first two bits.
+    /// Encodes the chunk's counter reset hint in the first two bits.
     private static func flags(_ hint: Histogram.ResetHint) -> UInt8 {
         switch hint {
         case .unknown: 0b0000_0000

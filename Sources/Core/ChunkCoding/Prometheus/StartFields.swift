@@ -33,6 +33,6 @@ struct StartFields {
         bits.write(variable: distance(index) &- (index > firstChange ? distance(index - 1) : 0))
     }
 
-    /// From the start to the sample before, which is 0 for deltas without gaps.
+    /// The time from a sample's start timestamp to the previous sample; 0 for deltas without gaps.
     private func distance(_ index: Int) -> Int64 { timestamps[index - 1] &- starts[index] }
 }

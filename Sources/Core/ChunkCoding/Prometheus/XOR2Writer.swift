@@ -3,7 +3,7 @@ internal import MetricsModel
 /// Writes floats with start timestamps into a chunk of Prometheus with the encoding XOR2.
 struct XOR2Writer {
     private var bits: BitWriter
-    /// From the last value that is no staleness marker.
+    /// The XOR state, relative to the last value that is not a staleness marker.
     private var difference = XORDifference(after: 0)
 
     /// - Parameter range: The indexes of 1…``PrometheusChunk/maximumCount`` floats.

@@ -39,7 +39,8 @@ extension Head {
 
     /// Does a part of the work of the newest cut.
     ///
-    /// - Parameter limit: The most series to visit; it is fewer if many buckets of histograms have to be compressed.
+    /// - Parameter limit: The maximum number of series to visit; it is fewer if many buckets of histograms have to
+    ///   be compressed.
     /// - Returns: Whether there is more to do. The cut can be read only once there is not.
     public mutating func continueCut(limit: Int) -> Bool {
         guard let first = unvisited else { return false }
@@ -61,7 +62,7 @@ extension Head {
         return false
     }
 
-    /// Compressing so many buckets takes some milliseconds.
+    /// The number of buckets in one slice; compressing them takes a few milliseconds.
     private static let elementsPerSlice = 1 << 17
 
     /// Begins a cut and does all its work.

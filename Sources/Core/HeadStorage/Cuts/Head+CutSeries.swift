@@ -25,8 +25,8 @@ extension Head {
     /// walk over the chunks of all newer ones.
     ///
     /// - Parameters:
-    ///   - count: The most series to look at.
-    ///   - size: No more is copied once the result has so many bytes; a larger series is returned in parts.
+    ///   - count: The maximum number of series to look at.
+    ///   - size: The size of the result in bytes at which copying stops; a larger series is returned in parts.
     package mutating func readCutSeries(
         _ id: UInt64,
         window: Int64,
@@ -117,7 +117,7 @@ extension Head {
     }
 }
 
-/// What is left to read of one window of a cut.
+/// The unread remainder of one window of a cut.
 package struct CutPosition: Sendable {
     /// Positions in the cut, in 0 ..< ``Head/cutSeriesCount(_:)``.
     package var series: Range<Int>

@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// For each window, the oldest log segment with samples that do not belong to a cut.
 struct WindowSegments {
-    /// By start of the window.
+    /// The segment numbers, by start of the window.
     private var segments: [Int64: UInt64] = [:]
     /// The window of the last sample: most samples are in the same one.
     private var cachedStart = Int64.max

@@ -7,7 +7,7 @@ public import MetricsModel
 /// contains all these times, as long as none of the samples has left memory and no new name or value has been
 /// added.
 public struct LabelAnswer: Sendable {
-    /// In the order of their bytes.
+    /// The label names or values, in byte order.
     public let strings: [String]
     fileprivate let generation: UInt64
     fileprivate let name: UInt32?
@@ -17,7 +17,7 @@ public struct LabelAnswer: Sendable {
 extension Head {
     /// The result of a finished search without matchers, if it is valid for other time ranges, too.
     ///
-    /// - Parameter strings: What the search found.
+    /// - Parameter strings: The names or values that the search found.
     public func lasting(_ search: LabelSearch, _ strings: [String]) -> LabelAnswer? {
         guard isCurrent(search), let witnesses = search.witnesses,
             search.isFound.allSatisfy(\.self), strings.count == placeCount(search.name)
@@ -30,7 +30,7 @@ extension Head {
         )
     }
 
-    /// Whether a kept result is still what a search over the given range would find.
+    /// Whether a cached result is still what a search over the given range would find.
     public func holds(_ answer: LabelAnswer, in range: TimeRange) -> Bool {
         answer.generation == labelGeneration && placeCount(answer.name) == answer.strings.count
             && range.start <= answer.witnesses.lowerBound

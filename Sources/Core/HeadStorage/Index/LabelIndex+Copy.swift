@@ -1,13 +1,13 @@
 internal import MetricsModel
 
-/// Copies of a label index: its tables, and for each series the places of its labels in them.
+/// Copies of a label index: its tables, and for each series the positions of its labels in them.
 ///
 /// The tables only grow, so that each copy begins where the last one ended.
 extension LabelIndex {
     /// Copies what was added to the tables since the last copy.
     ///
     /// - Parameters:
-    ///   - copied: What earlier copies have.
+    ///   - copied: The labels that earlier copies already contain.
     ///   - limit: How many strings, and how many pairs, to copy at a time.
     /// - Returns: Whether the tables are complete now.
     func copyTables(_ copied: inout CopiedLabels, limit: Int, to bytes: inout [UInt8]) -> Bool {

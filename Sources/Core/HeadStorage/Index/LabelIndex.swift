@@ -11,11 +11,11 @@ struct LabelIndex: ~Copyable {
     var symbols = SymbolTable()
     var pairs = LabelPairs()
     var shapes = LabelShapes()
-    /// For each series its shape and the positions of its values, as varints.
+    /// For each series, its shape and the positions of its values, as varints.
     private var series = PagedTable<UInt8>(pageShift: 16)
-    /// For each serial the offset of its bytes in `series`.
+    /// For each serial, the offset of its bytes in `series`.
     private var offsets = PagedTable<UInt32>(pageShift: 13)
-    /// For each serial the series' number; `dead` if the series was removed.
+    /// For each serial, the series' number; `dead` if the series was removed.
     private var numbers = PagedTable<UInt32>(pageShift: 13)
     private(set) var deadCount = 0
     /// Removed series whose labels may be in the tables although they have no serial, because the index was restored.
@@ -32,7 +32,7 @@ struct LabelIndex: ~Copyable {
     private var newPairs: [UInt32] = []
     private var newNames: [UInt32] = []
 
-    /// The most labels of a series, so that all its bytes fit into one page.
+    /// The maximum number of labels of a series, so that all its bytes fit into one page.
     static let maximumLabelCount = 10_000
 
     private static let dead = UInt32.max
@@ -117,7 +117,7 @@ struct LabelIndex: ~Copyable {
 
     /// Adds a series whose labels are in the tables.
     ///
-    /// - Parameter places: What ``places(of:)`` returns.
+    /// - Parameter places: The label positions, as returned by ``places(of:)``.
     mutating func append(_ places: UnsafeRawBufferPointer, number: UInt32) {
         offsets.append(
             series.append(run: places.count) { target in

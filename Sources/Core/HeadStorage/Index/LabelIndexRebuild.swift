@@ -10,7 +10,7 @@ struct LabelIndexRebuild: ~Copyable {
     private var fresh = LabelIndex()
     /// The next serial of the old index to look at.
     private var next: UInt32 = 0
-    /// By series number: the serial in the new index.
+    /// The serial of each series in the new index, by series number.
     private var serials: [UInt32] = []
 
     private static let none = UInt32.max

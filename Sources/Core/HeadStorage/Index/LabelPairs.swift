@@ -22,7 +22,7 @@ struct LabelPairs: ~Copyable {
     private(set) var names: [Name] = []
     private(set) var pairs: [Pair] = []
     private(set) var arena = CellArena()
-    /// By symbol: the number of the name, plus one; 0 if the symbol is not a name.
+    /// The name number plus one, indexed by symbol; 0 if the symbol is not a name.
     private var nameNumbers: [UInt32] = []
     /// A hash table by name and value with the number of the pair, plus one; 0 if the slot is free.
     private var slots: [UInt32] = []

@@ -12,9 +12,9 @@ public struct LabelSearch: Sendable {
     var isFound: [Bool] = []
     /// The position of the label in each shape; see ``LabelShapes/findPositions(of:into:)``.
     var positions: [Int32] = []
-    /// Before all series are searched, a few series of each name or value are tried.
+    /// The next name or value to probe; nil when probing is done.
     ///
-    /// This is the next one to try; nil when that is done.
+    /// A few series of each name or value are probed before all series are searched.
     var next: Int?
     /// Indexes in ``isFound`` of the names or values that the few series did not decide.
     var undecided: [Int] = []

@@ -76,7 +76,7 @@ struct PairTest: Sendable {
     let name: UInt32?
     /// Whether a series without the label matches.
     let absentPasses: Bool
-    /// By position of the value among those of the name.
+    /// The verdict for each value, by its position among the values of the label name.
     private var verdicts: [Verdict] = []
 
     private enum Verdict: UInt8 {

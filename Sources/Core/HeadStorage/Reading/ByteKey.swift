@@ -33,7 +33,7 @@ extension String {
 
 /// The beginning of a string that is sorted by its bytes.
 private struct ByteKey {
-    /// The most bytes that are copied of a string.
+    /// The maximum number of bytes that are copied of a string.
     static let size = 96
 
     let index: Int

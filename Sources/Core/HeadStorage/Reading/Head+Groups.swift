@@ -116,7 +116,7 @@ extension Head {
 
 /// A number of series of a head that have the same values of some labels.
 public struct SeriesGroup: Sendable {
-    /// The most labels that ``Values`` can tell apart.
+    /// The maximum number of labels that ``Values`` can tell apart.
     public static let maximumLabelCount = 2
 
     public let values: Values
@@ -130,7 +130,7 @@ public struct SeriesGroup: Sendable {
         first = min(first, other.first)
     }
 
-    /// For each label the place of its value among those of the name, plus one; 0 if the series lack it.
+    /// For each label, the position of its value among those of the name, plus one; 0 if the series lack it.
     public struct Values: Sendable, Hashable {
         private var bits: UInt64 = 0
 

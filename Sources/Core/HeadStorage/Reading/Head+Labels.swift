@@ -154,10 +154,10 @@ extension Head {
 
     /// Whether any of the series that were looked at has samples in the range.
     private enum Use {
-        /// This one has; the value is its serial.
+        /// A series has samples; the value is its serial.
         case found(UInt32)
         case none
-        /// None of them has, but there are more series.
+        /// None of the probed series has samples, but there are more series.
         case undecided
     }
 

@@ -12,7 +12,7 @@ extension Head {
         pack(&search, limit: limit, of: .all, .whole)
     }
 
-    /// The same for some shards, and with only a part of each item.
+    /// Packs the series of some shards, with only a part of each item.
     public func pack(
         _ search: inout SeriesSearch,
         limit: Int,
@@ -252,7 +252,7 @@ extension Head {
     }
 }
 
-/// What the items of a page have.
+/// The parts that the items of a page contain.
 ///
 /// Pages without labels are only good for their checksums, and their items have no order.
 public struct ItemContent: OptionSet, Sendable {
@@ -268,7 +268,7 @@ public struct ItemContent: OptionSet, Sendable {
 /// The bytes that one call may pack, and the series that it has left for later.
 package struct PackRoom {
     fileprivate var size: Int
-    /// In their order.
+    /// The series that were left for a later call, in their original order.
     package fileprivate(set) var leftOut: [Fingerprint] = []
     /// The bytes of the first of these series.
     package fileprivate(set) var neededSize = 0

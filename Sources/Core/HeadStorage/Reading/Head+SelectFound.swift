@@ -24,7 +24,7 @@ extension Head {
 
     /// The chunks of series that were found before, in the given order, as ``select(_:limit:)`` returns them.
     ///
-    /// A series is left out if it has left memory or has no samples in the range.
+    /// A series is omitted if it has left memory or has no samples in the range.
     public func select(
         _ found: ArraySlice<FoundSeries>,
         in range: TimeRange

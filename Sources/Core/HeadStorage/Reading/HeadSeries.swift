@@ -4,7 +4,7 @@ public import MetricsModel
 /// One series in the result of a read.
 public struct HeadSeries: Sendable, Equatable {
     public var labels: Labels
-    /// In order of their start.
+    /// The chunks, in order of their start.
     ///
     /// Chunks of out-of-order samples may overlap others, but no sample is in two chunks.
     public var chunks: [EncodedChunk]
@@ -14,7 +14,7 @@ public struct HeadSeries: Sendable, Equatable {
 public struct CutSeries: Sendable, Equatable {
     public var labels: Labels
     public var fingerprint: Fingerprint
-    /// In order of their start; they may overlap.
+    /// The chunks, in order of their start; they may overlap.
     public var chunks: [EncodedChunk]
     /// Whether the series has further chunks in the window, which are read separately.
     package var isPart = false
@@ -26,9 +26,9 @@ public struct CutSeries: Sendable, Equatable {
         OwnChunks.merge(chunks, into: &samples)
     }
 
-    /// Does the same for the first chunks, and removes them; a few bytes of a chunk can stand for a megabyte.
+    /// Decodes the first chunks, and removes them; a few bytes of a chunk can stand for a megabyte.
     ///
-    /// - Parameter size: No further chunk is decoded once the samples take so many bytes.
+    /// - Parameter size: No further chunk is decoded once the samples take this many bytes.
     package mutating func takeSamples(upTo size: Int, into samples: inout SampleColumns) {
         samples.removeAll()
         var (count, histogramSize) = (0, 0)

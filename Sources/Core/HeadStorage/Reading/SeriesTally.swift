@@ -8,7 +8,7 @@ public struct SeriesTally: Sendable {
     private var pieces: [LabelColumns] = []
     private var piecesSize = 0
     private var columns = LabelColumns()
-    /// By pair of the head: its number in the current piece, plus one; 0 if the piece does not have the pair.
+    /// The number plus one that each label pair of the head has in the current piece; 0 if the piece lacks the pair.
     private var numbers: [UInt32] = []
     /// Pairs of the current piece.
     private var pairs: [UInt32] = []
@@ -16,7 +16,7 @@ public struct SeriesTally: Sendable {
     private var current: [UInt32] = []
     /// Number of chunks that overlap the range.
     public private(set) var chunkCount = 0
-    /// From the first time of these chunks to one past the last; empty if there are none.
+    /// The time range from the first time of these chunks to one past the last; empty if there are none.
     public private(set) var range = TimeRange(start: 0, end: 0)
 
     public init() {}

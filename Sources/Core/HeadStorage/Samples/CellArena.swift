@@ -25,7 +25,8 @@ struct CellArena: ~Copyable, @unchecked Sendable {
     /// Cells of the first page while it is the only one and small.
     private static let smallestCapacity: UInt32 = 16
 
-    /// The most that the arena grows by for so many cells; less than a page of them counts as it is.
+    /// The maximum growth of the arena in bytes for `count` cells, rounded up to whole pages unless they fill less
+    /// than one.
     static func size(ofCells count: Int) -> Int {
         let page = Int(pageCapacity)
         return (count < page ? count : (count + page - 1) / page * page) * cellSize

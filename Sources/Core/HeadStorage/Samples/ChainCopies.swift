@@ -19,7 +19,7 @@ struct ChainCopies {
 
     private var copies: [Copy] = []
 
-    /// More chains would wait for each other.
+    /// The maximum number of chains; more would wait for each other.
     private static let maximumCount = 32
 
     /// Copies the bytes of a chain in order.

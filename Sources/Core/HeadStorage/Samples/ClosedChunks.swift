@@ -137,7 +137,7 @@ struct ClosedChunks: ~Copyable {
         )
     }
 
-    /// What the samples of a chunk are.
+    /// The kind of samples in a chunk.
     func kind(_ chunk: UInt32) -> EncodedChunk.Kind? {
         let first = arena.address(chunk).load(fromByteOffset: Self.headerSize, as: UInt8.self)
         return EncodedChunk.Kind(rawValue: first)

@@ -27,7 +27,7 @@ public struct ExemplarRing: Sendable {
         var newest: UInt64
     }
 
-    /// The most exemplars that the ring keeps.
+    /// The maximum number of exemplars that the ring keeps.
     public private(set) var limit: Int
     /// The maximum of ``size``; beyond it, the oldest exemplars are replaced too.
     package var maximumSize = Int.max
@@ -207,7 +207,7 @@ public struct ExemplarRing: Sendable {
         select(range) { matchers.allMatch($1) }
     }
 
-    /// Does the same for the series that a function chooses.
+    /// Selects the exemplars of the series that a function chooses.
     package func select(
         _ range: TimeRange,
         where isWanted: (Fingerprint, Labels) -> Bool
@@ -252,7 +252,7 @@ public struct ExemplarRing: Sendable {
 
     /// Marks exemplars of ``pending(before:)`` as stored.
     ///
-    /// - Parameter stored: For each series the times of its first and last stored exemplar.
+    /// - Parameter stored: For each series, the times of its first and last stored exemplar.
     public mutating func markStored(
         _ pending: PendingExemplars,
         _ stored: [Fingerprint: ClosedRange<Int64>]
@@ -305,7 +305,7 @@ public enum ExemplarOutcome: Sendable, Equatable {
 
 /// Exemplars that are waiting for their block.
 public struct PendingExemplars: Sendable {
-    /// By series, in order of time.
+    /// The exemplars by series, in order of time.
     public fileprivate(set) var exemplars: [Fingerprint: [Exemplar]] = [:]
     /// All exemplars are before this time.
     fileprivate let end: Int64

@@ -12,11 +12,11 @@ public struct MetadataTable: Sendable {
     }
 
     private var metrics: [ByteString: [Entry]] = [:]
-    /// The most metrics with entries.
+    /// The maximum number of metrics with entries.
     ///
     /// Lowering it removes none.
     public var maximumMetrics: Int
-    /// The most entries of one metric.
+    /// The maximum number of entries of one metric.
     ///
     /// Lowering it removes none.
     public var maximumEntriesPerMetric: Int
@@ -162,7 +162,7 @@ extension SeenMetadata {
 
 /// The result of adding a metadata entry.
 public enum MetadataOutcome: Sendable, Equatable {
-    /// It is new.
+    /// The entry is new.
     case stored
     case known
     /// The limit on metrics is reached.

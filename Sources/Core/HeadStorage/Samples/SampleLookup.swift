@@ -2,7 +2,7 @@ internal import CHashing
 internal import ChunkCoding
 internal import MetricsModel
 
-/// What a head remembers so that it can tell quickly whether a late or repeated sample is known.
+/// A cache with which a head quickly checks whether it already has an out-of-order or repeated sample.
 ///
 /// Without it, each such sample decodes all chunks around its timestamp, and samples in random order take quadratic
 /// time. It never changes a result, and is emptied whenever samples leave memory.
@@ -57,10 +57,10 @@ struct SampleLookup {
     /// The timestamp up to which the table of a window has all samples; the earliest time without a table.
     func completeThrough(_ key: Key) -> Int64 { tables[key]?.through ?? .min }
 
-    /// - Parameter weight: More than 1 for a lookup that has taken as long as making so many entries would.
+    /// - Parameter weight: The cost of the lookup, as the number of entries that could be built in the same time.
     mutating func countLookup(weight: Int = 1) { lookupCount += weight }
 
-    /// The entries that a copy of a chunk of so many bytes counts as.
+    /// The number of entries that a copied chunk of `size` bytes counts as.
     static func entryCount(ofCopy size: Int) -> Int { 2 + size / entrySize }
 
     /// The indexes of as many chunks as possible that overlap neither each other nor the copies of a table, in order of time.

@@ -73,7 +73,7 @@ package enum FloatText {
     /// The fewest digits that read back as the same finite float.
     private struct Digits {
         let sign: String
-        /// Without zeros at either end, except for zero itself.
+        /// The digits, without zeros at either end, except for zero itself.
         let digits: [UInt8]
         /// The power of ten of the first digit.
         let exponent: Int

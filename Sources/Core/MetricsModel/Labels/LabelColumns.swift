@@ -9,7 +9,7 @@ public struct LabelColumns: Sendable, Equatable {
     /// The end of each of these strings; two for each label.
     public var stringEnds: [UInt32]
     public var fingerprints: [Fingerprint]
-    /// For each series the end of its labels in ``labelNumbers``.
+    /// For each series, the end of its labels in ``labelNumbers``.
     public var labelEnds: [UInt32]
     /// The numbers of the series' labels; those of one series are in order of the names.
     public var labelNumbers: [UInt32]

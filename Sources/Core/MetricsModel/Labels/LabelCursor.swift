@@ -43,7 +43,7 @@ public struct LabelCursor {
         )
     }
 
-    /// The same for lengths of any size.
+    /// Reads the next label, with lengths of any size.
     @usableFromInline @inline(never)
     mutating func anyLabel() -> (
         name: UnsafeBufferPointer<UInt8>, value: UnsafeBufferPointer<UInt8>

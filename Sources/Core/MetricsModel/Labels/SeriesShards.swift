@@ -1,4 +1,4 @@
-/// Some of the 16 equal parts into which the first bits of their fingerprints divide all series.
+/// A subset of the 16 equal shards into which series are divided by the first bits of their fingerprints.
 public struct SeriesShards: Sendable, Hashable {
     /// The number of the first bits that decide.
     public static let bitCount = 4

@@ -4,7 +4,7 @@ internal import Glibc
 ///
 /// The pattern owns the memory.
 struct LiteralBytes: BitwiseCopyable {
-    /// In lower case if ``foldsCase``.
+    /// The bytes of the literal, in lower case if ``foldsCase``.
     private let bytes: UnsafeBufferPointer<UInt8>
     /// Whether ASCII letters match regardless of case.
     private let foldsCase: Bool

@@ -2,7 +2,7 @@
 struct LiteralSet: BitwiseCopyable {
     /// The literals in order of length; those of the same length are sorted.
     private let bytes: UnsafeBufferPointer<UInt8>
-    /// For each length the position of its first literal in ``bytes``, and finally the end.
+    /// For each length, the position of its first literal in ``bytes``, and finally the end.
     private let starts: UnsafeBufferPointer<Int>
     private let hasEmpty: Bool
     private let foldsCase: Bool

@@ -1,6 +1,6 @@
 /// A literal part of a pattern.
 struct LiteralText: Hashable, Sendable {
-    /// In lower case if case is ignored.
+    /// The bytes of the text, in lower case if case is ignored.
     private(set) var bytes: [UInt8]
     private(set) var casing: Casing
 
@@ -36,7 +36,7 @@ struct LiteralText: Hashable, Sendable {
             && bytes.contains { $0 == UInt8(ascii: "k") || $0 == UInt8(ascii: "s") }
     }
 
-    /// This text followed by the other one; nil if case matters in only one of them.
+    /// This text followed by `other`; nil if case matters in only one of them.
     func joined(with other: LiteralText) -> LiteralText? {
         guard casing == other.casing || casing == .none || other.casing == .none else { return nil }
         return LiteralText(

@@ -7,7 +7,7 @@
 /// that `.` matches newlines. The pattern must be valid for RE2. If it contains anything else, the parser
 /// returns nil.
 struct PatternParser {
-    /// The most bytes that may be copied to combine literals, gaps and groups with what comes before them.
+    /// The maximum number of bytes that may be copied to combine literals, gaps and groups with what comes before them.
     static let maximumExpansion = 1 << 16
     /// The deepest nesting of groups.
     static let maximumDepth = 64

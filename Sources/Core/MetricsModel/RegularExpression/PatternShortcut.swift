@@ -3,7 +3,7 @@
 /// Matching reads bytes without copying them, allocates nothing and counts no references. Unchecked Sendable,
 /// because everything is immutable after `init`, including the memory behind the pointers.
 final class PatternShortcut: @unchecked Sendable {
-    /// The most alternatives with gaps.
+    /// The maximum number of alternatives with gaps.
     ///
     /// They are tried one after the other; if there are more, RE2 is faster.
     static let maximumShapeCount = 16

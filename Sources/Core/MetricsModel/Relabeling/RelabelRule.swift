@@ -28,11 +28,11 @@ public struct RelabelRule: Sendable, Hashable {
     /// An absent label has the empty value.
     public var sourceLabels: [String] = []
     public var separator = ";"
-    /// Must match the whole joined value, or a whole label name.
+    /// The regular expression, which must match the whole joined value, or a whole label name.
     public var regex = Self.matchAll
     public var modulus: UInt64 = 0
     public var targetLabel = ""
-    /// May refer to groups of the expression: `$1`, `${name}`.
+    /// The replacement, which may refer to groups of the expression: `$1`, `${name}`.
     public var replacement = Self.firstGroup
     public var action = Action.replace
 

@@ -173,7 +173,7 @@ public struct RelabelRuleError: Error, Equatable, CustomStringConvertible {
 
 /// The labels of one series while rules change them.
 private struct RelabeledSet {
-    /// In no particular order, without empty values.
+    /// The labels, in no particular order, without empty values.
     private(set) var pairs: [(name: String, value: String)] = []
     private(set) var hasLargeValue = false
 

@@ -2,7 +2,7 @@
 ///
 /// Two exemplars are equal if their labels, times and the bits of their values are.
 public struct Exemplar: Sendable, Hashable {
-    /// Not empty.
+    /// The exemplar's labels; not empty.
     ///
     /// Names and values together have at most ``maximumLabelLength`` characters.
     public var labels: Labels
@@ -63,7 +63,7 @@ extension Exemplar: Comparable {
 }
 
 extension Exemplar {
-    /// Merges the exemplars of one series from several places: sorted, without duplicates.
+    /// Merges the exemplars of one series from several sources: sorted, without duplicates.
     public static func merge(_ lists: some Sequence<[Exemplar]>) -> [Exemplar] {
         let filled = lists.filter { !$0.isEmpty }
         guard let first = filled.first else { return [] }

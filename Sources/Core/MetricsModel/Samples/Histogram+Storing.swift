@@ -1,4 +1,4 @@
-/// What encodings need to know to store a histogram without loss of a bit.
+/// The properties that encodings need to store a histogram losslessly.
 extension Histogram {
     /// The largest ``elementCount`` of one histogram; a hundred times what clients send.
     public static let maximumElementCount = 1 << 14

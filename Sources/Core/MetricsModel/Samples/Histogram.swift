@@ -4,7 +4,7 @@
 /// histograms use floats. With schema s in −4…8, bucket `i` covers (2^((i−1)·2^−s), 2^(i·2^−s)]; negative
 /// buckets mirror this.
 public struct Histogram: Sendable, Hashable {
-    /// What is known about a reset of the counter since the previous sample.
+    /// A hint about whether the counter was reset since the previous sample.
     public enum ResetHint: UInt8, Sendable, CaseIterable {
         /// Nothing is known; readers have to compare the samples.
         case unknown = 0
@@ -20,7 +20,7 @@ public struct Histogram: Sendable, Hashable {
     public struct Buckets: Sendable, Hashable {
         /// Strictly ascending.
         public var indexes: [Int32]
-        /// One for each of ``indexes``, not cumulative; zeros are allowed.
+        /// One count for each of ``indexes``, not cumulative; zeros are allowed.
         public var counts: [Double]
 
         public init(indexes: [Int32] = [], counts: [Double] = []) {

@@ -29,7 +29,7 @@ public struct MetricMetadata: Sendable, Hashable {
     public var help: String
     public var unit: String
 
-    /// The most bytes of a name, a help text or a unit.
+    /// The maximum size in bytes of a name, a help text or a unit.
     public static let maximumTextSize = 1024
 
     public init(name: String, kind: Kind, help: String = "", unit: String = "") {

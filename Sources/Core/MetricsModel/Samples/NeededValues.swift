@@ -1,4 +1,4 @@
-/// Which values of floats a reader needs.
+/// The float values that a reader needs.
 public enum NeededValues: Sendable, Hashable {
     case all
     /// Only the staleness markers, as for `count`.

@@ -15,16 +15,16 @@ public struct OmittedSamples: Sendable, Equatable {
     }
 }
 
-/// What a function needs to know about omitted samples, besides their number.
+/// The information that a function needs about omitted samples, besides their number.
 public enum SummaryFact: Sendable, Hashable {
     case nothing
     /// The value before each reset: such samples are not omitted.
     case counter
     case changes
     case resets
-    /// The lowest of them is returned as a sample, a millisecond after the sample before them.
+    /// The lowest omitted value is returned as a sample, a millisecond after the sample that precedes the omitted run.
     case minimum
-    /// The same for the highest.
+    /// The highest omitted value is returned in the same way as for ``minimum``.
     case maximum
 }
 

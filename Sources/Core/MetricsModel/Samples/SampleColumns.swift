@@ -4,9 +4,9 @@
 public struct SampleColumns: Sendable {
     /// Milliseconds, strictly ascending.
     public var timestamps: [Int64]
-    /// One for each of ``timestamps``, including staleness markers.
+    /// One value for each of ``timestamps``, including staleness markers.
     public var values: [Double]
-    /// For each float its start timestamp: when counting began, in milliseconds; 0 if unknown.
+    /// For each float, its start timestamp: when counting began, in milliseconds; 0 if unknown.
     ///
     /// Empty if all are unknown.
     public var startTimestamps: [Int64]
@@ -48,9 +48,9 @@ public struct SampleColumns: Sendable {
 public struct HistogramColumns: Sendable {
     /// Milliseconds, strictly ascending.
     public var timestamps: [Int64]
-    /// One for each of ``timestamps``, including staleness markers.
+    /// One histogram for each of ``timestamps``, including staleness markers.
     public var values: [Histogram]
-    /// For each histogram its start timestamp: when counting began, in milliseconds; 0 if unknown.
+    /// For each histogram, its start timestamp: when counting began, in milliseconds; 0 if unknown.
     ///
     /// Empty if all are unknown.
     public var startTimestamps: [Int64]

@@ -6,7 +6,7 @@ public struct SampleWindows: Sendable, Hashable {
     private let firstEnd: Int64
     /// Milliseconds from one window to the next one.
     private let step: Int64
-    /// Milliseconds, less than ``step``.
+    /// The length of a window in milliseconds, less than ``step``.
     private let length: Int64
     public let count: Int
 
@@ -60,7 +60,7 @@ public struct SampleWindows: Sendable, Hashable {
         }
     }
 
-    /// Does the same for timestamps with equal distances.
+    /// Finds the index ranges of the windows for evenly spaced timestamps.
     ///
     /// - Precondition: `distance` is positive, and the last timestamp is a 64-bit number.
     public func find(

@@ -1,12 +1,12 @@
-/// What a query needs of a selector whose samples may be replaced by summaries.
+/// A query's requirements for a selector whose samples may be replaced by summaries.
 package struct SummaryUse: Sendable, Hashable {
     /// The times at which one expression looks at the samples, in milliseconds.
     package struct Edges: Sendable, Hashable {
         let firstEnd: Int64
-        /// 0 if all steps look at the same time.
+        /// The time between steps; 0 if all steps look at the same time.
         let step: Int64
         let count: Int
-        /// nil if only the newest sample is needed.
+        /// The length of a window; nil if only the newest sample is needed.
         let windowLength: Int64?
 
         /// nil for times that no summary has.
@@ -43,7 +43,7 @@ package struct SummaryUse: Sendable, Hashable {
         }
     }
 
-    /// What expressions need beyond the first and the last sample of each window.
+    /// The information that expressions need beyond the first and the last sample of each window.
     package struct Needs: OptionSet, Sendable, Hashable {
         package let rawValue: UInt8
 

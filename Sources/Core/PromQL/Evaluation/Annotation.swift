@@ -31,11 +31,11 @@ struct Annotation: Hashable, Sendable {
         case fractionExcludesNaN
         /// The annotation for a ``MonotonicityFix`` until its numbers are known.
         case forcedMonotonicity
-        /// Only Engram has this one; see ``TotalSelectors``.
+        /// An annotation specific to Engram; see ``TotalSelectors``.
         case deltasAsTotals
-        /// Only Engram has this one; see ``DeltaWindow/isTooShort``.
+        /// An annotation specific to Engram; see ``DeltaWindow/isTooShort``.
         case shortDeltaWindow
-        /// One of the others, as another querier tells it.
+        /// An annotation of any other kind, received as text from another querier.
         case told(ByteString, isWarning: Bool, hasDetails: Bool)
     }
 

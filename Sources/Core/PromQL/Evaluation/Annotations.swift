@@ -2,9 +2,9 @@ internal import MetricsModel
 
 /// The annotations of one evaluation.
 ///
-/// Those with the same text are one, wherever in the query they come from.
+/// Annotations with the same text are merged, wherever in the query they come from.
 struct Annotations: Sendable {
-    /// The most annotations that are kept.
+    /// The maximum number of annotations that are kept.
     ///
     /// A query whose arguments change from step to step may cause any number.
     static let capacity = 1000
@@ -17,8 +17,8 @@ struct Annotations: Sendable {
     /// Adds an annotation.
     ///
     /// - Parameters:
-    ///   - place: From the expression to which the text points to the end of the operation that causes it; see
-    ///     ``SourceRange/pointing(to:)``.
+    ///   - place: The range from the expression to which the text points to the end of the operation that causes
+    ///     it; see ``SourceRange/pointing(to:)``.
     ///   - fix: For ``Annotation/Kind/forcedMonotonicity``.
     mutating func add(_ annotation: Annotation, at place: SourceRange, fix: MonotonicityFix? = nil)
     {
@@ -70,7 +70,7 @@ struct Annotations: Sendable {
 }
 
 extension Annotations: PartCodable {
-    /// The same as they are after ``write(to:)``, so that those of this querier and of others are equal.
+    /// The annotations as they are after ``write(to:)``, so that those of this querier and of others are equal.
     var told: Annotations {
         var told = Annotations()
         for annotation in order {

@@ -46,13 +46,13 @@ final class EvaluationMemory {
     let column: StepColumn
     /// The samples of a series.
     var samples = SampleColumns()
-    /// What summaries have omitted between these samples.
+    /// The runs of samples that summaries have omitted between these samples.
     var omitted: [OmittedSamples] = []
     var annotations = Annotations()
     /// See ``QueryStatistics``.
     var samplesProcessed = 0
     var samplesRead = 0
-    /// The same for each step; nil if this was not requested.
+    /// The sample counts for each step; nil if this was not requested.
     var stepCounts: StepCounts?
     /// The kernel of a range function with the state of this thread.
     var windows: WindowRunner?
@@ -60,8 +60,7 @@ final class EvaluationMemory {
     var stopCheck: StopCheck
     /// The resets of the current series, for counters whose timestamps have a ``GrowthShape``.
     var resets = ResetCursor()
-    /// What the source has instead of timestamps for the current series; see
-    /// ``SeriesSource/readValues(_:into:_:accept:)``.
+    /// The source's encoded timestamps for the current series; see ``SeriesSource/readValues(_:into:_:accept:)``.
     var encodedTimes: [UInt8] = []
     /// How many series may still be read without their timestamps although these are not known; grows with each that
     /// are.

@@ -5,7 +5,7 @@ extension LabelNameSet {
     ///
     /// They are removed from values that no longer belong to the metric.
     static let reserved = LabelNameSet([Labels.metricName, "__type__", "__unit__"])
-    /// These labels without the name.
+    /// The reserved labels other than the metric name.
     static let metadata = LabelNameSet(["__type__", "__unit__"])
 }
 

@@ -102,7 +102,7 @@ extension Evaluation {
         }
     }
 
-    /// What happens to the names of elements whose values have changed.
+    /// The policy for the names of elements whose values have changed.
     var namePolicy: NamePolicy { delaysNameRemoval ? .markToDrop : .drop }
 
     /// A stream whose elements are changed and lose their names.

@@ -14,7 +14,7 @@ final class Evaluation {
     /// See ``QueryStatistics``.
     var samplesProcessed = 0
     var samplesRead = 0
-    /// The same for each step of the query; nil if this was not requested, and during subqueries.
+    /// The sample counts for each step of the query; nil if this was not requested, and during subqueries.
     var stepCounts: StepCounts?
     /// Records the work of each node; nil if this was not requested.
     let recorder: WorkRecorder?

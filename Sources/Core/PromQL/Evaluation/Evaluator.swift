@@ -19,7 +19,8 @@ public enum Evaluator {
 
     /// Computes the ``ShardedAggregations`` of a query for the shards of series that the sources have.
     ///
-    /// - Parameter sources: Those of other selectors are empty. The places of series are their fingerprints.
+    /// - Parameter sources: The series of each selector; empty for selectors outside of these aggregations. Series
+    ///   are positioned by fingerprint.
     package static func aggregate(
         _ plan: QueryPlan,
         sources: [any SeriesSource],

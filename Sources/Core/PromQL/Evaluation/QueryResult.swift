@@ -8,7 +8,7 @@ public struct QueryResult: Sendable {
         case string(timestamp: Int64, text: String)
         /// The elements of an instant query, all with the same time, in the order that the query determines.
         case vector([VectorElement])
-        /// Sorted by labels.
+        /// The series, sorted by labels.
         ///
         /// Each series has at least one point.
         case matrix([ResultSeries])

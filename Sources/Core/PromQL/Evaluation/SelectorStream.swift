@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// The elements of an instant selector.
 final class SelectorStream: ElementStream {
-    /// What the value of an element is.
+    /// The quantity that an element has as its value.
     enum Content {
         case value
         /// The time of the sample, in seconds.
@@ -16,14 +16,14 @@ final class SelectorStream: ElementStream {
     private let source: any SeriesSource
     private let shift: TimeShift
     private let grid: StepGrid
-    /// Milliseconds.
+    /// The lookback delta in milliseconds.
     private let lookback: Int64
     private let isSmoothed: Bool
     let hasOneName: Bool
     /// The position for annotations.
     private let position: SourceRange
     private let content: Content
-    /// Which values of floats the reader of the elements needs.
+    /// The float values that the reader of the elements needs.
     private let needed: NeededValues
 
     init(
@@ -118,7 +118,7 @@ final class SelectorStream: ElementStream {
         column.setFloats(first < 0 ? 0..<0 : first..<last + 1)
     }
 
-    /// Does the same for series with histograms, or if something else than the value is needed.
+    /// Finds the newest samples of a series that has histograms, or of which something other than the value is needed.
     private func newest(_ memory: EvaluationMemory, _ index: Int) throws(EvaluationError) {
         let samples = memory.samples
         memory.column.removeAll()

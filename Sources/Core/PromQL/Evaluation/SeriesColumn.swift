@@ -12,7 +12,7 @@ struct SeriesColumn: Sendable {
     /// The step of the first element of ``values``.
     var firstStep: Int
     var values: [Double]
-    /// Empty if no step has a histogram.
+    /// The histogram at each step; empty if no step has a histogram.
     ///
     /// Otherwise there is one entry for each of ``values``, which is absent if there is a histogram.
     var histograms: [Histogram?] = []

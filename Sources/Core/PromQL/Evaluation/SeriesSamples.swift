@@ -3,7 +3,7 @@ public import MetricsModel
 /// The stored samples of one series, as input of an evaluation.
 public struct SeriesSamples: Sendable {
     public var labels: Labels
-    /// Includes staleness markers.
+    /// The samples, including staleness markers.
     public var samples: SampleColumns
 
     public init(labels: Labels, samples: SampleColumns) {

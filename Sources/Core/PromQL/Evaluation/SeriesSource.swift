@@ -41,10 +41,10 @@ public protocol SeriesSource: Sendable {
     /// - Throws: The reason why the samples cannot be read. The query then fails with it.
     func read(_ index: Int, into columns: inout SampleColumns) throws
 
-    /// Does the same if perhaps not all values are needed.
+    /// Reads a series of which not all values may be needed.
     func read(_ index: Int, needed: NeededValues, into columns: inout SampleColumns) throws
 
-    /// Does the same if floats between the windows are not needed: they may be left out.
+    /// Reads a series, and may omit the floats between the windows.
     func read(_ index: Int, in windows: SampleWindows, into columns: inout SampleColumns) throws
 
     /// Whether reads omit samples that the plan does not need; see `docs/design/summaries.md`.
@@ -53,7 +53,7 @@ public protocol SeriesSource: Sendable {
     /// Reads a series for a range function, if there are summaries.
     ///
     /// - Parameters:
-    ///   - windows: If there are any, floats between them may be left out without notice.
+    ///   - windows: If there are any, floats between them may be omitted without notice.
     ///   - omitted: Replaced by what summaries have omitted, in order of time: histograms if the series has any, else floats.
     func read(
         _ index: Int,
@@ -101,7 +101,7 @@ extension SeriesSource {
         try read(index, into: &columns)
     }
 
-    /// By default a place depends on the number of series.
+    /// By default a series' position is derived from its index and the number of series.
     public func place(at index: Int) -> UInt64 { .place(of: index, in: count) }
 
     public func withKey(at index: Int, _ body: (UnsafeBufferPointer<UInt8>) -> Void) {

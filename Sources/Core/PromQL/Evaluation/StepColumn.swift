@@ -13,7 +13,7 @@ final class StepColumn {
     /// Empty if no step has a histogram; otherwise one entry for each step of the grid.
     private(set) var histograms: [Histogram?] = []
 
-    /// Why histograms were left out; the evaluation then has to fail, because the column is incomplete.
+    /// Why histograms were omitted; the evaluation then has to fail, because the column is incomplete.
     private(set) var failure: EvaluationError?
     private let memory: ReusedMemory
     /// The bytes of the lists of ``histograms``.

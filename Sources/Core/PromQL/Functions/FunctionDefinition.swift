@@ -23,7 +23,7 @@ struct FunctionDefinition: Sendable {
     typealias Method<Result> =
         @Sendable (Evaluation) -> (Call, StepGrid) throws(EvaluationError) -> Result
 
-    /// What computes the function.
+    /// The implementation of a function.
     ///
     /// It also determines the type of the result.
     enum Implementation: Sendable {

@@ -40,9 +40,9 @@ enum RangeComputation: Sendable {
         case presence
         case first
         case last
-        /// In seconds.
+        /// The time of the first sample, in seconds.
         case firstTime
-        /// In seconds.
+        /// The time of the last sample, in seconds.
         case lastTime
     }
 
@@ -54,7 +54,7 @@ enum RangeComputation: Sendable {
         }
     }
 
-    /// Which values of floats it needs.
+    /// The float values that the computation needs.
     var neededValues: NeededValues {
         switch self {
         case .samples(.count), .samples(.presence): .markers

@@ -4,7 +4,7 @@ internal import MetricsModel
 struct CompensatedBuckets: Sendable {
     /// Strictly ascending.
     private var indexes: [Int32]
-    /// One for each of ``indexes``.
+    /// One sum for each of ``indexes``.
     private var sums: [KahanSum]
 
     var count: Int { indexes.count }

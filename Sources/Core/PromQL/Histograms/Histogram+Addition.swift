@@ -3,7 +3,7 @@ public import MetricsModel
 extension Histogram {
     /// The sum of two histograms at the lower one of their resolutions.
     ///
-    /// The smaller zero bucket is widened to the larger one. Of custom bounds, those that both have remain.
+    /// The smaller zero bucket is widened to the larger one. Only the custom bounds that both have remain.
     ///
     /// - Throws: An error if exactly one of them has custom bounds.
     public func adding(

@@ -3,7 +3,7 @@ package import MetricsModel
 extension Histogram {
     /// The text of a histogram in labels: `{count:3, sum:4, [-1,-0.5):1, (0.5,1]:2}`.
     ///
-    /// Buckets ascend; empty ones are left out.
+    /// Buckets ascend; empty ones are omitted.
     package var text: String {
         var text = "{count:\(FloatText.general(count)), sum:\(FloatText.general(sum))"
         for position in negative.indexes.indices.reversed() where negative.counts[position] != 0 {

@@ -2,7 +2,7 @@ internal import Glibc
 internal import MetricsModel
 
 extension Histogram {
-    /// Which observations remain when a histogram is cut at a value.
+    /// The observations that remain when a histogram is cut at a value.
     enum KeptSide {
         case below
         case above
@@ -10,9 +10,8 @@ extension Histogram {
 
     /// The observations on one side of a value: the operators `</` and `>/`.
     ///
-    /// Of a bucket that contains the value, an interpolated share remains. If any bucket is cut, the count is
-    /// that of the remaining buckets, and the sum is estimated from their middles. Otherwise both are
-    /// unchanged.
+    /// A bucket that contains the value keeps an interpolated share. If any bucket is cut, the count is that of the
+    /// remaining buckets, and the sum is estimated from their middles. Otherwise both are unchanged.
     func trimmed(at limit: Double, keeping side: KeptSide) -> Histogram {
         var result = self
         var rest = TrimRest()

@@ -3,9 +3,9 @@ internal import MetricsModel
 /// The zero bucket that a histogram would have with a higher threshold.
 struct WidenedZeroBucket: Sendable, Hashable {
     var count: Double
-    /// At least the requested one.
+    /// The new threshold, which is at least the requested one.
     ///
-    /// It cuts no bucket that is not empty.
+    /// It does not fall inside a non-empty bucket.
     var threshold: Double
 }
 

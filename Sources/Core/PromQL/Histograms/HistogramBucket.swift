@@ -2,12 +2,12 @@ internal import Glibc
 
 /// One bucket of a native histogram.
 public struct HistogramBucket: Sendable, Hashable {
-    /// Not greater than ``upper``; may be −Inf.
+    /// The lower bound, not greater than ``upper``; may be −Inf.
     public var lower: Double
     public var upper: Double
     public var includesLower: Bool
     public var includesUpper: Bool
-    /// Not cumulative.
+    /// The count of this bucket alone, not cumulative.
     public var count: Double
 
     public init(

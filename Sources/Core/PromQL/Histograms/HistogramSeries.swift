@@ -6,14 +6,15 @@ internal import MetricsModel
 struct HistogramSeries {
     /// Milliseconds, ascending.
     let timestamps: [Int64]
-    /// One for each of ``timestamps``.
+    /// One histogram for each of ``timestamps``.
     let values: [Histogram]
-    /// One for each of ``timestamps`` in milliseconds, 0 if unknown; empty if start timestamps are not used.
+    /// One start timestamp for each of ``timestamps`` in milliseconds, 0 if unknown; empty if start timestamps are
+    /// not used.
     let startTimestamps: [Int64]
-    /// For each sample the number of resets up to it.
+    /// For each sample, the number of resets up to it.
     private var resetCounts: [Int32] = []
     private var resetIndexes: [Int32] = []
-    /// For each sample the number of changes up to it.
+    /// For each sample, the number of changes up to it.
     private var changeCounts: [Int32] = []
     /// Whether all histograms have the same schema and none is a gauge.
     ///

@@ -7,9 +7,9 @@ struct HistogramWindow {
     /// A plain window has the samples after ``start`` up to ``end``. An extended one also has the samples
     /// around its edges.
     let indexes: Range<Int>
-    /// Milliseconds, excluded.
+    /// The exclusive start of the window, in milliseconds.
     let start: Int64
-    /// Milliseconds, included.
+    /// The inclusive end of the window, in milliseconds.
     let end: Int64
     /// The number of samples between these that were omitted.
     var omittedCount = 0

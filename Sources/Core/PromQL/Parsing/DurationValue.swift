@@ -1,15 +1,15 @@
 /// Conversions of seconds, as queries give them, to milliseconds.
 enum DurationValue {
-    /// What a literal duration is in milliseconds, rounded to nanoseconds and then cut.
+    /// Converts a literal duration to milliseconds by rounding to nanoseconds and then truncating.
     ///
-    /// What does not fit 64-bit nanoseconds, as NaN, becomes the smallest duration.
+    /// A value that does not fit 64-bit nanoseconds, such as NaN, becomes the smallest duration.
     static func milliseconds(_ seconds: Double) -> Int64 {
         guard let nanoseconds = Int64(exactly: (seconds * 1e9).rounded(.toNearestOrAwayFromZero))
         else { return Int64.min / 1_000_000 }
         return nanoseconds / 1_000_000
     }
 
-    /// Whether a duration of so many seconds fits 64-bit nanoseconds; NaN counts as fitting.
+    /// Whether a duration in seconds fits 64-bit nanoseconds; NaN counts as fitting.
     static func isInRange(_ seconds: Double) -> Bool {
         !(seconds > maximumSeconds || seconds < -maximumSeconds)
     }

@@ -17,13 +17,13 @@ struct ExpressionParser {
     private var nesting = 0
     /// Bytes of the compiled regular expressions so far.
     var programSize = 0
-    /// Is charged for the tree and its regular expressions, and can stop the parser; nil if nothing does.
+    /// The control that is charged for the tree and its regular expressions, and can stop the parser; nil if there is none.
     let control: EvaluationControl?
     /// Why `control` has stopped the parser; the error that the parser then throws has no meaning.
     private(set) var interruption: EvaluationError?
     private var tokenCount = 0
 
-    /// The memory of the tree is charged for so many tokens at a time, at so many bytes for each.
+    /// The memory of the tree is charged for `tokenCount` tokens at a time, at `tokenSize` bytes each.
     private static let charge = (tokenCount: 256, tokenSize: 128)
 
     init(

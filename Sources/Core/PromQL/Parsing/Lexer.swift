@@ -41,7 +41,7 @@ struct Lexer {
     private enum Mode {
         case general
         case braces
-        /// After `[`, up to and including the first number.
+        /// The mode after `[`, up to and including the first number.
         case duration
     }
 

@@ -6,7 +6,7 @@ public enum Parser {
     /// optimisation.
     public static let maximumDepth = 250
 
-    /// The most parentheses, calls, signs and operators that can be open at one position.
+    /// The maximum number of parentheses, calls, signs and operators that can be open at one position.
     ///
     /// This limits the stack that the parser needs: less than 5 KiB for each level, even without optimisation.
     public static let maximumNesting = 100
@@ -14,7 +14,8 @@ public enum Parser {
     /// The longest query in bytes.
     public static let maximumLength = 1 << 20
 
-    /// The most bytes of all compiled regular expressions of a query; plain text of the longest query needs half.
+    /// The maximum size in bytes of all compiled regular expressions of a query; plain text of the longest query
+    /// needs half.
     ///
     /// A few characters, such as `\pL{200}`, can need several megabytes.
     package static let maximumProgramSize = 48 << 20
@@ -35,7 +36,7 @@ public enum Parser {
 
     /// Parses and checks the query of a request.
     ///
-    /// - Parameter control: Is charged for the tree and its regular expressions, and can stop the parser.
+    /// - Parameter control: The control that is charged for the tree and its regular expressions, and can stop the parser.
     /// - Throws: ``ParseError``, or ``EvaluationError`` if `control` has stopped the parser.
     package static func parse(
         _ text: String,
@@ -54,7 +55,7 @@ public enum Parser {
         return try parser.parseSelector()
     }
 
-    /// Does the same for a request; see ``parse(_:features:control:)``.
+    /// Parses the selector of a request; see ``parse(_:features:control:)``.
     package static func parseSelector(
         _ text: String,
         control: EvaluationControl

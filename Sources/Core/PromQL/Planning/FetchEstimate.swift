@@ -2,7 +2,7 @@
 public struct FetchEstimate: Sendable, Hashable {
     /// The number of series.
     ///
-    /// A series counts once, even if it is in several places.
+    /// A series counts once, even if it is in several sources.
     public var seriesCount: Int
     /// Whether the true number may be lower, because not all matchers were tested.
     public var isUpperBound: Bool

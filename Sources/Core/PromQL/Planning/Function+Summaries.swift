@@ -1,7 +1,7 @@
 internal import MetricsModel
 
 extension Function {
-    /// What a function of a range vector needs of a summary; nil if it needs all samples.
+    /// The information that a range function needs from a summary; nil if it needs all samples.
     var summaryFact: SummaryFact? {
         switch self {
         case .rate, .increase: .counter

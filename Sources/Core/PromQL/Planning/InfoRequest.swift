@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Which info series a call of `info` needs, which of their labels, and for which time.
+/// The info series, labels and time range that a call of `info` needs.
 struct InfoRequest {
     /// The labels by which info series are joined to elements.
     static let identifyingLabels = ["instance", "job"]
@@ -33,8 +33,7 @@ struct InfoRequest {
         shift = call.arguments[0].sharedShift() ?? TimeShift()
     }
 
-    /// What to fetch: only the matchers on the name, because series without the requested labels are needed,
-    /// too.
+    /// The matchers to fetch with: only those on the name, because series without the requested labels are needed, too.
     var fetchedMatchers: [LabelMatcher] {
         guard !nameMatchers.contains(where: Self.isPositive),
             let suffix = try? LabelMatcher(

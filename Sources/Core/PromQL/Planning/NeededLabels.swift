@@ -3,7 +3,7 @@ internal import MetricsModel
 /// The labels of an operand's elements that influence the result of the operators above it.
 public enum NeededLabels: Sendable, Hashable {
     case all
-    /// Only these, sorted.
+    /// Only these labels, sorted.
     case only([String])
     /// All except these, sorted.
     case allBut([String])

@@ -8,7 +8,7 @@ public struct PlanNode: Sendable {
     ///
     /// A long text is cut and ends with `…`.
     public let text: String
-    /// Its position in the query, which is different for each node.
+    /// The node's position in the query, which is different for each node.
     public let sourceRange: SourceRange
     public let valueType: ValueType
     public let method: Method
@@ -18,7 +18,7 @@ public struct PlanNode: Sendable {
     public let neededLabels: NeededLabels
     /// The times of evaluation; nil if it is never evaluated.
     public let grid: Grid?
-    /// What a selector reads.
+    /// The data that a selector node reads.
     ///
     /// For a call of `info`, these are the info series.
     public let selector: Selector?

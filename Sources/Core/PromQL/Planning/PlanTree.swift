@@ -1,7 +1,7 @@
 /// A readable description of how a query will be evaluated.
 public struct PlanTree: Sendable {
     public let root: PlanNode
-    /// What is fetched before the evaluation.
+    /// The selectors that are fetched before the evaluation.
     public let fetches: [PlannedSelector]
     /// An estimate for each fetch; empty if no estimates were made.
     public var estimates: [FetchEstimate] = []

@@ -6,7 +6,7 @@ internal import MetricsModel
 struct PlanTreeBuilder {
     private let plan: QueryPlan
     private let planner: SelectorPlanner
-    /// For each fetch the number of selectors that read it.
+    /// For each fetch, the number of selectors that read it.
     private let uses: [Int: Int]
 
     /// The longest text of a node in bytes.
@@ -31,7 +31,7 @@ struct PlanTreeBuilder {
         over grid: StepGrid?,
         needing labels: NeededLabels
     ) -> PlanNode {
-        // Nodes that change nothing are left out.
+        // Nodes that change nothing are omitted.
         switch expression {
         case .parenthesized(let node):
             return self.node(node.expression, over: grid, needing: labels)

@@ -15,7 +15,7 @@ public struct QueryParameters: Sendable, Hashable {
     /// The step of subqueries without one.
     public var defaultSubqueryStep: Int64
     public var features: EvaluationFeatures
-    /// The most samples that may be in memory at the same time.
+    /// The maximum number of samples that may be in memory at the same time.
     public var maxSamples: Int
 
     public static let standardLookbackDelta: Int64 = 300_000

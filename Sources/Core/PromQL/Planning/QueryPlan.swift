@@ -10,13 +10,13 @@ public struct QueryPlan: Sendable {
     /// The text of the query, to which the positions in annotations refer.
     public let text: String
     public private(set) var parameters: QueryParameters
-    /// What to fetch.
+    /// The selectors to fetch.
     ///
     /// The evaluation expects the data in this order.
     public private(set) var selectors: [PlannedSelector] = []
-    /// For each selector in the expression its index in ``selectors``.
+    /// For each selector in the expression, its index in ``selectors``.
     private(set) var selectorIndex: [SourceRange: Int] = [:]
-    /// For each call of `info` the index of its info series in ``selectors``.
+    /// For each call of `info`, the index of its info series in ``selectors``.
     private(set) var infoIndex: [SourceRange: Int] = [:]
     /// Whether it is a range query whose steps have the same results in each ``part(_:)``.
     package let isDivisible: Bool

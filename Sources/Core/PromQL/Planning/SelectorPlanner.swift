@@ -101,7 +101,7 @@ struct SelectorPlanner {
         return TimeRange(start: after.saturatingAdd(1), end: through.saturatingAdd(1))
     }
 
-    /// What summaries must have for a selector; nil if they are not enough.
+    /// The requirements of a selector on summaries; nil if summaries are not enough.
     private func use(
         by function: Function?,
         of selector: VectorSelector,

@@ -35,7 +35,7 @@ package struct ShardedAggregations: Sendable {
     package var selectors: Set<Int> { Set(operands.values.map(\.index)) }
 
     private static func operand(_ expression: Expression, _ plan: QueryPlan) -> Operand? {
-        // What is computed once for all steps has no place by fingerprint.
+        // A step-invariant result is computed once, and its series are not positioned by fingerprint.
         guard !expression.isStepInvariant else { return nil }
         let inputs: [Expression]
         switch expression {

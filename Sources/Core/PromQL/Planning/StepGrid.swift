@@ -37,7 +37,7 @@ struct StepGrid: Hashable {
         count = Int((last.saturatingSubtract(first) / step).saturatingAdd(1))
     }
 
-    /// Milliseconds.
+    /// The time of a step in milliseconds.
     func time(_ index: Int) -> Int64 { start + Int64(index) * step }
 
     var last: Int64 { time(count - 1) }
@@ -45,6 +45,6 @@ struct StepGrid: Hashable {
     /// Whether it covers a time range, even if there is only one step in it.
     var isRange: Bool { end > start }
 
-    /// Only the first step.
+    /// A grid with only the first step.
     var first: StepGrid { StepGrid(time: start) }
 }

@@ -11,7 +11,7 @@ public struct BinaryOperation: Sendable {
     ///
     /// It is stored, because determining it from the operands would walk over the whole tree.
     public let valueType: ValueType
-    /// From the start of the left operand to the end of the right one.
+    /// The range from the start of the left operand to the end of the right one.
     public let sourceRange: SourceRange
 
     public init(

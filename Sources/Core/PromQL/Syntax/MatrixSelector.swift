@@ -8,7 +8,7 @@ public struct MatrixSelector: Sendable {
     public var range: Int64
     /// The range as an expression that depends on the time range of the query; nil when it is resolved.
     public var rangeExpression: DurationExpression?
-    /// From the selector's first byte to the end of its last modifier.
+    /// The range from the selector's first byte to the end of its last modifier.
     public var sourceRange: SourceRange
 
     public init(

@@ -3,7 +3,7 @@ public struct UnaryOperation: Sendable {
     /// Whether the sign is `-`; `+` changes nothing.
     public var isNegation: Bool
     public var operand: Expression
-    /// From the sign to the end of the operand.
+    /// The range from the sign to the end of the operand.
     public var sourceRange: SourceRange
 
     public init(isNegation: Bool, operand: Expression, sourceRange: SourceRange) {

@@ -18,7 +18,7 @@ package enum QuotedText {
 
     /// Bytes in double quotes.
     ///
-    /// Those that are not valid UTF-8 are escaped as `\xHH`.
+    /// Bytes that are not valid UTF-8 are escaped as `\xHH`.
     static func quote(bytes: [UInt8]) -> String {
         var result = "\""
         var decoder = UTF8.ForwardParser()
@@ -66,7 +66,7 @@ package enum QuotedText {
 
     /// A character as `U+0041 'A'`.
     ///
-    /// The second part is left out if it is not printable.
+    /// The second part is omitted if it is not printable.
     static func codePoint(_ scalar: Unicode.Scalar) -> String {
         let number = "U+" + hexadecimal(scalar.value, width: 4).uppercased()
         return isPrintable(scalar) ? "\(number) '\(scalar)'" : number

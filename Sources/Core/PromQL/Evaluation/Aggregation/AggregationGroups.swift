@@ -12,7 +12,7 @@ struct AggregationGroups {
         var steps: Range<Int>
     }
 
-    /// In order of their first element.
+    /// The groups, in order of their first element.
     let groups: [Group]
 
     init(

@@ -22,7 +22,7 @@ extension Evaluation {
         }
         var columns = try vector(node.expression, grid)
         switch node.expression.withoutParentheses {
-        // Of equal elements the first one is chosen, and here their order may depend on other steps.
+        // Among equal elements the first one is chosen, and here their order may depend on other steps.
         case .aggregation, .binary: columns = ListStream(columns, grid).columns
         default: break
         }

@@ -44,7 +44,7 @@ private struct ValueCounts {
     /// It is removed if `without` names it.
     private let keepsLabel: Bool
     private var index = GroupIndex()
-    /// For each occurrence its group and its step.
+    /// For each occurrence, its group and its step.
     private var groups: [Int] = []
     private var steps: [Int32] = []
     /// The labels of the element's group without the label for the value.

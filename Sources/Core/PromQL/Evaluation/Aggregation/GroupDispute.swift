@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// What is wrong with a group at one step whose histograms cannot be added, or only without some of their bounds.
+/// The conflict in a group at one step whose histograms cannot be added, or only by dropping some of their bounds.
 ///
 /// The annotations depend on the order of the series by labels: what comes after the first series that does not fit is
 /// not looked at. An aggregation gets its elements in another order, so these groups are looked at again.

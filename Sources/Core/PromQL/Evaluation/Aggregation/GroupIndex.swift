@@ -45,7 +45,7 @@ struct GroupIndex: Sendable {
 
     /// The group of each element, according to the labels that a projection keeps.
     ///
-    /// - Parameter budget: Is charged for each new key, and for one copy of it as labels.
+    /// - Parameter budget: The budget that is charged for each new key, and for one copy of it as labels.
     mutating func groups(
         of columns: [SeriesColumn],
         _ projection: LabelProjection,

@@ -5,7 +5,7 @@ struct GroupedFold<Fold: GroupFold>: Sendable {
     private let stepCount: Int
     private let histogramUse: HistogramUse
     private var index = GroupIndex()
-    /// For each group whether its name is removed at the end of the query.
+    /// For each group, whether its name is removed at the end of the query.
     private var dropsName: [Bool] = []
     private var fold = Fold()
     private var histograms = HistogramFold()

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// What an aggregation does with histograms.
+/// How an aggregation treats histograms.
 enum HistogramUse: Sendable {
     case sum
     case average
@@ -11,7 +11,7 @@ enum HistogramUse: Sendable {
 
 /// Accumulates the histograms of each group at each step.
 struct HistogramFold: Sendable {
-    /// What is known of one slot.
+    /// The state of one slot.
     private struct Slot: Sendable {
         var count: Int32 = 0
         var sum: HistogramSum?

@@ -29,7 +29,7 @@ enum Quantile {
     /// Sorts values; equal ones, such as 0 and -0, keep their order.
     static func sort(_ values: inout [Double]) { values.sort { precedes($0, $1) } }
 
-    /// Moves the values of a rank and of the next one to the places that they have when all are sorted.
+    /// Moves the values of a rank and of the next one to the positions that they have when all are sorted.
     ///
     /// This is Hoare's quickselect. It does not keep the order of equal values. That order matters for NaN and -0, so
     /// lists with these are left unchanged.
@@ -63,7 +63,7 @@ enum Quantile {
 
     /// Moves the values that pass a test to the front of a range, and returns where the others begin.
     ///
-    /// Has no branch on the test, which the processor could not predict.
+    /// The loop has no branch on the test, which the processor could not predict.
     @inline(__always)
     private static func partition(
         _ range: Range<Int>,

@@ -12,7 +12,7 @@ final class SpanFold<Fold: GroupFold>: Sendable {
     /// The annotation for elements with histograms; nil if these count.
     private let ignored: Annotation?
     private let place: SourceRange
-    /// Parts that are no longer needed, for their memory.
+    /// Unused parts, kept to reuse their memory.
     ///
     /// With many groups and steps, a part takes megabytes: allocating them for each part costs more than filling them.
     private let free = Mutex<[Part]>([])
@@ -80,7 +80,7 @@ final class SpanFold<Fold: GroupFold>: Sendable {
 
     /// Keeps the memory of a part for the next spans.
     ///
-    /// - Parameter count: So many of its groups are now elsewhere.
+    /// - Parameter count: The number of the part's groups that were moved elsewhere and stay charged to the budget.
     func drop(_ part: inout Part, keeping count: Int = 0) {
         let slotCount = (part.groupCount - count) * stepCount
         budget.release(

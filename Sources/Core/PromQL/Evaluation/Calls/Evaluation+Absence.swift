@@ -58,7 +58,7 @@ extension Evaluation {
 
     /// The labels that a missing series would have according to the matchers.
     ///
-    /// An equality matcher sets a label. If there is another matcher for the same label, the label is left out.
+    /// An equality matcher sets a label. If there is another matcher for the same label, the label is omitted.
     private static func labels(impliedBy matchers: [LabelMatcher]) -> Labels {
         var builder = LabelsBuilder()
         var seen: Set<ByteString> = []

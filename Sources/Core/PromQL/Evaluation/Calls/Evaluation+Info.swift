@@ -81,7 +81,7 @@ private struct InfoJoin {
 
     private var requiresMatch: Bool { request.dataMatchers.contains { !$0.matchesEmpty } }
 
-    /// For each info metric the index of the series with the newest sample.
+    /// For each info metric, the index of the series with the newest sample.
     private func newestSources(at step: Int) throws(EvaluationError) -> [Int] {
         var newest: [ByteString: Int] = [:]
         for (index, source) in sources.enumerated() {

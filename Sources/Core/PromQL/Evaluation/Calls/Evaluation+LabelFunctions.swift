@@ -50,7 +50,7 @@ extension Evaluation {
     /// nested calls can multiply their size.
     ///
     /// - Parameters:
-    ///   - parts: A value has at most so many bytes of fixed text, and so many values of labels.
+    ///   - parts: The maximum number of bytes of fixed text, and of label values, in a new value.
     ///   - instructionCount: The size of the regular expression that is run on a label.
     private func relabeled(
         _ columns: [SeriesColumn],

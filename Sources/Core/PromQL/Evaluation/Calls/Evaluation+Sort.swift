@@ -85,7 +85,7 @@ extension Evaluation {
 }
 
 extension SeriesColumn {
-    /// Only the floats; nil if there are none.
+    /// The column with only its floats; nil if there are none.
     fileprivate var withoutHistograms: SeriesColumn? {
         ColumnBuilder(floats: values, from: firstStep).column(labels, dropsName: dropsName)
     }

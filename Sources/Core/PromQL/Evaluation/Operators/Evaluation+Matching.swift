@@ -58,6 +58,6 @@ private struct PairRemarks {
         last[step] = (element, annotation)
     }
 
-    /// In the order of the steps.
+    /// The annotations, in the order of the steps.
     var annotations: [Annotation] { last.sorted { $0.key < $1.key }.map(\.value.annotation) }
 }

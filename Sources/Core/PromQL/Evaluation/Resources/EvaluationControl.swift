@@ -16,7 +16,7 @@ public struct EvaluationControl: Sendable {
     /// Counts the bytes that the evaluation holds.
     public let memory: MemoryAccount
 
-    /// What to record besides the result.
+    /// The details to record besides the result.
     ///
     /// Recording takes time.
     public let recording: Recording
@@ -77,7 +77,7 @@ public struct EvaluationControl: Sendable {
         return compile()
     }
 
-    /// What an evaluation can record.
+    /// The details that an evaluation can record.
     public struct Recording: OptionSet, Sendable {
         public let rawValue: UInt8
 

@@ -12,7 +12,7 @@ package protocol MemorySource: Sendable {
 public final class MemoryAccount: Sendable {
     /// The name that appears in error messages.
     public let name: String
-    /// The most bytes that may be held.
+    /// The maximum number of bytes that may be held.
     public let limit: Int
     private let source: (any MemorySource)?
     private let held = Atomic(0)
@@ -22,7 +22,7 @@ public final class MemoryAccount: Sendable {
     ///
     /// - Parameters:
     ///   - name: Usually the name of the setting, such as `querier.maxQueryMemory`.
-    ///   - limit: The most bytes that may be held at the same time.
+    ///   - limit: The maximum number of bytes that may be held at the same time.
     ///   - parent: An account in which all bytes of this one count, too.
     public init(name: String, limit: Int, parent: MemoryAccount? = nil) {
         self.name = name
@@ -47,7 +47,7 @@ public final class MemoryAccount: Sendable {
     /// Bytes held now.
     public var current: Int { held.load(ordering: .relaxed) }
 
-    /// The most bytes that were held at the same time.
+    /// The peak number of bytes that were held at the same time.
     public var peak: Int { highest.load(ordering: .relaxed) }
 
     /// Counts bytes before they are allocated.
@@ -79,7 +79,7 @@ extension MemoryAccount: MemorySource {}
 public struct MemoryLimitExceeded: Error, Hashable, Sendable, CustomStringConvertible {
     /// The account's name.
     public let name: String
-    /// The most bytes that may be held at the same time.
+    /// The maximum number of bytes that may be held at the same time.
     public let limit: Int
     /// The bytes that would have been held.
     public let needed: Int

@@ -22,7 +22,7 @@ public struct QueryStatistics: Sendable, Hashable {
     ///
     /// A sample counts once for each selector, regardless of windows.
     public var samplesRead: Int
-    /// The most samples that were held at the same time.
+    /// The peak number of samples that were held at the same time.
     public var peakSamples: Int
     /// ``totalQueryableSamples`` for each step in order of time; empty unless it was requested.
     public var totalQueryableSamplesPerStep: [StepCount]
@@ -61,7 +61,7 @@ public struct QueryTimings: Sendable, Hashable {
     public var innerEval: Duration
     /// Waiting for the concurrency limiter.
     public var execQueue: Duration
-    /// From the request to the result.
+    /// The time from the request to the result.
     public var execTotal: Duration
 
     public init(

@@ -4,7 +4,7 @@ internal import Synchronization
 ///
 /// Several threads may use it.
 final class SampleBudget: Sendable {
-    /// What is held at one moment.
+    /// A snapshot of the budget in use.
     struct Mark {
         let count: Int
         fileprivate let extraSize: Int

@@ -44,7 +44,7 @@ extension EvaluationControl {
 
     /// Transforms each element.
     ///
-    /// If the body returns nil, the element is left out.
+    /// If the body returns nil, the element is omitted.
     func compactMap<Element, Made>(
         _ elements: [Element],
         _ make: (Element) throws(EvaluationError) -> Made?

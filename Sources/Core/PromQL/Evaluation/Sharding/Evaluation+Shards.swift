@@ -1,14 +1,14 @@
 /// How an evaluation takes part in a query that is divided by series.
 enum Sharding {
     case none
-    /// Its sources have some shards, for which it writes the groups.
+    /// The evaluation reads some shards and writes their groups.
     case part(ShardedAggregations, PartialAggregates)
-    /// It has the groups of all shards, and no series of them.
+    /// The evaluation receives the groups of all shards instead of their series.
     case joined(ShardedAggregations, PartialAggregates)
 }
 
 extension Evaluation {
-    /// What an evaluation does with one aggregation.
+    /// The role of an evaluation in one aggregation.
     enum AggregationRole {
         case whole
         case part

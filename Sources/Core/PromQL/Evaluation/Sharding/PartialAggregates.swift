@@ -7,7 +7,7 @@ package struct PartialAggregates: Sendable {
         let bytes: [UInt8]
     }
 
-    /// By the position of the aggregation; shards without series are left out.
+    /// The spans, by the position of the aggregation; shards without series are omitted.
     var spans: [SourceRange: [Span]] = [:]
 
     package init() {}

@@ -4,15 +4,15 @@ internal import MetricsModel
 ///
 /// `docs/design/deltas.md` says why they are added up here, and not when they are written.
 struct DeltaWindow {
-    /// Of the whole series, in milliseconds.
+    /// The timestamps of the whole series, in milliseconds.
     let timestamps: [Int64]
-    /// Of the whole series; 0 if unknown, and empty if all are.
+    /// The start timestamps of the whole series; 0 if unknown, and empty if all are.
     let starts: [Int64]
     /// The samples in the window; not empty.
     let indexes: Range<Int>
-    /// Milliseconds, excluded.
+    /// The exclusive start of the window, in milliseconds.
     let start: Int64
-    /// Milliseconds, included.
+    /// The inclusive end of the window, in milliseconds.
     let end: Int64
 
     /// The label that marks a series of deltas.

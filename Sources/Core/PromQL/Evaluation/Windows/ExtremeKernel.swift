@@ -7,7 +7,7 @@ struct ExtremeKernel: WindowKernel {
     private var series: FloatSeries
     /// Indexes of samples.
     ///
-    /// Those before `first` have left the queue.
+    /// The entries before `first` have left the queue.
     private var queue: [Int32] = []
     private var first = 0
     private var end = 0
@@ -48,7 +48,7 @@ struct ExtremeKernel: WindowKernel {
             queue.removeAll(keepingCapacity: true)
             first = 0
         }
-        // Of equal samples the earlier one stays in front, because 0 and -0 are equal but not identical.
+        // Among equal samples the earlier one stays in front, because 0 and -0 are equal but not identical.
         while queue.count > first {
             let other = series.values[Int(queue[queue.count - 1])]
             guard isMaximum ? other < value : other > value else { break }

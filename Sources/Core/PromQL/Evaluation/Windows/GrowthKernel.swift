@@ -178,7 +178,7 @@ struct ResetCursor {
         }
     }
 
-    /// Without branches, so that the compiler can compare several values at a time.
+    /// Whether the values may decrease; branch-free, so that the compiler can compare several values at a time.
     private static func mayDecrease(_ values: UnsafeBufferPointer<Double>) -> Bool {
         var differences: UInt64 = 0
         for index in 1..<values.count {

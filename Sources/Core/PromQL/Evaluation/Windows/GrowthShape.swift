@@ -6,7 +6,7 @@ internal import Glibc
 /// All series of a scrape have the same timestamps, so this is computed once for all of them. It takes most of
 /// the time of these functions, mainly for divisions.
 final class GrowthShape: Sendable {
-    /// What is needed of each window.
+    /// The precomputed data of one window.
     ///
     /// As small as possible: every series reads all of them.
     private struct Step {
@@ -21,7 +21,7 @@ final class GrowthShape: Sendable {
     let timestamps: [Int64]
     /// The windows up to the last one that contains a sample.
     private let steps: [Step]
-    /// What is also needed of a window if its series may have begun at 0 there.
+    /// The additional data that each window needs if its series may have begun at 0 there.
     private let extrapolations: [Extrapolation]
     /// The number of samples in all windows; a sample in several windows counts for each.
     let processed: Int

@@ -7,7 +7,7 @@ internal import Synchronization
 /// It makes no difference to the results, only to the time.
 final class GrowthShapes: Sendable {
     private struct State {
-        /// By the hash of their timestamps.
+        /// The shapes, by the hash of their timestamps.
         var shapes: [UInt64: GrowthShape] = [:]
         /// The same shapes by the hash of their encoded timestamps.
         var encoded: [UInt64: EncodedShape] = [:]
@@ -20,7 +20,7 @@ final class GrowthShapes: Sendable {
     /// A shape for series that were read without their timestamps.
     private struct EncodedShape {
         let shape: GrowthShape
-        /// What the source has instead of timestamps.
+        /// The source's encoded timestamps.
         let times: [UInt8]
         /// The range of samples that lie in any window.
         let inside: Range<Int>
@@ -32,15 +32,15 @@ final class GrowthShapes: Sendable {
     private let memory: MemoryAccount
     private let state = Mutex(State())
 
-    /// The most bytes of all shapes of one function.
+    /// The maximum size in bytes of all shapes of one function.
     ///
     /// For other timestamps, everything is computed for each series.
     private static let maximumSize = 16 << 20
-    /// As long as there are fewer shapes, one is made for timestamps that occur for the first time.
+    /// The number of shapes below which a shape is built even for timestamps that occur for the first time.
     private static let eagerCount = 128
-    /// The most hashes to remember.
+    /// The maximum number of hashes to remember.
     private static let maximumSeen = 4096
-    /// With fewer steps, a shape saves too little time for its memory.
+    /// The minimum number of steps; with fewer, a shape saves too little time to justify its memory.
     private static let fewestSteps = 8
     /// The greatest number of steps for which a single shape fits into ``maximumSize``.
     private static let mostSteps = maximumSize / 64

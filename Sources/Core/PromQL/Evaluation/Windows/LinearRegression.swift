@@ -1,6 +1,6 @@
 /// The straight line that fits the samples of a window best (least squares, with compensated sums).
 struct LinearRegression {
-    /// Per second.
+    /// The slope per second.
     let slope: Double
     /// The value of the line at the origin.
     let intercept: Double

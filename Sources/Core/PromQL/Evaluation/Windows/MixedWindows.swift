@@ -84,7 +84,7 @@ struct MixedWindows {
     /// Sets the number of pairs of omitted histograms, which no function needs, to their weight in the limit on samples.
     private func weighted(_ omitted: [OmittedSamples]) -> [OmittedSamples] {
         omitted.map { run in
-            // They have the layout of their neighbours.
+            // Omitted histograms have the layout of their neighbours.
             let next = histograms.timestamps.partitioningIndex { $0 > run.after }
             let weight = next < histograms.values.count ? histograms.values[next].budget : 0
             return OmittedSamples(after: run.after, count: run.count, pairCount: weight * run.count)

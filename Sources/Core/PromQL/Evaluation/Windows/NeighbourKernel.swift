@@ -40,7 +40,7 @@ enum Fall: NeighbourPair {
     static func matches(_ older: Double, _ newer: Double) -> Bool { newer < older }
 }
 
-/// Does the same for anchored windows, which begin with the last sample before their start.
+/// The counting kernel for anchored windows, which begin with the last sample before their start.
 struct ExtendedCountKernel: WindowKernel {
     let matches: (_ older: Double, _ newer: Double) -> Bool
 
@@ -58,7 +58,7 @@ struct ExtendedCountKernel: WindowKernel {
 
 /// `irate` and `idelta`: the difference of the last two samples in a window.
 enum InstantGrowth {
-    /// Per second.
+    /// The rate per second.
     ///
     /// After a reset between both samples, counting began at 0.
     static func rate(_ window: Window) -> Double {

@@ -7,7 +7,7 @@ struct RangeInput: Sendable {
     let hasOneName: Bool
     /// Whether the samples are those of a selector, and not results of a subquery.
     let isStored: Bool
-    /// For each series whether its name is removed at the end of the query; empty if none is.
+    /// For each series, whether its name is removed at the end of the query; empty if none is.
     var namesToDrop: [Bool] = []
     let windows: WindowGrid
 
@@ -23,7 +23,7 @@ final class RangeFunctionStream: ElementStream {
     private let shapes: GrowthShapes?
     /// Floats outside of these have no effect; nil if all may matter.
     private let windows: SampleWindows?
-    /// What the function needs of summaries; nil if the source has none.
+    /// The information that the function needs from summaries; nil if the source has none.
     private let summaryFact: SummaryFact?
     private let mayHaveNonCounters: Bool
     private let mayHaveDeltas: Bool
@@ -160,7 +160,7 @@ final class RangeFunctionStream: ElementStream {
     }
 }
 
-/// What happens to the names of elements whose values no longer belong to the metric.
+/// The policy for the names of elements whose values no longer belong to the metric.
 enum NamePolicy: Sendable {
     case keep
     case drop

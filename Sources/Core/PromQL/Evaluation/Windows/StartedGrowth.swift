@@ -1,7 +1,7 @@
 /// `rate`, `increase` and `irate` of floats, at least some of which have start timestamps.
 struct StartedGrowth {
     private let series: FloatSeries
-    /// Milliseconds, 0 if unknown; empty if start timestamps are not used.
+    /// The start timestamps in milliseconds, 0 if unknown; empty if start timestamps are not used.
     private let starts: [Int64]
 
     init(_ series: FloatSeries, starts: [Int64]) {

@@ -4,10 +4,10 @@ internal import MetricsModel
 ///
 /// Integers have exact sums, from which the samples that leave a window are subtracted.
 ///
-/// Of other values, short windows are added up again for each step, in order of time. A longer window is divided at the
-/// multiple of its length that lies in it: into the sums from each sample to this time, and one sum from there to the
-/// end. So the cost of a step does not depend on the length of the window, and the result at a step does not depend on
-/// the steps before. Thanks to compensation, it equals the sum in order of time.
+/// For other values, short windows are added up again for each step, in order of time. A longer window is divided
+/// at the multiple of its length that lies in it: into the sums from each sample to this time, and one sum from
+/// there to the end. So the cost of a step does not depend on the length of the window, and the result at a step
+/// does not depend on the steps before. Thanks to compensation, it equals the sum in order of time.
 struct SumKernel: WindowKernel {
     let isAverage: Bool
     private var series: FloatSeries

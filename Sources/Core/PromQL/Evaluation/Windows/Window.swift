@@ -7,9 +7,9 @@ struct Window {
     let values: UnsafeBufferPointer<Double>
     /// The index of the window's first sample in the series.
     let firstIndex: Int
-    /// Milliseconds, excluded.
+    /// The exclusive start of the window, in milliseconds.
     let start: Int64
-    /// Milliseconds, included.
+    /// The inclusive end of the window, in milliseconds.
     let end: Int64
     /// The step of the grid.
     let step: Int
@@ -47,7 +47,7 @@ struct FloatSeries {
 struct WindowGrid: Sendable {
     let grid: StepGrid
     let shift: TimeShift
-    /// Milliseconds.
+    /// The length of a window in milliseconds.
     let range: Int64
     let edges: WindowEdges
     /// How many milliseconds anchored and smoothed windows reach farther than plain ones.
