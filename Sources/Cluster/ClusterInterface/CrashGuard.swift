@@ -1,12 +1,12 @@
 internal import MetricsModel
 internal import Synchronization
 
-/// Sets work aside that was running when the process died twice, so that it cannot end the process again and again.
+/// Suspends work that was running when the process died twice, so that it cannot end the process again and again.
 ///
-/// A small file names the work that runs. Work that is set aside is tried again after a wait, which doubles with each
+/// A small file names the work that runs. Suspended work is tried again after a wait, which doubles with each
 /// further death: the process may have died of something else.
 package final class CrashGuard: Sendable {
-    /// The error of work that is set aside.
+    /// The error thrown for suspended work.
     package struct SetAside: Error, CustomStringConvertible {
         package let description: String
     }
@@ -53,7 +53,7 @@ package final class CrashGuard: Sendable {
         if !entries.isEmpty { save(Self.text(entries)) }
     }
 
-    /// Runs work, unless it is set aside.
+    /// Runs work, unless it is suspended.
     ///
     /// - Parameter name: Tells the work from others, also after a restart; it has no tab and no line break.
     /// - Throws: ``SetAside``, or the error of the work.
@@ -104,6 +104,6 @@ package final class CrashGuard: Sendable {
 }
 
 extension CrashGuard {
-    /// A guard that remembers nothing, and so sets nothing aside.
+    /// A guard that remembers nothing, and so never suspends work.
     package static var none: CrashGuard { CrashGuard(text: nil, now: { 0 }, save: { _ in }) }
 }

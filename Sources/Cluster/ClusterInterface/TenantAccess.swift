@@ -21,7 +21,7 @@ public protocol ExpressionEvaluator: Sendable {
         at time: Int64
     ) async throws -> [SampledSeries]
 
-    /// The same, with what it was computed from.
+    /// Evaluates an expression, and also returns what the result was computed from.
     func result(
         of expression: String,
         of tenant: TenantID,
@@ -29,7 +29,8 @@ public protocol ExpressionEvaluator: Sendable {
         at time: Int64
     ) async throws -> ExpressionResult
 
-    /// The same, in the order that Prometheus gives: for example, what is on the left of `or` comes first.
+    /// Evaluates an expression, with the elements in the order that Prometheus gives: for example, what is on the
+    /// left of `or` comes first.
     func orderedElements(
         of expression: String,
         of tenant: TenantID,
@@ -53,7 +54,7 @@ public protocol ExpressionEvaluator: Sendable {
 }
 
 extension ExpressionEvaluator {
-    /// By default in the order of ``evaluate(_:of:reading:at:)``.
+    /// By default the elements have the order of ``evaluate(_:of:reading:at:)``.
     public func orderedElements(
         of expression: String,
         of tenant: TenantID,
@@ -63,7 +64,7 @@ extension ExpressionEvaluator {
         try await evaluate(expression, of: tenant, reading: sources, at: time)
     }
 
-    /// By default it is not known, so rules never wait for samples.
+    /// By default the time is unknown, so rules never wait for samples.
     public func newestSent(by tenant: TenantID) async throws -> Int64? { nil }
 
     /// Runs the work at once, on the caller's thread.
@@ -133,13 +134,13 @@ public struct SampledSeries: Sendable {
     }
 }
 
-/// What became of samples whose quorum was reached.
+/// The outcome of a write that reached its quorum.
 public struct SampleWriteAnswer: Sendable, Equatable {
-    /// Samples that a quorum has, those that it had before included.
+    /// The number of samples that a quorum has, including those that it already had.
     public var writtenCount: Int
     /// Samples that were refused for good.
     public var refusedCount: Int
-    /// Those of them whose series has another sample at their time, or a later one.
+    /// The refused samples whose series has another sample at their time, or a later one.
     public var conflictCount = 0
     /// The first refusal with its series, and the count of each reason; nil if nothing was refused.
     public var message: String?

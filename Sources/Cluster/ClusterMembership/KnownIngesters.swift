@@ -27,7 +27,7 @@ package struct KnownIngesters: Sendable, Equatable {
     /// The numbers that are read from a text; sums of them cannot overflow.
     private static let numbers: Range<Int64> = 0..<1 << 53
 
-    /// Reads ``text``; damaged lines are left out.
+    /// Reads ``text``; damaged lines are skipped.
     package init(text: String) {
         for line in text.split(separator: "\n") {
             let words = line.split(separator: " ", maxSplits: 5, omittingEmptySubsequences: false)
@@ -80,8 +80,8 @@ package struct KnownIngesters: Sendable, Equatable {
     /// The registrations that a database lacks, by instance.
     ///
     /// - Parameters:
-    ///   - epochs: What the database has for ``instances``.
-    ///   - members: Its ring.
+    ///   - epochs: The epochs that the database has for ``instances``.
+    ///   - members: The ring members in that database.
     package func lost(epochs: [String: Int64], members: [RingMember]) -> [LostRegistration] {
         let rows = Dictionary(members.map { ($0.instance, $0) }) { first, _ in first }
         return entries.sorted { $0.key < $1.key }.compactMap { instance, entry in

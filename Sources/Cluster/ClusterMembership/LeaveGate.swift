@@ -22,9 +22,9 @@ package struct LeaveGate: Sendable {
     private let onEvent: @Sendable (Event) -> Void
 
     private static let leaseName = "ring/leave"
-    /// Others wait so long if the holder dies.
+    /// The duration of the lease, which is how long others wait if its holder dies.
     private static let leaseDuration = Duration.seconds(20)
-    /// A member that has missed so many heartbeats is not counted on.
+    /// A member that has missed this many heartbeats is not counted on.
     private static let missedHeartbeats = 3
 
     /// Returns nil if ``MembershipSettings/leaveTimeout`` is zero.
@@ -51,7 +51,7 @@ package struct LeaveGate: Sendable {
     ///
     /// - Parameters:
     ///   - participant: One with nothing to store does not wait for a store that fails.
-    ///   - leave: Has to mark the ingester as leaving on the ring.
+    ///   - leave: A closure that has to mark the ingester as leaving on the ring.
     func pass(_ participant: any RingParticipant, leave: () -> Void) async {
         let deadline = clock.uptime + settings.leaveTimeout.milliseconds
         var reported: String?

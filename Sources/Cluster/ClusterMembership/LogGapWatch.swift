@@ -40,7 +40,7 @@ public final class LogGapWatch: CallAdmission {
     private let feed: AsyncStream<(members: [RingMember], byZone: Bool)>.Continuation
 
     /// - Parameters:
-    ///   - isLogComplete: What the disk says; false for a new one.
+    ///   - isLogComplete: Whether the disk records the log as complete; false for a new disk.
     ///   - logStamp: The stamp on the disk, which must not move before ``knowsPredecessor``.
     ///   - writeTimeout: How long distributors wait for a replica.
     public init(
@@ -91,7 +91,7 @@ public final class LogGapWatch: CallAdmission {
         state.withLock { !$0.repair.knowsPredecessor && $0.claim.isHolderAlive }
     }
 
-    /// What the ingester lacks; nil if nothing, or if that is not known yet.
+    /// The gap in the ingester's log; nil if there is none, or if that is not known yet.
     public var gap: LogGap? { state.withLock { $0.repair.gap(at: clock.uptime) } }
 
     public func admit(_ request: SelectRequest) throws(IngesterError) {

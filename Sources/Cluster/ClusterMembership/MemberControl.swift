@@ -1,6 +1,6 @@
 internal import Synchronization
 
-/// What an operator has requested of an ingester, and whether the ingester has left the ring.
+/// An operator's requests to an ingester, and whether the ingester has left the ring.
 public final class MemberControl: Sendable {
     private struct State {
         var wantsReadOnly: Bool

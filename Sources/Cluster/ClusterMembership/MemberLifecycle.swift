@@ -20,16 +20,17 @@ public final class MemberLifecycle: Sendable {
         case through
     }
 
-    /// What changes while it runs.
+    /// The mutable state of a running lifecycle.
     private struct Life {
         var membership: RingMembership
         var takesReads = false
         var passage = Passage.before
         /// Whether it had samples to store when it began to leave.
         var needsStore = true
-        /// When all processes know that it has started; nil before it is on the ring, `Int64.max` once that is told.
+        /// The time by which all processes know that the ingester has started; nil before it is on the ring,
+        /// `Int64.max` once reported.
         var knownAt: Int64?
-        /// Since when all calls to the store have failed; nil if the last one has not.
+        /// The time since which all calls to the store have failed; nil if the last call succeeded.
         var failingSince: Int64?
 
         /// Whether a request to stop has to pass the gate first.
@@ -58,7 +59,8 @@ public final class MemberLifecycle: Sendable {
     /// - Parameters:
     ///   - gate: nil if the ingester leaves at once.
     ///   - propagationDelay: See ``MembershipSettings/propagationDelay``.
-    ///   - storeTimeout: Once the store has been away for so long, a stop without a gate no longer waits for the flush.
+    ///   - storeTimeout: Once the store has been unavailable for this long, a stop without a gate no longer waits
+    ///     for the flush.
     ///   - beforeRegistering: If it throws, the registration is tried again later.
     ///   - tick: How often to check for requests of an operator and for a full disk.
     package init(
@@ -86,7 +88,7 @@ public final class MemberLifecycle: Sendable {
         self.clock = clock
         self.tick = tick
         (signals, feed) = AsyncStream.makeStream()
-        // Before any tick or request to stop.
+        // This event must come before any tick or request to stop.
         feed.yield(.event(.started))
     }
 
@@ -176,7 +178,7 @@ public final class MemberLifecycle: Sendable {
         }
     }
 
-    /// What a signal means for the membership.
+    /// Translates a signal into membership events.
     private func events(_ signal: Signal, _ life: inout Life) -> [RingMembership.Event] {
         switch signal {
         case .event(.storeFailed)

@@ -6,7 +6,7 @@ public import HashRing
 /// Decides which members get writes, which ones queries have to ask, and which dead ones can be removed. ``RingWatch``
 /// reads the members from the store.
 public struct ObservedRing: Sendable {
-    /// What has changed since the last read.
+    /// The changes to the ring since the last read.
     public struct Changes: Sendable {
         /// Whether series go to other members than before, or to other addresses.
         public var movesSeries: Bool
@@ -52,7 +52,8 @@ public struct ObservedRing: Sendable {
     /// Takes the members that left while this process did not watch the ring.
     ///
     /// - Parameters:
-    ///   - departed: Their ages tell when they left; nil if any number of members may have left just now.
+    ///   - departed: The departed members, whose ages tell when they left; nil if any number of members may have
+    ///     left just now.
     ///   - wallClock: Milliseconds since the Unix epoch.
     mutating func take(departed: [RingMember]?, wallClock: Int64) {
         guard let departed else { return departures.add([], others: wallClock, at: wallClock) }

@@ -1,6 +1,6 @@
 public import HashRing
 
-/// What ``MemberLifecycle`` needs from an ingester.
+/// The operations that ``MemberLifecycle`` needs from an ingester.
 public protocol RingParticipant: Sendable {
     /// The age of the oldest sample that may be in no block, in milliseconds since it was received; nil if not known.
     var unstoredAge: Int64? { get }
@@ -34,6 +34,6 @@ public protocol RingParticipant: Sendable {
 
     /// Called if the store refused a call or did not answer.
     ///
-    /// - Parameter event: What the error means for the membership.
+    /// - Parameter event: The membership event that corresponds to the error.
     func noteFailure(_ error: any Error, meaning event: RingMembership.Event)
 }

@@ -11,7 +11,7 @@ struct RingReaders: Sendable {
     }
 
     private let ring: HashRing
-    /// By position in the ring's list of members; nil for members without samples.
+    /// The readers, by position in the ring's list of members; nil for members without samples.
     private let readers: [Reader?]
     private let tolerated: Int
     /// How far back changes of tenants' shards matter.

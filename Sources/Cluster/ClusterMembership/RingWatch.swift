@@ -26,7 +26,7 @@ public final class RingWatch: IngesterDirectory {
         var ring: HashRing
         var members: [ShownMember] = []
         var readers: RingReaders?
-        /// nil before the first read.
+        /// The time of the last read; nil before the first read.
         var readAt: Int64?
     }
 
@@ -42,7 +42,7 @@ public final class RingWatch: IngesterDirectory {
         var checksTiming = false
         var conflict: SharedSettings.Conflict?
         var copies: (any StoreCopies)?
-        /// What the copies have; nil before the first read.
+        /// The ring as last saved in `copies`; nil before the first read.
         var saved: RingCopy?
     }
 
@@ -111,12 +111,12 @@ public final class RingWatch: IngesterDirectory {
     /// Why this process must not use the ring; nil if its settings fit.
     package var conflict: SharedSettings.Conflict? { work.withLock { $0.conflict } }
 
-    /// Also compares the intervals with those of the first ingesters that it sees.
+    /// Makes the watch also compare its intervals with those of the first ingesters that it sees.
     ///
     /// Later ones are not compared, so that a rollout with other intervals does not end the processes that still serve.
     package func checkTiming() { work.withLock { $0.checksTiming = true } }
 
-    /// Saves each change of the ring, and begins with the saved ring if the store is away.
+    /// Saves each change of the ring, and begins with the saved ring if the store is unavailable.
     package func keep(in copies: (any StoreCopies)?) { work.withLock { $0.copies = copies } }
 
     /// Reads the ring until the task is cancelled, or until there is a ``conflict``.
@@ -169,8 +169,8 @@ public final class RingWatch: IngesterDirectory {
             )
         }
         let begunAt = clock.uptime
-        // Read before and after the members, because some may leave or come back in between.
-        // Later reads leave out the first call, which would double the wait during an outage.
+        // Read before and after the members, because some may leave or come back in between. Later reads omit the
+        // first call, which would double the wait during an outage.
         let departedBefore = copy == nil ? await departedMembers() : []
         let members = try await members(since: isWhole ? nil : copy)
         try checkSettings(against: members)

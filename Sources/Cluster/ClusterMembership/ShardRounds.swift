@@ -3,7 +3,7 @@
 /// A comparison holds for two intervals. A process with other sizes waits as long before it writes, so every querier has
 /// either seen its sizes or asks all ingesters anyway.
 package struct ShardRounds {
-    /// A digest stays in the store for so many rounds.
+    /// The number of rounds for which a digest stays in the store.
     package static let leaseRounds = 8
 
     /// Once this is true, it stays so; later changes of sizes have their own delay in ``TenantShards``.
@@ -28,7 +28,7 @@ package struct ShardRounds {
         lease.map { $0.digest != digest || $0.age >= Self.leaseRounds / 2 } ?? true
     }
 
-    /// - Parameter differs: Whether another process has other sizes; nil if the store is away.
+    /// - Parameter differs: Whether another process has other sizes; nil if the store is unavailable.
     package mutating func record(_ digest: String, differs: Bool?, during time: ClosedRange<Int64>)
     {
         guard let differs else {

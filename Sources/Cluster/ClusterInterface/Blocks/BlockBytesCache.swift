@@ -8,6 +8,6 @@ public protocol BlockBytesCache: Sendable {
 
     /// Caches bytes; returns at once.
     ///
-    /// - Parameter bytes: Of each range of each block.
+    /// - Parameter bytes: The bytes of each range of each block.
     func keep(_ read: [BlockRead], _ bytes: [[[UInt8]]])
 }

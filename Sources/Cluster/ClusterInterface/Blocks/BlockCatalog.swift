@@ -1,6 +1,6 @@
 public import MetricsModel
 
-/// What the catalog tells without reading a block.
+/// Queries that the catalog answers without reading a block.
 public protocol BlockCatalog: Sendable {
     /// Tenants that have blocks, live or retired, by name.
     ///
@@ -18,9 +18,9 @@ public protocol BlockCatalog: Sendable {
 
 /// The metrics of one block.
 public struct BlockMetrics: Sendable, Equatable {
-    /// From the block's first sample to one past the last.
+    /// The time range from the block's first sample to one past the last.
     public var range: TimeRange
-    /// In any order.
+    /// The block's metrics, in any order.
     public var metrics: [MetricSummary]
 
     public init(range: TimeRange, metrics: [MetricSummary]) {

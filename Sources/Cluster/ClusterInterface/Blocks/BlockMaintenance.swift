@@ -1,6 +1,6 @@
 public import MetricsModel
 
-/// What compaction needs from a store in addition to ``BlockStore``.
+/// The operations that compaction needs from a store in addition to ``BlockStore``.
 ///
 /// Blocks that are retired are not found by queries any more, but their bytes can be read until they are removed,
 /// by queries that were planned before. All times are those of the store's clock; every call throws ``StoreError``.

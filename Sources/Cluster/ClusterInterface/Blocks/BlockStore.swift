@@ -59,7 +59,7 @@ public struct BlockID: Sendable, Hashable, Comparable, CustomStringConvertible {
 public struct BlockRecord: Sendable, Equatable {
     public var tenant: TenantID
     public var id: BlockID
-    /// From the first sample's time to one past the last sample's.
+    /// The time range from the first sample's time to one past the last sample's.
     public var range: TimeRange
     /// 0 for a flushed block, 1 for one that was merged within its window, 2 for one of a whole day.
     public var level: Int
@@ -102,7 +102,7 @@ public struct BlockRecord: Sendable, Equatable {
 /// A block to be stored.
 public struct NewBlock: Sendable {
     public var record: BlockRecord
-    /// For planning and cardinality, by metric name.
+    /// A summary of each metric, by name, for planning and cardinality.
     public var metrics: [MetricSummary]
     public var body: [UInt8]
     /// The newest deletion that does not concern the block's samples.

@@ -8,7 +8,7 @@ package struct BodyReader: Sendable {
     private let catalog: any ObjectCatalog
     private let bucket: (any ObjectStore)?
 
-    /// Each attempt but the last has met a move of one of its blocks.
+    /// The maximum number of attempts; a read is retried when one of its blocks has moved.
     private static let maximumAttempts = 16
 
     /// - Parameter bucket: nil if this process has none.

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// What the database records about its bucket as a whole.
+/// The database's record of the state of its bucket as a whole.
 package struct BucketState: Sendable, Equatable {
     package var keys: ObjectKeys
     /// ``ObjectStore/location`` of the bucket that blocks move to; empty before the first move.
@@ -15,7 +15,7 @@ package struct BucketState: Sendable, Equatable {
     package var sweepFinishedAge: Int64?
     /// Named objects that the last finished sweep did not find.
     package var missingCount = 0
-    /// One of their blocks, in words.
+    /// A description of one block whose object is missing.
     package var missingExample = ""
     /// Objects that the last finished sweep found and that the catalog has never known.
     package var unknownCount = 0
@@ -25,7 +25,7 @@ package struct BucketState: Sendable, Equatable {
     package var isSweptInTerm = true
     /// Whether the database owned the bucket then, so that the sweep could remove objects.
     package var isSweptByOwner = true
-    /// What the database knows of the owner of the bucket, as JSON; empty before it has claimed it.
+    /// The database's record of the owner of the bucket, as JSON; empty before it has claimed it.
     package var ownership = ""
     package var database = DatabaseIdentity(origin: "", term: "")
     /// When the database got its schema, and its current time, in milliseconds since the Unix epoch.
@@ -82,7 +82,7 @@ package struct BlockElsewhere: Error, Equatable, CustomStringConvertible {
 }
 
 extension ObjectStore {
-    /// Whether an object exists and has at least so many bytes.
+    /// Whether an object exists and has at least `size` bytes.
     package func has(_ key: String, size: Int) async throws -> Bool {
         do {
             _ = try await read(key, range: max(0, size - 1)..<max(1, size), for: nil)

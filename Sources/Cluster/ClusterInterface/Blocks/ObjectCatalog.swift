@@ -1,6 +1,6 @@
 package import MetricsModel
 
-/// What the database knows about the bucket, and the transactions that move bytes between both.
+/// The database's records of the bucket, and the transactions that move bytes between both.
 ///
 /// Ages are by the database's clock, and every call throws ``StoreError``. The steps of a sweep throw
 /// ``StoreError/leaseLost(_:)`` unless that sweep is the newest.
@@ -17,7 +17,7 @@ package protocol ObjectCatalog: Sendable {
     /// Like ``BlockStore/read(_:)``, but moved blocks are ``StoreError/missing(_:)``.
     func readFromDatabase(_ wanted: [BlockRead]) async throws -> [[[UInt8]]]
 
-    /// The current rows of blocks of one tenant, live or retired; removed blocks are left out.
+    /// The current rows of blocks of one tenant, live or retired; removed blocks are omitted.
     func currentRecords(of blocks: [BlockRecord]) async throws -> [BlockRecord]
 
     // MARK: Moving
@@ -30,7 +30,7 @@ package protocol ObjectCatalog: Sendable {
 
     /// Live merged blocks in the database that end by a time and wait for no deletion.
     ///
-    /// Tenants take turns, each with its oldest block first.
+    /// Tenants are served round-robin, each with its oldest block first.
     func blocksToMove(endingBy time: Int64, limit: Int) async throws -> [BlockRecord]
 
     /// Announces an upload.
@@ -97,7 +97,7 @@ package protocol ObjectCatalog: Sendable {
     ///   may have named any object until now, so all released ones count as released from now.
     func beginSweep(_ sweep: String, found: String, isOwner: Bool) async throws -> Bool
 
-    /// What the catalog knows of objects.
+    /// Looks up objects in the catalog by key.
     func lookUp(_ keys: [String]) async throws -> KnownObjects
 
     /// Records that objects exist.
@@ -148,11 +148,11 @@ package protocol ObjectCatalog: Sendable {
     /// Releases the object of a block that the catalog does not name, and makes staged blocks live in its place.
     func release(_ block: BlockRecord, for children: [BlockRecord]) async throws
 
-    /// Records what a recovery has left, which ends the warnings of queries if that is nothing.
+    /// Records the unknown objects that remain after a recovery; if there are none, queries stop warning.
     func noteUnknown(_ unknown: UnknownObjects) async throws
 }
 
-/// What the catalog knows of some objects.
+/// The result of looking up objects in the catalog.
 package struct KnownObjects: Sendable {
     /// The live and retired blocks that name one of them.
     package var named: [BlockRecord]
@@ -189,11 +189,11 @@ package struct UnknownObjects: Sendable, Equatable {
     package init() {}
 }
 
-/// What a sweep leaves in the database.
+/// The result of a sweep, as stored in the database.
 package struct SweepResult: Sendable, Equatable {
     /// Objects that a block names and that are not in the bucket; no more than a thousand are looked for.
     package var missingCount = 0
-    /// One of their blocks, in words.
+    /// A description of one block whose object is missing.
     package var missingExample = ""
     package var unknown = UnknownObjects()
 
@@ -203,7 +203,7 @@ package struct SweepResult: Sendable, Equatable {
 /// A number of blocks, and their size.
 package struct BlockTotal: Sendable, Equatable {
     package var count: Int
-    /// Bytes.
+    /// The size in bytes.
     package var size: Int
 
     package init(count: Int = 0, size: Int = 0) {

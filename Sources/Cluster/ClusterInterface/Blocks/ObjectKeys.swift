@@ -5,7 +5,7 @@ package import MetricsModel
 /// No key of a block is used twice. So an upload that appears late overwrites nothing, and the removal of an object cannot
 /// hit a later upload of the same block.
 package struct ObjectKeys: Sendable, Equatable {
-    /// What a key stands for.
+    /// The kind of object that a key names.
     package enum Kind: Sendable, Equatable {
         /// The bytes of a block.
         case block
@@ -115,7 +115,7 @@ package struct ObjectKeys: Sendable, Equatable {
         }
     }
 
-    /// What the key of a block object says; the tenant has `_` for each character that is not plain.
+    /// Parses the key of a block object; the tenant has `_` for each special character.
     package static func block(in key: String) -> (tenant: String, times: TimeRange, id: BlockID)? {
         let parts = key.split(separator: "/")
         guard parse(key)?.kind == .block, let day = Int64(parts[2]),

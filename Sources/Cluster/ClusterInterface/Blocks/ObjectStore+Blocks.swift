@@ -1,7 +1,7 @@
 package import MetricsModel
 
 extension ObjectStore {
-    /// Most requests of one read that are under way.
+    /// The maximum number of in-flight requests for one read.
     private static var maximumRequests: Int { 64 }
     /// Bytes under way at which a read starts no further request.
     private static var maximumInFlight: Int { 32 << 20 }

@@ -4,7 +4,7 @@ package import MetricsModel
 ///
 /// Every call retries by itself, ends in bounded time, and throws ``ObjectStoreError`` or `CancellationError`.
 package protocol ObjectStore: Sendable {
-    /// For messages, such as `s3://bucket/prefix`.
+    /// The location of the bucket for messages, such as `s3://bucket/prefix`.
     var location: String { get }
 
     /// Stores an object. If this throws, the object may still exist, or appear later.
@@ -12,7 +12,7 @@ package protocol ObjectStore: Sendable {
 
     /// Exactly the bytes of a range that is not empty, in one request.
     ///
-    /// - Parameter tenant: Requests that have to wait take turns by tenant; nil for background work.
+    /// - Parameter tenant: The tenant, by which waiting requests are scheduled fairly; nil for background work.
     func read(_ key: String, range: Range<Int>, for tenant: TenantID?) async throws -> [UInt8]
 
     /// All bytes of an object of at most 16 MiB, in one request.
@@ -31,7 +31,7 @@ package protocol ObjectStore: Sendable {
 package struct ObjectPage: Sendable, Equatable {
     package struct Object: Sendable, Equatable {
         package var key: String
-        /// Bytes.
+        /// The size in bytes.
         package var size: Int
 
         package init(key: String, size: Int) {
@@ -41,7 +41,7 @@ package struct ObjectPage: Sendable, Equatable {
     }
 
     package var objects: [Object]
-    /// nil on the last page.
+    /// The token of the next page; nil on the last page.
     package var next: String?
 
     package init(objects: [Object], next: String?) {
@@ -53,7 +53,7 @@ package struct ObjectPage: Sendable, Equatable {
 /// A request to a bucket that has failed.
 package struct ObjectStoreError: Error, Equatable, CustomStringConvertible {
     package enum Kind: String, Sendable {
-        /// The bucket is away or too slow; a later retry can succeed.
+        /// The bucket is unavailable or too slow; a later retry can succeed.
         case unavailable
         /// The bucket asks for fewer requests; a later retry can succeed.
         case throttled
@@ -66,7 +66,7 @@ package struct ObjectStoreError: Error, Equatable, CustomStringConvertible {
     package var kind: Kind
     /// ``ObjectStore/location``.
     package var location: String
-    /// Never contains a secret.
+    /// A description of the failure, which never contains a secret.
     package var cause: String
 
     package init(_ kind: Kind, at location: String, cause: String) {

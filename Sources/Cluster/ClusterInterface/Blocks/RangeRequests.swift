@@ -15,12 +15,13 @@ package enum RangeRequests {
         package var bytes: Range<Int>
     }
 
-    /// Most bytes of a request; several at a time are faster than a larger one.
+    /// The maximum size in bytes of a request; several concurrent requests are faster than one larger request.
     package static let maximumSize = 8 << 20
-    /// Most unwanted bytes between two ranges of one request; they take a few milliseconds, and a request tens.
+    /// The maximum gap in bytes between two ranges of one request; reading it takes a few milliseconds, and another
+    /// request takes tens.
     package static let maximumGap = 256 << 10
 
-    /// - Parameter ranges: In any order; they may overlap or be empty.
+    /// - Parameter ranges: The byte ranges, in any order; they may overlap or be empty.
     package static func plan(
         _ ranges: [Range<Int>],
         maximumSize: Int = maximumSize,

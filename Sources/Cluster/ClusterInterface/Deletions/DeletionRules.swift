@@ -27,7 +27,7 @@ public struct DeletionRules: Sendable {
     }
 
     private let rules: [Rule]
-    /// They apply in every place.
+    /// The retention cutoffs, which apply both in memory and in blocks.
     private var cutoffs: RetentionCutoffs?
 
     public static let none = DeletionRules()
@@ -60,10 +60,10 @@ public struct DeletionRules: Sendable {
 
     public var isEmpty: Bool { rules.isEmpty && cutoffs == nil }
 
-    /// Whether anything may be hidden in a place.
+    /// Whether any sample in `place` may be hidden.
     public func concern(_ place: Place) -> Bool { concern(place, within: .all) }
 
-    /// Whether anything may be hidden in a place and a range.
+    /// Whether any sample in `place` may be hidden within a time range.
     package func concern(_ place: Place, within range: TimeRange) -> Bool {
         cutoffs?.latest ?? .min > range.start || rules.contains { Self.holds($0, place) }
     }
@@ -80,19 +80,19 @@ public struct DeletionRules: Sendable {
         return ranges.count < 2 ? ranges : Self.united(ranges)
     }
 
-    /// Whether all samples of a series are hidden in a place and a range.
+    /// Whether all samples of a series in `place` are hidden within a time range.
     public func hide(_ labels: Labels, in place: Place, within range: TimeRange) -> Bool {
         hidden(of: labels, in: place).contains { $0.start <= range.start && range.end <= $0.end }
     }
 
-    /// The selectors of the deletions that apply in a place; a series is selected if it passes all matchers of one.
+    /// The selectors of the deletions that apply in `place`; a series is selected if it passes all matchers of one.
     public func selectors(in place: Place) -> [[LabelMatcher]] {
         rules.filter { Self.holds($0, place) }.flatMap {
             $0.selectors.isEmpty ? [[]] : $0.selectors
         }
     }
 
-    /// The deletions that concern a series in a place, by number.
+    /// The deletions that concern a series in `place`, by number.
     public func orders(
         on labels: Labels,
         in place: Place
@@ -101,7 +101,7 @@ public struct DeletionRules: Sendable {
             .map { ($0.number, $0.range) }.sorted { $0.number < $1.number }
     }
 
-    /// Whether a rule applies in a place: in memory it applies only until the ingesters have flushed the samples.
+    /// Whether a rule applies in `place`: in memory it applies only until the ingesters have flushed the samples.
     private static func holds(_ rule: Rule, _ place: Place) -> Bool {
         switch place {
         case .memory: rule.phase == .ordered

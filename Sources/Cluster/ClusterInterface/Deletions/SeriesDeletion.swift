@@ -20,10 +20,10 @@ public struct SeriesDeletion: Sendable, Equatable, Codable {
     public var number: Int64
     /// PromQL selectors; it concerns series that match one of them, or all series if there are none.
     public var selectors: [String]
-    /// Milliseconds.
+    /// The time range to delete, in milliseconds.
     public var range: TimeRange
     public var phase: Phase
-    /// Milliseconds since the Unix epoch, by the store's clock.
+    /// The time of the request in milliseconds since the Unix epoch, by the store's clock.
     public var requestedAt: Int64
     /// When it was processed; nil before.
     public var finishedAt: Int64?

@@ -33,7 +33,7 @@ struct CatalogWait {
         }
     }
 
-    /// Lets queries go on with a warning, unless the term has had a status.
+    /// Lets queries proceed with a warning, unless a status was already received for the term.
     mutating func noteRefusal(in term: String?, cause: String) {
         if term != checkedTerm { refusal = (term, cause) }
     }

@@ -10,7 +10,7 @@ public struct DataLoss: Sendable, Hashable {
         /// Later versions may store causes that this one does not know.
         public init(rawValue: String) { self.rawValue = rawValue }
 
-        /// As many logs as a write needs were lost, damaged or replaced by older copies before their samples were in blocks.
+        /// A write quorum of logs were lost, damaged or replaced by older copies before their samples were in blocks.
         public static let logsLost = Cause(rawValue: "logs_lost")
         /// An operator removed ingesters from the ring before their samples were in blocks.
         public static let ingestersRemoved = Cause(rawValue: "ingesters_removed")
@@ -38,7 +38,7 @@ public struct DataLoss: Sendable, Hashable {
         }
     }
 
-    /// Nil if any tenant may be affected.
+    /// The affected tenant; nil if any tenant may be affected.
     public var tenant: TenantID?
     /// The times of the samples.
     public var range: TimeRange

@@ -2,7 +2,7 @@
 ///
 /// Calls block. What a call has written is on stable storage when it returns.
 public protocol FlushArchive: Sendable {
-    /// What earlier runs have left.
+    /// Loads the blocks and notes that earlier runs saved.
     func load() throws -> FlushArchiveContents
 
     func write(_ block: NewBlock, number: UInt64) throws
@@ -32,9 +32,9 @@ extension FlushArchive {
     }
 }
 
-/// What an archive holds.
+/// The contents of a flush archive.
 public struct FlushArchiveContents: Sendable {
-    /// By number.
+    /// The archived blocks, ordered by number.
     public var blocks: [(number: UInt64, record: BlockRecord)]
     public var notes: FlushNotes
     /// Files that could not be read and were removed.
@@ -51,7 +51,7 @@ public struct FlushArchiveContents: Sendable {
     }
 }
 
-/// What an ingester remembers of its flushes, apart from the blocks that it keeps.
+/// An ingester's record of its flushes, apart from the blocks that it keeps.
 public struct FlushNotes: Sendable, Equatable {
     /// Says that a database with the mark has the kept blocks up to a number.
     public struct Receipt: Sendable, Equatable {
@@ -70,7 +70,7 @@ public struct FlushNotes: Sendable, Equatable {
         public var firstProgress: Int64
         /// A database with this mark has all of the blocks.
         public var mark: StoreMark
-        /// What is lost if the blocks are.
+        /// The losses to record if the blocks are lost.
         public var losses: [DataLoss]
 
         public init(firstProgress: Int64, mark: StoreMark, losses: [DataLoss]) {
@@ -84,9 +84,9 @@ public struct FlushNotes: Sendable, Equatable {
     public var known: StoreMark?
     /// The progress since which all flushes are noted; nil until the next contact with a database.
     public var completeSince: Int64?
-    /// Oldest first.
+    /// The receipts, oldest first.
     public var receipts: [Receipt] = []
-    /// Oldest first.
+    /// The traces, oldest first.
     public var traces: [Trace] = []
     /// The recent deletion requests of all tenants, oldest first; only tenant, selectors, range and time count.
     public var deletions: [SeriesDeletion] = []

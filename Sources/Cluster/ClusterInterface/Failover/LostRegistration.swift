@@ -28,7 +28,7 @@ package struct LostRegistration: Sendable, Equatable {
 ///
 /// Every call throws ``StoreError``.
 package protocol RegistrationHistory: Sendable {
-    /// The last epoch of each of the instances; one that has never registered is left out.
+    /// The last epoch of each of the instances; one that has never registered is omitted.
     func epochs(of instances: [String]) async throws -> [String: Int64]
 
     /// The ingesters that queries wait for because commits were lost, sorted; the call changes nothing.

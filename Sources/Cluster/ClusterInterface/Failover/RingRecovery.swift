@@ -1,4 +1,4 @@
-/// What an ingester has to do for a ring that went back with its database, before queries stop waiting for it.
+/// The steps that an ingester takes after a database rollback has reverted the ring, before queries stop waiting for it.
 ///
 /// Every call throws ``StoreError``.
 package protocol RingRecovery: Sendable {

@@ -4,7 +4,7 @@ import Synchronization
 
 /// Follows the terms of the database for one process: notices lost commits, and gives up ingesters that stay silent.
 public final class StoreFollower: Sendable {
-    /// The result of a look at the database.
+    /// The result of a check of the database.
     public struct Report: Sendable {
         public var status: StoreStatus
         /// Whether the last look found another term; what the process has read before may then be outdated.

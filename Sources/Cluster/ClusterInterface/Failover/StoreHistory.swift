@@ -17,7 +17,7 @@ public protocol StoreHistory: Sendable {
     /// The first call in a term, of any process, records the term and lists the live ingesters as unchecked.
     func status(advancing: StoreStatus.Advance) async throws -> StoreStatus
 
-    /// How far terms got, by term; a term that the database does not know is left out.
+    /// The progress of each term; a term that the database does not know is omitted.
     func progress(ofTerms terms: [String]) async throws -> [String: Int64]
 
     /// Notes that commits were lost, so that queries wait for the unchecked ingesters.
@@ -32,7 +32,7 @@ public protocol StoreHistory: Sendable {
     ///   on the list as one that cannot tell.
     func noteChecked(_ instance: String, in term: String, isComplete: Bool) async throws
 
-    /// Those of the blocks that are neither live nor retired.
+    /// The given blocks that are neither live nor retired.
     func absentBlocks(_ ids: [BlockID], of tenant: TenantID) async throws -> [BlockID]
 
     /// The deletions of all tenants that were requested since a time, newest first.
@@ -49,7 +49,7 @@ public protocol StoreHistory: Sendable {
 /// A database that has a mark also has everything that was committed in the same term before the mark was made.
 public struct StoreMark: Sendable, Equatable {
     public var term: String
-    /// Only grows within a term; about the database's time, in milliseconds since the Unix epoch.
+    /// A position that only grows within a term; about the database's time, in milliseconds since the Unix epoch.
     public var progress: Int64
 
     public init(term: String, progress: Int64) {
@@ -114,7 +114,7 @@ public struct StoreStatus: Sendable, Equatable {
     public var wentBackAt: Int64?
     /// No deletion up to this number is pending, for any tenant.
     public var deletionsSeen: Int64
-    /// By instance.
+    /// The unchecked ingesters, ordered by instance.
     public var unchecked: [Unchecked]
 
     public init(

@@ -6,6 +6,6 @@ package struct StoreTerm: Sendable {
 
     package init(of store: any Sendable) { history = store as? any StoreHistory }
 
-    /// nil for a store that has no terms, and before the first transaction.
+    /// The current term; nil for a store that has no terms, and before the first transaction.
     package var current: String? { history?.currentTerm }
 }

@@ -5,7 +5,7 @@ public struct CountedSeries: Sendable, Equatable {
     public var columns: LabelColumns
     /// Chunks of these series that overlap the requested range.
     public var chunkCount: Int
-    /// From the start of the first of these chunks to one past the end of the last; empty if unknown.
+    /// The time range from the start of the first of these chunks to one past the end of the last; empty if unknown.
     public var range: TimeRange
 
     public init(

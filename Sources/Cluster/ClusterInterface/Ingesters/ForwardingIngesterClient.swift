@@ -11,7 +11,7 @@ public protocol ForwardingIngesterClient: IngesterClient {
     ) async throws -> Answer
 }
 
-/// What a call to an ingester does.
+/// The kind of a call to an ingester.
 public enum IngesterCallKind: Sendable {
     case write
     /// A read whose answer a query relies on to have all samples that the ingester took.

@@ -2,9 +2,9 @@ public import MetricsModel
 
 /// How many series have the same values of some labels.
 public struct GroupCount: Sendable, Equatable {
-    /// These labels, as far as the series have them.
+    /// The grouping labels that the series have.
     public var labels: Labels
-    /// At least 1.
+    /// The number of series in the group; at least 1.
     public var count: Int
 
     public init(labels: Labels, count: Int) {

@@ -119,11 +119,11 @@ public protocol IngesterClient: Sendable {
     /// Begins with the start of the ingester, which counts as a change of all times. Contains the latest change, whatever
     /// its time is. Each change is recorded before its samples can be read.
     ///
-    /// - Parameter range: Changes at other times may be left out.
+    /// - Parameter range: Changes at other times may be omitted.
     /// - Returns: Nothing if the ingester does not record changes.
     func changes(of tenant: TenantID, in range: TimeRange) async throws -> [SampleChange]
 
-    /// What the ingester has in memory, by tenant, in any order.
+    /// Statistics of the ingester's memory for each tenant, in any order.
     ///
     /// - Parameter tenant: nil for all tenants.
     func statistics(of tenant: TenantID?) async throws -> [TenantStatistics]
@@ -134,10 +134,10 @@ public protocol IngesterClient: Sendable {
 
 /// The defaults give the same results in a slower way, or they throw.
 extension IngesterClient {
-    /// By default the series have to be streamed.
+    /// Returns nil by default, so the caller has to stream the series.
     public func pages(_ request: SelectRequest) async throws -> SeriesPages? { nil }
 
-    /// By default the other calls have to be used.
+    /// Returns `unsupported` by default, so the caller has to use the other read methods.
     public func read(
         _ read: ReplicaRead,
         _ take: @escaping @Sendable (ReplicaPiece) async throws -> Void
@@ -167,7 +167,7 @@ extension IngesterClient {
         if let piece = packer.finish() { try await take(piece) }
     }
 
-    /// By default the ingester only knows ``select(_:)``.
+    /// Returns nil by default, so the caller has to use ``select(_:)``.
     public func groupCounts(
         _ request: SelectRequest,
         by labels: [String]
@@ -212,7 +212,7 @@ extension IngesterClient {
         throw IngesterError.invalidRequest("it cannot flush the samples of a tenant")
     }
 
-    /// Never, for clients that do not know which samples they had before.
+    /// Returns `Int64.max` (never) by default, for clients that do not know which samples they had before.
     public func wholeSince(_ tenant: TenantID, departure: Int64) async throws -> Int64 { .max }
 
     /// By default an ingester knows nothing of the ring.
@@ -248,7 +248,7 @@ public struct SelectRequest: Sendable, Equatable {
     public var range: TimeRange
     /// Samples of other series are not needed; only ``IngesterClient/read(_:_:)`` leaves them out.
     public var shards = SeriesShards.all
-    /// A list of series, label names or values needs only so many of its first entries; nil if it needs all.
+    /// The number of leading entries needed from a list of series, label names or values; nil if all are needed.
     ///
     /// An answer may have more, because earlier versions ignore it.
     package var limit: Int?
@@ -263,7 +263,7 @@ public struct SelectRequest: Sendable, Equatable {
 /// One series of a response.
 public struct SelectedSeries: Sendable {
     public var labels: Labels
-    /// By ascending start.
+    /// The chunks, ordered by ascending start.
     public var chunks: [EncodedChunk]
 
     public init(labels: Labels, chunks: [EncodedChunk]) {
@@ -275,7 +275,7 @@ public struct SelectedSeries: Sendable {
 /// The exemplars of one series in a response.
 public struct SelectedExemplars: Sendable, Equatable {
     public var labels: Labels
-    /// By ascending time; not empty.
+    /// The exemplars, ordered by ascending time; not empty.
     public var exemplars: [Exemplar]
 
     public init(labels: Labels, exemplars: [Exemplar]) {
@@ -287,7 +287,7 @@ public struct SelectedExemplars: Sendable, Equatable {
 /// Selects metadata of a tenant.
 public struct MetadataRequest: Sendable, Equatable {
     public var tenant: TenantID
-    /// Nil for all metrics.
+    /// The metric name; nil for all metrics.
     public var metric: String?
 
     public init(tenant: TenantID, metric: String? = nil) {
@@ -298,11 +298,11 @@ public struct MetadataRequest: Sendable, Equatable {
 
 /// An error of an ingester; a later retry, or another replica, may succeed.
 public enum IngesterError: Error, Equatable, CustomStringConvertible {
-    /// It is starting, leaving or read-only.
+    /// The ingester is starting, leaving or read-only.
     case notAcceptingWrites(state: String)
-    /// It is replaying its log: a response would have gaps.
+    /// The ingester is replaying its log: a response would have gaps.
     case notAcceptingReads(state: String)
-    /// It cannot write samples to disk.
+    /// The ingester cannot write samples to disk.
     case storageFailed(String)
     /// More than `limit` of something would be in memory.
     case overloaded(what: String, limit: Int)

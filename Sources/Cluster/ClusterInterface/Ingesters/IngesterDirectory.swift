@@ -43,7 +43,7 @@ public struct ReadSet: Sendable {
         /// The number of its failure domain; see `HashRing.failureDomain`.
         public var domain: UInt32
         public var client: any IngesterClient
-        /// Empty if it has none.
+        /// The ingester's zone; empty if it has none.
         public var zone = ""
 
         public init(instance: String, domain: UInt32, client: any IngesterClient) {

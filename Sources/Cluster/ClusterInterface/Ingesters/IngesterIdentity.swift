@@ -1,6 +1,6 @@
 public import HashRing
 
-/// Which ingester a call is for.
+/// Identifies the ingester that a call is addressed to.
 ///
 /// An address does not tell: another ingester may have got it, also one of another cluster.
 public struct IngesterIdentity: Sendable, Hashable {
@@ -22,8 +22,8 @@ public struct IngesterIdentity: Sendable, Hashable {
 
     /// Why the ingester with this identity must refuse a call; nil if the call is for it.
     ///
-    /// An ingester that has not registered yet does not know its cluster. It answers reads that name its log, so that it
-    /// can restart while the database is away.
+    /// An ingester that has not registered yet does not know its cluster. It answers reads that name its log, so
+    /// that it can restart while the database is unavailable.
     public func mismatch(with called: IngesterIdentity, isWrite: Bool) -> String? {
         guard called.instance == instance else {
             return "the ingester at this address is \"\(instance)\", not \"\(called.instance)\""
@@ -43,7 +43,7 @@ public struct IngesterIdentity: Sendable, Hashable {
 
 /// Decides which calls of other processes an ingester may answer.
 public protocol CallAdmission: Sendable {
-    /// Who the ingester is.
+    /// The identity of the ingester.
     var identity: IngesterIdentity { get }
 
     /// - Throws: If the ingester may lack samples that it took and that the request selects.

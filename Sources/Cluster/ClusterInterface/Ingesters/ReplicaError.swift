@@ -28,7 +28,7 @@ public enum ReplicaFailure: String, Sendable, CaseIterable {
 }
 
 extension IngesterError: ReplicaError {
-    /// Is in the text of an ingester of any version that lacks memory only for the tenant of the write.
+    /// The phrase by which an ingester of any version reports that only the writing tenant is out of memory.
     package static let shareOfMemory = "its share of ingester.maxMemory"
 
     public var failure: ReplicaFailure {

@@ -1,24 +1,24 @@
 public import MetricsModel
 
-/// What a querier asks of one of several replicas; see `docs/design/merging.md`.
+/// A querier's read request to one of several replicas; see `docs/design/merging.md`.
 public struct ReplicaRead: Sendable, Equatable {
     public enum Content: Sendable, Equatable {
         /// Series with their chunks, as ``ReplicaPiece/series(_:_:)``.
         case samples(Detail)
-        /// The same without chunks.
+        /// The series without their chunks.
         case labelSets(Detail)
-        /// As ``ReplicaPiece/newest(_:)``, with the names of the labels that series are grouped by.
+        /// The newest samples, as ``ReplicaPiece/newest(_:)``, with the names of the labels that series are grouped by.
         case newestSamples(by: [String])
-        /// Sorted, as ``ReplicaPiece/texts(_:)``.
+        /// The sorted label names, as ``ReplicaPiece/texts(_:)``.
         case labelNames
         case labelValues(String)
     }
 
-    /// Which series are sent, beside their digests.
+    /// Selects the series that are sent in addition to their digests.
     public enum Detail: Sendable, Equatable {
         case all
         case digestsOnly
-        /// These, whatever the matchers say; there are no digests of others.
+        /// Only these series, regardless of the matchers; no digests of other series are sent.
         case only([Fingerprint])
     }
 
@@ -61,7 +61,7 @@ public enum ReplicaPiece: Sendable, Equatable {
     case series(SeriesDigests, PackedSeries)
     case newest(NewestSamples)
     case texts([String])
-    /// So many of the series that may match have been looked at, of how many.
+    /// The number of candidate series examined so far, and their total.
     case progress(Int, of: Int)
 
     /// Approximate size in memory, bytes.
@@ -76,7 +76,7 @@ public enum ReplicaPiece: Sendable, Equatable {
     }
 }
 
-/// What a replica has of some series, in 24 bytes for each.
+/// Digests of a replica's series, 24 bytes for each series.
 public struct SeriesDigests: Sendable, Equatable {
     public var fingerprints: [Fingerprint]
     /// For each series, a hash of its fingerprint and of the bytes of its chunks.
@@ -102,10 +102,10 @@ public struct NewestSamples: Sendable, Equatable {
     /// The group of a series whose newest float is a staleness marker.
     public static let stale = UInt32.max
 
-    /// Of each group.
+    /// The labels of each group.
     public var labels: [Labels] = []
     public var fingerprints: [Fingerprint] = []
-    /// For each series, in milliseconds.
+    /// The timestamp of each series' newest sample, in milliseconds.
     public var times: [Int64] = []
     /// For each series, its index in ``labels``, or ``stale``.
     public var groups: [UInt32] = []

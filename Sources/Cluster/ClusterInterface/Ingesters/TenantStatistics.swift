@@ -1,6 +1,6 @@
 public import MetricsModel
 
-/// What ingesters have of one tenant in memory, and how much it sends.
+/// Statistics of one tenant's data in the memory of ingesters, and of its ingestion rate.
 public struct TenantStatistics: Sendable, Equatable {
     public var tenant: TenantID
     public var seriesCount: Int
@@ -11,7 +11,7 @@ public struct TenantStatistics: Sendable, Equatable {
     /// The ingesters whose numbers are added up here.
     public var ingesterCount: Int
 
-    /// A series is active for so long after its newest sample, in milliseconds; as in Mimir.
+    /// A series is active for this long after its newest sample, in milliseconds; as in Mimir.
     public static let activeTime: Int64 = 1_200_000
 
     public init(

@@ -131,7 +131,7 @@ public struct WriteAnswer: Sendable, Equatable {
     public struct Refusal: Sendable, Equatable {
         /// ``noRow`` for metadata.
         public var row: UInt32
-        /// Its number in the batch, see ``WriteBatch``.
+        /// The sample's number in the batch, see ``WriteBatch``.
         public var sample: UInt32
         public var reason: RefusalReason
 
@@ -157,7 +157,7 @@ public enum RefusalReason: String, Sendable, CaseIterable {
     case invalidSeriesKey = "invalid-series-key"
     /// Older than the newest exemplar of the series.
     case exemplarOutOfOrder = "exemplar_out_of_order"
-    /// Its time range is already flushed to blocks.
+    /// The exemplar's time range is already flushed to blocks.
     case exemplarTooOld = "exemplar_too_old"
     /// The tenant's limits keep no exemplars.
     case exemplarsDisabled = "exemplars_disabled"

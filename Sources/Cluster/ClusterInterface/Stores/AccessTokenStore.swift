@@ -37,19 +37,19 @@ public struct AccessTokenList: Sendable, Equatable {
     }
 }
 
-/// What an access token allows, and how to recognise it.
+/// The permissions of an access token, and the data by which it is recognised.
 public struct AccessTokenDefinition: Sendable, Equatable, Codable {
     /// The part of the token that is not secret; not empty.
     public var id: String
     /// SHA-256 of the token, in hexadecimal digits.
     public var hash: String
-    /// Not empty; nil if the token is for every tenant.
+    /// The tenants that the token is valid for, at least one; nil for all tenants.
     public var tenants: [TenantID]?
     /// Words without line breaks.
     public var scopes: [String]
     /// Reads return only series that match this PromQL selector; all series if it is empty.
     public var selector: String
-    /// What the token is for, as its creator says.
+    /// The purpose of the token, as given by its creator.
     public var comment: String
 
     public init(
@@ -75,9 +75,9 @@ public struct AccessTokenDefinition: Sendable, Equatable, Codable {
 public struct AccessTokenRow: Sendable, Equatable, Codable {
     public var definition: AccessTokenDefinition
     public var createdAt: Int64
-    /// nil if it does not expire.
+    /// The expiry time; nil if the token does not expire.
     public var expiresAt: Int64?
-    /// nil if it was never used.
+    /// The time of the last use; nil if the token was never used.
     public var lastUsedAt: Int64?
 
     public init(

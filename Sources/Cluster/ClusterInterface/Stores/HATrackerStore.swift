@@ -28,7 +28,7 @@ public struct HAElectionRow: Sendable, Equatable, Codable {
     public var cluster: String
     /// Value of the replica label of the elected replica.
     public var replica: String
-    /// Greater than the version of every row written before.
+    /// The row's version, greater than the version of every row written before.
     public var version: Int64
     /// Samples up to this time are those of the previously elected replica, in milliseconds; `Int64.min` if there was none.
     public var startTime: Int64
@@ -63,9 +63,9 @@ public struct HAElectionRow: Sendable, Equatable, Codable {
 /// A change of a row: the election of another replica, or a new sign of life of the elected one.
 public struct HAElectionChange: Sendable, Equatable {
     public var tenant: TenantID
-    /// Not empty, without the character NUL, at most ``maximumNameSize`` bytes.
+    /// The name of the HA cluster: not empty, without the character NUL, at most ``maximumNameSize`` bytes.
     public var cluster: String
-    /// With the same restrictions.
+    /// The name of the HA replica, with the same restrictions as ``cluster``.
     public var replica: String
     public var startTime: Int64
     public var newestSample: Int64

@@ -9,7 +9,7 @@ public protocol LeaseStore: Sendable {
     ///
     /// - Parameters:
     ///   - name: Unique within the tenant; not empty.
-    ///   - holder: Who holds it, for operators.
+    ///   - holder: The name of the holder, shown to operators.
     /// - Returns: nil if the lease is held, even by the same holder.
     func acquireLease(
         _ name: String,
@@ -31,7 +31,7 @@ public protocol LeaseStore: Sendable {
 public struct Lease: Sendable, Hashable {
     public var tenant: TenantID
     public var name: String
-    /// Greater than the epoch of every lease acquired before.
+    /// The lease's epoch, greater than the epoch of every lease acquired before.
     public var epoch: Int64
 
     public init(tenant: TenantID, name: String, epoch: Int64) {

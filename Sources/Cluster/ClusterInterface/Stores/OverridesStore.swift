@@ -43,11 +43,11 @@ public struct TenantOverridesRow: Sendable, Equatable, Codable {
     public var version: Int64
     /// A JSON object with all limits that the tenant has from this version on, by name.
     public var document: String
-    /// Who made the change, as the client says; empty if unknown.
+    /// The author of the change, as given by the client; empty if unknown.
     public var author: String
     /// The reason, as the client says.
     public var comment: String
-    /// By the store's clock, in milliseconds since the Unix epoch.
+    /// The time of the change by the store's clock, in milliseconds since the Unix epoch.
     public var changedAt: Int64
 
     public init(

@@ -1,6 +1,6 @@
 package import MetricsModel
 
-/// What the store knows about the retention of tenants, and about the bytes that they keep.
+/// Store operations for the retention and the storage usage of tenants.
 ///
 /// Every call throws ``StoreError``.
 package protocol RetentionStore: Sendable {
@@ -12,7 +12,7 @@ package protocol RetentionStore: Sendable {
     /// The tenant's live blocks whose last sample is in a range, oldest first.
     ///
     /// - Parameters:
-    ///   - digests: Blocks that are marked with one of these are left out; not empty.
+    ///   - digests: Blocks that are marked with one of these are omitted; not empty.
     ///   - limit: Largest number of rows in the result.
     func blocks(
         of tenant: TenantID,
@@ -41,12 +41,12 @@ package protocol RetentionStore: Sendable {
     ) async throws -> [StorageUsage]
 }
 
-/// What the blocks of a tenant have.
+/// The storage that a tenant's blocks use.
 package struct StorageUsage: Sendable, Equatable {
     package let tenant: TenantID
     package let blockCount: Int
     package let sampleCount: Int
-    /// Bytes.
+    /// The size in bytes.
     package let size: Int
 
     package init(tenant: TenantID, blockCount: Int, sampleCount: Int, size: Int) {

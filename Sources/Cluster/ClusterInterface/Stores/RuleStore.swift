@@ -24,8 +24,8 @@ public protocol RuleStore: LeaseStore {
     ///
     /// - Parameters:
     ///   - documents: By namespace and name; an empty document deletes the group.
-    ///   - maximumCount: The most groups that the tenant may have afterwards; 0 for no limit. Changes that add no group are
-    ///     always possible.
+    ///   - maximumCount: The maximum number of groups that the tenant may have afterwards; 0 for no limit. Changes
+    ///     that add no group are always possible.
     /// - Returns: The number of groups that the tenant has afterwards.
     /// - Throws: ``RuleGroupLimitReached``, in which case nothing was changed.
     @discardableResult
@@ -36,12 +36,12 @@ public protocol RuleStore: LeaseStore {
         maximumCount: Int
     ) async throws -> Int
 
-    /// What the evaluations of groups remember.
+    /// Reads the saved evaluation states of rule groups.
     ///
     /// - Parameter tenant: nil for the groups of all tenants.
     func ruleStates(of tenant: TenantID?) async throws -> [RuleStateRow]
 
-    /// The smallest states of all tenants, as far as their documents fit into so many bytes.
+    /// The smallest states of all tenants whose documents together fit into `totalSize` bytes.
     func ruleStates(totalSize: Int) async throws -> [RuleStateRow]
 
     /// Replaces what the evaluation of a group remembers.
@@ -57,7 +57,7 @@ public protocol RuleStore: LeaseStore {
 
     /// Extends leases of one process, counted from now, and reads the ``RuleLeases`` of all processes.
     ///
-    /// - Returns: Those that are held, by name. If one of `leases` is missing, another process has acquired it since.
+    /// - Returns: The leases that are held, by name. If one of `leases` is missing, another process has acquired it since.
     func renewRuleLeases(_ leases: [Lease], lasting: Duration) async throws -> [Lease]
 }
 
@@ -103,9 +103,9 @@ public struct RuleGroupRow: Sendable, Equatable, Codable {
     public var version: Int64
     /// The group as YAML; empty if it was deleted.
     public var document: String
-    /// Who made the change; empty if unknown.
+    /// The author of the change; empty if unknown.
     public var author: String
-    /// By the store's clock, in milliseconds since the Unix epoch.
+    /// The time of the change by the store's clock, in milliseconds since the Unix epoch.
     public var changedAt: Int64
 
     public init(
@@ -123,7 +123,7 @@ public struct RuleGroupRow: Sendable, Equatable, Codable {
     }
 }
 
-/// What the evaluation of a group remembers.
+/// The saved evaluation state of a rule group.
 public struct RuleStateRow: Sendable, Equatable, Codable {
     public var key: RuleGroupKey
     /// The time of the last evaluation, in milliseconds since the Unix epoch.

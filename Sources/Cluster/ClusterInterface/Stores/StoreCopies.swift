@@ -1,4 +1,4 @@
-/// What a process has last read from the store, for a next run that starts while the store is away.
+/// Local copies of the data last read from the store, for a restart while the store is unavailable.
 package protocol StoreCopies: Sendable {
     /// Replaces a copy; nil removes it.
     func save(_ value: (some Encodable)?, as name: StoreCopyName)
@@ -10,6 +10,6 @@ package protocol StoreCopies: Sendable {
 /// The parts of the store of which a process keeps copies.
 package enum StoreCopyName: String, CaseIterable, Sendable {
     case ring, limits, tokens, elections, deletions, rules
-    /// What the ring would have of the logs if the store were there.
+    /// The log stamps that the ring would hold if the store were available.
     case stamps
 }
