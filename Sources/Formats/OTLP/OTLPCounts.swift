@@ -4,11 +4,11 @@ package import RemoteWrite
 package struct OTLPCounts: Sendable, Equatable {
     /// All data points of the request.
     package internal(set) var dataPoints = 0
-    /// Those that could not be translated.
+    /// The number of data points that could not be translated.
     package internal(set) var refusedPoints = 0
     /// The samples that were made of the others; `target_info` is not among them.
     package internal(set) var samples = 0
-    /// The first thing that was left out although no data point is lost with it, such as an exemplar.
+    /// The first thing that was dropped although no data point is lost with it, such as an exemplar.
     package internal(set) var warning: String?
     /// A point of each of the first resources; none of them is a delta.
     package internal(set) var senders: [SenderSample] = []

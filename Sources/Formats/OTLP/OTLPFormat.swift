@@ -15,7 +15,7 @@ package struct OTLPFormat: WriteFormat {
         self.options = options
     }
 
-    /// What the last request that could be read has contained.
+    /// The counts of the last request that could be read.
     package var counts: OTLPCounts { last.counts.withLock { $0 } }
 
     package func read(

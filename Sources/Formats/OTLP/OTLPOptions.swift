@@ -34,7 +34,7 @@ package struct OTLPOptions: Sendable {
     package init() {}
 }
 
-/// What happens to the names of metrics and labels.
+/// How the names of metrics and labels are translated.
 package enum TranslationStrategy: String, Sendable, CaseIterable {
     case underscoreEscapingWithSuffixes = "UnderscoreEscapingWithSuffixes"
     case underscoreEscapingWithoutSuffixes = "UnderscoreEscapingWithoutSuffixes"

@@ -13,7 +13,7 @@ package enum BlockLayout {
 
     /// The table of contents at the end of an index: six offsets and a checksum.
     package static let tocSize = 52
-    /// From version 2 of the index on, a series begins at its reference times this.
+    /// The factor that turns a series reference into its offset, from version 2 of the index on.
     package static let seriesAlignment = 16
     /// The magic number, the version and three zeros.
     package static let chunksHeaderSize = 8

@@ -1,6 +1,6 @@
 /// A file, or other bytes that can be read at any place.
 package protocol ByteSource {
-    /// What errors call it.
+    /// The name of the source in error messages.
     var name: String { get }
     var size: Int { get }
 

@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// Where and why bytes of Prometheus cannot be read.
 package struct PrometheusFormatError: Error, Equatable, CustomStringConvertible {
-    /// Empty if the bytes are from no file.
+    /// The name of the file; empty if the bytes are not from a file.
     package var file: String
     /// Counts from the beginning of the file or, without one, of the bytes.
     package var offset: Int

@@ -3,8 +3,8 @@ package protocol WriteFormat: Sendable {
     /// Adds what a message contains to `series`, which is empty.
     ///
     /// - Parameter message: Not trusted, and not needed afterwards.
-    /// - Throws: ``WriteRequestError`` if nothing of the message may be stored. For a single item that cannot be read,
-    ///   call ``DecodedSeries/refuse(samples:because:)`` and go on.
+    /// - Throws: ``WriteRequestError`` if nothing of the message may be stored. For a single item that cannot be
+    ///   read, call ``DecodedSeries/refuse(samples:because:)`` and continue.
     func read(
         _ message: UnsafeRawBufferPointer,
         limits: WriteRequestLimits,

@@ -21,8 +21,8 @@ public protocol WriteRequestReader: Sendable {
 
 /// Why a request cannot be decoded; trying again does not help.
 public enum WriteRequestError: Error, Equatable {
-    /// It does not follow its protocol.
+    /// The request does not follow its protocol.
     case malformed(String)
-    /// It is larger than any request may be.
+    /// The request exceeds the maximum size.
     case tooLarge(String)
 }

@@ -11,7 +11,7 @@ final class EventParser {
             case alias(ByteString)
             case sequenceStart
             case mappingStart
-            /// Of a list, a mapping or a document.
+            /// The end of a list, a mapping or a document.
             case end
             case endOfText
         }
@@ -73,7 +73,8 @@ final class EventParser {
         ByteString(String(cString: pointer))
     }
 
-    /// Of the tags, only `!!null` and `!!str` have an effect: other scalars get their type from their field.
+    /// Converts a scalar event; only the tags `!!null` and `!!str` have an effect, as other scalars get their type
+    /// from their field.
     private static func scalar(_ event: yaml_event_t) -> Event.Kind {
         let scalar = event.data.scalar
         let tag = scalar.tag.map(name)

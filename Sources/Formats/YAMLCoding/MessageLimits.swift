@@ -2,11 +2,11 @@
 ///
 /// Aliases repeat mistakes too, and a name in a message can be as long as the file.
 public enum MessageLimits {
-    /// Most mistakes that are listed; further ones are only counted.
+    /// The maximum number of mistakes that are listed; further ones are only counted.
     public static let maximumCount = 100
-    /// Most bytes of a name or a value that a message repeats.
+    /// The maximum size in bytes of a name or a value that a message repeats.
     public static let maximumExcerptSize = 200
-    /// Most bytes of the reason in a message.
+    /// The maximum size in bytes of the reason in a message.
     public static let maximumReasonSize = 1000
 
     /// A text, or its start and "…" if it has more than `maximumSize` bytes.

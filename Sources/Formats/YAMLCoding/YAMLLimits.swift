@@ -4,15 +4,16 @@
 /// values. The reader adds up what each alias stands for, without copying it. Code that walks a document that was read
 /// within these limits needs no limits of its own for that.
 public struct YAMLLimits: Sendable {
-    /// Most lists and mappings inside each other, also through aliases.
+    /// The maximum nesting depth of lists and mappings, including nesting through aliases.
     public static let maximumDepth = 100
 
-    /// Most keys, scalars, lists and mappings; one that is repeated by an alias or a merge key counts each time.
+    /// The maximum number of keys, scalars, lists and mappings; one that is repeated by an alias or a merge key
+    /// counts each time.
     public var maximumNodeCount: Int
-    /// Most bytes of keys and scalars that aliases repeat.
+    /// The maximum size in bytes of keys and scalars that aliases repeat.
     public var maximumRepeatedSize: Int
 
-    /// For files, unless their kind has other limits.
+    /// The limits for files, unless their kind has other limits.
     public static let standard = YAMLLimits(
         maximumNodeCount: 1_000_000,
         maximumRepeatedSize: 64 << 20

@@ -14,10 +14,10 @@ public struct YAMLNode: Sendable {
 
     /// How a scalar is written.
     public enum Style: Sendable {
-        /// Without quotes; only such a scalar can be null or a merge key.
+        /// A scalar without quotes; only such a scalar can be null or a merge key.
         case plain
         case quoted
-        /// On lines of its own, after `|` or `>`.
+        /// A scalar on lines of its own, after `|` or `>`.
         case block
     }
 
@@ -63,14 +63,14 @@ public struct YAMLNode: Sendable {
     public subscript(key: ByteString) -> YAMLNode? { mapping?.first { $0.key == key }?.value }
 }
 
-/// A place in a text.
+/// A position in a text.
 public struct YAMLPosition: Sendable, Equatable {
     /// Starts at 1.
     public var line: Int
     /// Starts at 1, and counts Unicode scalars.
     public var column: Int
 
-    /// For values that were not read from a text.
+    /// The position of values that were not read from a text.
     public static let unknown = YAMLPosition(line: 0, column: 0)
 
     public init(line: Int, column: Int) {

@@ -7,7 +7,7 @@ public struct YAMLReader {
     /// A value, and the number of lists and mappings inside each other that it has.
     private typealias Measured = (node: YAMLNode, height: Int)
 
-    /// What an alias stands for.
+    /// The anchored value that an alias refers to.
     private struct Anchor {
         let value: Measured
         let nodeCount: Int

@@ -6,7 +6,7 @@ internal import MetricsModel
 typealias Bytes = UnsafeBufferPointer<UInt8>
 
 extension Bytes {
-    /// The most bytes of a client's text in a message.
+    /// The maximum size in bytes of a client's text in a message.
     private static var maximumQuotedSize: Int { 100 }
 
     static var empty: Bytes { Bytes(start: nil, count: 0) }

@@ -7,7 +7,7 @@ internal import RemoteWrite
 struct JSONTranscoder: ~Copyable {
     typealias Failure = WriteRequestError
 
-    /// The most objects and lists inside each other; enough for the deepest value that an attribute may have.
+    /// The maximum nesting depth of objects and lists; enough for the deepest value that an attribute may have.
     static let maximumDepth = 100
     /// Bytes of each length: they are reserved before it is known.
     private static let lengthSize = 5
@@ -19,7 +19,7 @@ struct JSONTranscoder: ~Copyable {
     private let maximumSize: Int
     private var camelCase = ByteBuffer()
 
-    /// - Parameter maximumSize: Of the protobuf, in bytes.
+    /// - Parameter maximumSize: The maximum size of the protobuf, in bytes.
     init(_ json: UnsafeRawBufferPointer, maximumSize: Int) {
         scanner = JSONScanner(json.assumingMemoryBound(to: UInt8.self))
         self.maximumSize = maximumSize

@@ -21,7 +21,7 @@ struct KeyBuilder: ~Copyable {
     private var names = TextArena()
     /// The keys that the slots were made for; they are in the request.
     private var keys: [Bytes] = []
-    /// Ascending by name, then by key.
+    /// The slots, ascending by name, then by key.
     private var slots: [Slot] = []
     private var joined = ByteBuffer()
 

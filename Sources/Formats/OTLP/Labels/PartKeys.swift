@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// Makes the keys of the many series of one histogram or summary from the key of the point.
 struct PartKeys: ~Copyable {
-    /// The most bounds whose texts are remembered.
+    /// The maximum number of bounds whose texts are remembered.
     private static let maximumKnownBounds = 4096
 
     private var point = Bytes.empty

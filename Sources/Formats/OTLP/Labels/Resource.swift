@@ -14,12 +14,12 @@ struct Resource: ~Copyable {
     private var knownHash: UInt64?
     /// The current `ScopeMetrics` message, if no labels tell its scope.
     private var unlabelledScope: Message?
-    /// Without those of the scope.
+    /// The resource's labels, without those of the scope.
     private var ownLabels = SharedLabels()
 
     private var scopeAttributes: AttributeList
     private var scopeTexts = TextArena()
-    /// Sorted; valid until the next resource or scope is read.
+    /// The sorted labels; valid until the next resource or scope is read.
     private(set) var labels = SharedLabels()
 
     private var targetKeys: KeyBuilder

@@ -7,7 +7,7 @@ struct SharedLabels {
         var overrides: Bool
     }
 
-    /// After ``sort(budget:)``: ascending by name, each name once.
+    /// The labels; ``sort(budget:)`` leaves them ascending by name, with each name once.
     private(set) var labels: [Label] = []
     /// The work of using all labels once, for a ``WorkBudget``.
     private(set) var work = 0

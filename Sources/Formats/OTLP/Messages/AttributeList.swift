@@ -9,12 +9,12 @@ struct AttributeList: ~Copyable {
     }
 
     private let limit: Int
-    /// Valid until ``removeAll()``.
+    /// The attributes, valid until ``removeAll()``.
     private(set) var items: [Attribute] = []
     /// The values that were not sent as strings.
     private var texts = TextArena()
 
-    /// - Parameter limit: The most attributes.
+    /// - Parameter limit: The maximum number of attributes.
     init(limit: Int) { self.limit = limit }
 
     @inline(__always)

@@ -12,9 +12,9 @@ enum AttributeValue {
     case list(Message)
     case map(Message)
 
-    /// The most lists and maps inside each other.
+    /// The maximum nesting depth of lists and maps.
     static let maximumDepth = 16
-    /// The most bytes of a list or a map in protobuf; labels may have far fewer.
+    /// The maximum size in bytes of a list or a map in protobuf; labels may have far fewer.
     static let maximumNestedSize = 1 << 18
 
     @inline(__always)
@@ -67,7 +67,7 @@ enum AttributeValue {
 
     /// The value with the members of maps in the order of their names; nil if it has a number that JSON cannot say.
     ///
-    /// - Parameter key: Of the attribute, for errors.
+    /// - Parameter key: The key of the attribute, for errors.
     func json(key: Bytes, depth: Int) throws(Fault) -> JSON? {
         switch self {
         case .none: return .null

@@ -9,12 +9,12 @@ struct DataPoint: ~Copyable {
         var counts: [UInt64] = []
     }
 
-    /// The most counts, bounds or quantiles in one list.
+    /// The maximum number of counts, bounds or quantiles in one list.
     static let maximumBuckets = Histogram.maximumElementCount
-    /// The most exemplars of one point that are read; SDKs send at most one for each bucket.
+    /// The maximum number of exemplars of one point that are read; SDKs send at most one for each bucket.
     static let maximumExemplars = 1024
 
-    /// Milliseconds since the Unix epoch; 0 is unknown.
+    /// The start time in milliseconds since the Unix epoch; 0 is unknown.
     private(set) var start: Int64 = 0
     private(set) var time: Int64 = 0
     /// Whether the point only says that its series has ended.
@@ -23,7 +23,7 @@ struct DataPoint: ~Copyable {
     private(set) var exemplars: [Message] = []
     private(set) var hasTooManyExemplars = false
 
-    /// Of a gauge or a sum.
+    /// The value of a gauge or a sum.
     private(set) var value: Double?
     private(set) var count: UInt64 = 0
     private(set) var sum: Double?

@@ -21,7 +21,7 @@ struct Message {
     /// Bytes that are not read yet.
     var size: Int { reader.end - reader.position }
 
-    /// What is not read yet.
+    /// The unread bytes.
     @inline(__always)
     var rest: Bytes { Bytes(start: base + reader.position, count: size) }
 
@@ -90,7 +90,7 @@ struct Message {
     ///
     /// - Parameters:
     ///   - areFixed: Whether they have eight bytes each, or are varints.
-    ///   - limit: The most numbers that the list may have.
+    ///   - limit: The maximum length of the list.
     @inline(__always)
     mutating func appendNumbers(
         areFixed: Bool,

@@ -44,7 +44,7 @@ struct LabelNamer: ~Copyable {
         escaped.append(frame)
     }
 
-    /// Appends an underscore for each character that is no ASCII letter or digit.
+    /// Appends an underscore for each character that is not an ASCII letter or digit.
     private mutating func appendEscaped(_ text: Bytes) {
         var previous = UInt8(ascii: "a")
         for byte in text {

@@ -16,9 +16,9 @@ struct UnitWords: ~Copyable {
         ("mo", "month"), ("y", "year"),
     ]
 
-    /// What stands before the slash; empty if there is no word for it.
+    /// The unit before the slash; empty if there is no word for it.
     private(set) var main = ByteBuffer()
-    /// What stands behind the slash, with `per_`; empty if there is no word for it.
+    /// The unit after the slash, with `per_`; empty if there is no word for it.
     private(set) var per = ByteBuffer()
 
     /// Replaces the words.

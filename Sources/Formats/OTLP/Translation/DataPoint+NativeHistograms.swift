@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// Points as native histograms.
 extension DataPoint {
-    /// What Prometheus gives every exponential histogram, whatever the point says.
+    /// The zero threshold that Prometheus gives every exponential histogram, regardless of the data point's own.
     private static var zeroThreshold: Double { 1e-128 }
     private static var schemas: ClosedRange<Int> { -4...8 }
 

@@ -8,7 +8,7 @@ internal import RemoteWrite
 struct DeltaSums: ~Copyable {
     struct Sum {
         var key: Bytes
-        /// Has the earliest start that is known.
+        /// The timing of the sum, with the earliest known start.
         var timing: SeriesOutput.Timing
         /// A staleness marker until a delta has a value.
         var value = StaleMarker.value
@@ -118,7 +118,7 @@ struct DeltaSums: ~Copyable {
         sums.append(Sum(key: keys.keep(key), timing: timing))
     }
 
-    /// Valid until the next call.
+    /// The key without the dropped labels; valid until the next call.
     private mutating func withoutDroppedLabels(_ key: Bytes) -> Bytes {
         guard !dropped.isEmpty else { return key }
         keptLabels.removeAll()

@@ -10,7 +10,7 @@ struct ExemplarReader: ~Copyable {
 
     init(maximumAttributes: Int) { attributes = AttributeList(limit: maximumAttributes) }
 
-    /// - Parameter pointTime: For an exemplar without a time of its own.
+    /// - Parameter pointTime: The timestamp for an exemplar without a time of its own.
     mutating func read(
         _ message: Message,
         pointTime: Int64,

@@ -20,7 +20,7 @@ struct SampleChoice {
         }
     }
 
-    /// No points of further resources are chosen once a request has so many.
+    /// The number of chosen points in a request at which further resources are skipped.
     static let maximumSamples = 256
     private static let count = 4
     /// The milliseconds for which the changing half stays the same: several exports of a usual sender.

@@ -5,7 +5,7 @@ internal import RemoteWrite
 ///
 /// They wait until the request ends: equal resources share one series, whose samples have to ascend.
 struct TargetInfo: ~Copyable {
-    /// The most samples of one resource; a little more than a day with the usual lookback.
+    /// The maximum number of samples of one resource; a little more than a day with the usual lookback.
     static let maximumSamples: Int64 = 600
 
     private let limits: WriteRequestLimits

@@ -5,7 +5,8 @@ internal import RemoteWrite
 extension Translator {
     private typealias Timing = SeriesOutput.Timing
 
-    /// Milliseconds, as in Mimir; an older series has been sent before.
+    /// The maximum age in milliseconds of a series that gets a zero sample, as in Mimir; an older series has been
+    /// sent before.
     private static var maximumAgeForZero: Int64 { 300_000 }
 
     /// Adds all samples of the point, or none if it is refused.

@@ -37,7 +37,7 @@ struct Translator: ~Copyable {
     var keys: KeyBuilder
     var partKeys = PartKeys()
     var exemplarReader: ExemplarReader
-    /// Those of the current point, with the position of their bucket.
+    /// The exemplars of the current point, with the position of their bucket.
     var exemplars: [(bucket: Int, exemplar: Exemplar)] = []
     var exemplarCount = 0
 
@@ -70,7 +70,7 @@ struct Translator: ~Copyable {
         try targetInfo.finish(into: &output, budget: &budget)
     }
 
-    /// Notes something that is left out although no data point is lost; the client is told the first.
+    /// Notes something that is dropped although no data point is lost; the client is told the first.
     mutating func warn(_ warning: @autoclosure () -> String) {
         if counts.warning == nil { counts.warning = warning() }
     }

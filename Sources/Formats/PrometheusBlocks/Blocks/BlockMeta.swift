@@ -1,7 +1,7 @@
 internal import JSONCoding
 package import MetricsModel
 
-/// What a reader needs of a block's `meta.json`, with the part that Thanos, Cortex and Mimir add.
+/// The fields of a block's `meta.json` that a reader needs, including those that Thanos, Cortex and Mimir add.
 package struct BlockMeta: Sendable, Equatable {
     /// The block's ULID.
     package let id: String
@@ -20,7 +20,7 @@ package struct BlockMeta: Sendable, Equatable {
     /// Whether its chunks have aggregates in place of samples.
     package let isDownsampled: Bool
 
-    /// The most bytes of the file, which lists about 30 for each source.
+    /// The maximum size in bytes of the file, which lists about 30 bytes for each source.
     package static let maximumSize = 16 << 20
 
     private static let partialHints = [
@@ -68,7 +68,7 @@ package struct BlockMeta: Sendable, Equatable {
 
     /// The labels that belong to all series of the block.
     ///
-    /// Those that begin with two underscores name a tenant, an ingester or a shard, and belong to no series.
+    /// Labels that begin with two underscores name a tenant, an ingester or a shard, and belong to no series.
     package var externalLabels: Labels {
         Labels(thanosLabels.pairs.filter { !$0.name.hasPrefix("__") }.map { ($0.name, $0.value) })
     }

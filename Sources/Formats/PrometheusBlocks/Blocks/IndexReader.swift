@@ -2,7 +2,7 @@ package import MetricsModel
 
 /// Reads the series of a block's index piece by piece; it verifies each part that it uses.
 ///
-/// Of the postings it uses only the list of all series.
+/// The only postings list that it uses is the list of all series.
 package final class IndexReader {
     package let seriesCount: Int
     private let source: any ByteSource

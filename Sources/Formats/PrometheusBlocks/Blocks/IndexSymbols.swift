@@ -7,18 +7,18 @@ final class IndexSymbols {
     private let window: SourceWindow
     /// Where the symbols are in the file.
     private let range: Range<Int>
-    /// In version 1, a reference is an offset in the file, and not the number of the symbol.
+    /// Whether a reference is a file offset, as in version 1, and not the number of the symbol.
     private let referencesAreOffsets: Bool
     private let count: Int
-    /// From the beginning of ``range``.
+    /// The offset of each group of symbols from the beginning of ``range``.
     private var groupOffsets: [UInt32] = []
-    /// For each remainder of a reference, the symbol that was used last.
+    /// A cache of recently used symbols, indexed by reference modulo the cache size.
     private var recent = [Entry](repeating: Entry(), count: recentCount)
     private var recentBytes: [UInt8] = []
 
     private struct Entry {
         var reference: UInt64 = 0
-        /// In ``recentBytes``; nil if the entry is free.
+        /// The symbol's range in ``recentBytes``; nil if the entry is free.
         var bytes: Range<Int>?
     }
 

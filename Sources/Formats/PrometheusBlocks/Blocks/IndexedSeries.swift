@@ -11,7 +11,7 @@ package struct IndexedSeries {
         var reference: UInt64
     }
 
-    /// What tombstones call the series.
+    /// The reference by which tombstones identify the series.
     var reference: UInt32 = 0
     /// The place of the entry in the file.
     var offset = 0

@@ -16,7 +16,7 @@ package struct PrometheusBlockReader {
     private var series = IndexedSeries()
     private var samples = SampleColumns()
 
-    /// A series is handed over in pieces when it has so many floats, or so many buckets.
+    /// The number of floats or buckets at which a series is delivered in pieces.
     static let pieceSize = 1 << 18
 
     /// - Parameter openChunks: Opens the chunk file with a number from 0.
@@ -41,7 +41,7 @@ package struct PrometheusBlockReader {
     ///
     /// - Parameters:
     ///   - number: Below ``seriesCount``.
-    ///   - report: Is told of what is left out; the other chunks are still read.
+    ///   - report: Called for each damaged part that is skipped; the other chunks are still read.
     package mutating func read(
         _ number: Int,
         within range: TimeRange,

@@ -2,10 +2,10 @@ internal import MetricsModel
 
 /// The deletions in a block, whose samples are still in the chunks.
 struct Tombstones {
-    /// By the reference of the series in the index.
+    /// The deleted ranges, by the reference of the series in the index.
     private var ranges: [UInt64: [ClosedRange<Int64>]] = [:]
 
-    /// Some million deletions; all of them are kept in memory.
+    /// The maximum file size in bytes, enough for a few million tombstones, which are all kept in memory.
     static let maximumSize = 64 << 20
     private static let headerSize = 5
 

@@ -5,7 +5,7 @@ internal import MetricsModel
 /// Reading never fails: zeros follow the last byte. Decoders call ``check()`` before they use what they have read.
 struct BitReader {
     private let bytes: UnsafeRawBufferPointer
-    /// In bits.
+    /// The read position, in bits.
     private var position = 0
     /// Whether a field had a value that no writer produces.
     var isInvalid = false

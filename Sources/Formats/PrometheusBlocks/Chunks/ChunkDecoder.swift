@@ -6,8 +6,8 @@ package enum ChunkDecoder {
     ///
     /// They ascend, but are not compared with those that are there: use `SampleMerge` for several chunks.
     ///
-    /// - Parameter bytes: Without length, encoding and checksum.
-    /// - Throws: With an offset in `bytes`; the samples are then unchanged.
+    /// - Parameter bytes: The chunk's data, without length, encoding and checksum.
+    /// - Throws: An error with an offset in `bytes`; the samples are then unchanged.
     package static func decode(
         bytes: UnsafeRawBufferPointer,
         encoding: UInt8,

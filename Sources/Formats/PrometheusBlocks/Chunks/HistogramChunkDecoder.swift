@@ -3,8 +3,8 @@ internal import RemoteWrite
 
 /// Decodes a chunk of native histograms, with integers or floats as counts.
 ///
-/// Of the hints about resets only "gauge" is kept. The others speak of the sample before, which may be another one
-/// after blocks are merged or samples are deleted.
+/// The only reset hint that is kept is "gauge". The others refer to the previous sample, which may change when
+/// blocks are merged or samples are deleted.
 struct HistogramChunkDecoder {
     private var bits: BitReader
     private let sampleCount: Int
@@ -17,7 +17,7 @@ struct HistogramChunkDecoder {
     private var integers: [(value: Int64, step: Int64)] = []
     private var floats: [XORValue] = []
 
-    /// The most buckets in all samples of a chunk: one bit can stand for a bucket of eight bytes.
+    /// The maximum number of buckets in all samples of a chunk: one bit can stand for a bucket of eight bytes.
     static let maximumBucketCount = 1 << 23
     private static let firstBucket = 2
 

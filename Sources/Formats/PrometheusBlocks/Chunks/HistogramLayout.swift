@@ -1,7 +1,7 @@
 internal import MetricsModel
 internal import RemoteWrite
 
-/// Which buckets a histogram has, from the spans in a chunk or in a record of the log.
+/// The buckets that a histogram has, from the spans in a chunk or in a record of the log.
 struct HistogramLayout {
     var schema: Int64 = 0
     var zeroThreshold = 0.0
@@ -9,7 +9,7 @@ struct HistogramLayout {
     var negative = Side()
     var customBounds: [Double] = []
 
-    /// The most spans, buckets or bounds in one list.
+    /// The maximum number of spans, buckets or bounds in one list.
     ///
     /// A histogram with more buckets than the store takes gets a lower resolution, as in remote write.
     static let maximumListLength = 4 * Histogram.maximumElementCount

@@ -3,9 +3,9 @@ struct StartTimestamps {
     private let firstHasOne: Bool
     /// The number of the first sample whose start timestamp may differ from the one before; 0 if there is none.
     private let firstChange: Int
-    /// From the start timestamp to the time of the sample before.
+    /// The time from the start timestamp to the previous sample.
     private var distance: Int64 = 0
-    /// 0 if unknown.
+    /// The current start timestamp; 0 if unknown.
     private(set) var current: Int64 = 0
 
     /// - Parameter header: The byte of the chunk's header; 0 for encodings without start timestamps.
@@ -14,7 +14,7 @@ struct StartTimestamps {
         firstChange = Int(header & 0x7f)
     }
 
-    /// - Parameter number: Of the sample in its chunk, from 0.
+    /// - Parameter number: The index of the sample in its chunk, from 0.
     @inline(__always)
     mutating func read(from bits: inout BitReader, number: Int, time: Int64, previousTime: Int64) {
         if number == 0 {

@@ -4,7 +4,7 @@ internal import RemoteWrite
 extension ByteReader<PrometheusFormatError> {
     /// Reads a histogram in a record of the log.
     ///
-    /// As in chunks, of the hints about resets only "gauge" is kept.
+    /// As in chunks, the only reset hint that is kept is "gauge".
     mutating func histogram(hasFloats: Bool) throws(PrometheusFormatError) -> Histogram {
         let isGauge = try byte() == Histogram.ResetHint.gauge.rawValue
         var layout = HistogramLayout()

@@ -7,7 +7,7 @@ package struct LogRecord {
     package struct Entry<Value> {
         package var reference: UInt64
         package var timestamp: Int64
-        /// 0 if unknown.
+        /// The start timestamp; 0 if unknown.
         package var start: Int64 = 0
         package var value: Value
     }
@@ -16,16 +16,16 @@ package struct LogRecord {
     package private(set) var floats: [Entry<Double>] = []
     package private(set) var histograms: [Entry<Histogram>] = []
     package private(set) var exemplars: [(reference: UInt64, exemplar: Exemplar)] = []
-    /// Without names: they follow from the series.
+    /// The metadata entries, without metric names, which follow from the series.
     package private(set) var metadata: [(reference: UInt64, metadata: MetricMetadata)] = []
     package private(set) var deletions: [(reference: UInt64, times: ClosedRange<Int64>)] = []
     /// The type of a record from a newer version of Prometheus.
     package private(set) var unknownType: UInt8?
-    /// Why entries were left out whose bytes are sound, such as a series with a label twice; the first reason only.
+    /// The first reason for which an undamaged entry was skipped, such as a series with a duplicate label.
     package private(set) var refusal: String?
     private var builder = SeriesKeyBuilder()
 
-    /// The most entries, labels and buckets of a record; a compressed byte can stand for thousands.
+    /// The maximum number of entries, labels and buckets of a record; a compressed byte can stand for thousands.
     package static let maximumElementCount = 1 << 23
 
     private enum Kind: UInt8 {

@@ -3,8 +3,8 @@ internal import RemoteWrite
 
 /// Puts together the records in a segment of Prometheus' log or of a checkpoint.
 ///
-/// A segment has pages, and a record has one fragment in each page that it touches. After damage, reading goes on with
-/// the first record that begins in a later page.
+/// A segment has pages, and a record has one fragment in each page that it touches. After damage, reading continues
+/// with the first record that begins in a later page.
 package struct LogSegmentReader: ~Copyable {
     /// How many bytes are read.
     package private(set) var offset = 0
@@ -20,7 +20,7 @@ package struct LogSegmentReader: ~Copyable {
     static let pageSize = 32 << 10
     /// The type, the length and the checksum of a fragment.
     private static let headerSize = 7
-    /// The most bytes of a record, compressed or not; the series of a scrape are in one.
+    /// The maximum size in bytes of a record, compressed or not; the series of a scrape are in one.
     package static let maximumRecordSize = 256 << 20
 
     private enum Fragment: UInt8 {
@@ -36,7 +36,7 @@ package struct LogSegmentReader: ~Copyable {
 
     /// Reads the next record, and returns false at the end.
     ///
-    /// - Throws: If something is damaged; the next call goes on behind it.
+    /// - Throws: If something is damaged; the next call continues after the damage.
     package mutating func next(into record: inout LogRecord) throws(PrometheusFormatError) -> Bool {
         guard let (start, type) = try assemble() else { return false }
         do {

@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// Writes an index of version 2, series after series.
 ///
-/// Label indexes are left out, as Prometheus does since no reader uses them.
+/// Label indexes are omitted, as Prometheus does since no reader uses them.
 struct IndexWriter {
     /// Where a chunk is, and the times of its first and last sample.
     struct ChunkEntry {

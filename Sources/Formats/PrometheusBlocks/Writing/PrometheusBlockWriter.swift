@@ -21,7 +21,7 @@ package struct PrometheusBlockWriter {
     ///
     /// - Parameters:
     ///   - series: Sorted, distinct and not empty.
-    ///   - maximumFileSize: Most bytes of a file with more than one chunk; by default as in Prometheus.
+    ///   - maximumFileSize: The maximum size in bytes of a file with more than one chunk; by default as in Prometheus.
     ///   - chunks: The chunks of the series at an index: at least one, in order of time, without overlaps.
     /// - Throws: ``BlockTooLarge``, or the error of a closure.
     package static func write(

@@ -73,7 +73,7 @@ package enum BodyCompression: Sendable, Equatable {
         return format
     }
 
-    /// - Returns: The size of the message, or `maximum` if it has at least so many bytes.
+    /// - Returns: The size of the message, or `maximum` if it has at least that many bytes.
     private static func decompress(
         _ body: UnsafeRawBufferPointer,
         _ format: StreamDecompressor.Format,

@@ -100,7 +100,7 @@ package final class StreamDecompressor {
     }
 
     package enum Format: String, Sendable {
-        /// Also zlib's own format, which HTTP calls `deflate`.
+        /// The gzip format, and also zlib's own format, which HTTP calls `deflate`.
         case gzip
         case zstd
 

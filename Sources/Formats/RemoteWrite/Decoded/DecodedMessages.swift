@@ -79,7 +79,7 @@ public struct DecodedHistogram: Sendable {
     public var timestamp: Int64
     /// When counting began, in milliseconds; never after the histogram, and 0 if unknown.
     public var startTimestamp: Int64
-    /// Always ``Histogram/isStorable``, or the reason why it cannot be stored.
+    /// The histogram, which satisfies ``Histogram/isStorable``, or the reason why it cannot be stored.
     public var content: Result<Histogram, HistogramFault>
 }
 
@@ -87,7 +87,7 @@ public struct DecodedHistogram: Sendable {
 public struct DecodedExemplar: Sendable {
     /// The row of its series.
     public var row: Int
-    /// Always ``Exemplar/isStorable``, or the reason why it cannot be stored.
+    /// The exemplar, which satisfies ``Exemplar/isStorable``, or the reason why it cannot be stored.
     public var content: Result<Exemplar, ExemplarFault>
 }
 

@@ -89,7 +89,8 @@ extension DecodedSeries {
 
     /// Refuses samples that cannot be read; the rest of the request is stored.
     ///
-    /// - Parameter reason: The client is told the first one. It has to name the place, such as a line.
+    /// - Parameter reason: The reason, which has to name the location, such as a line. Only the first one is
+    ///   reported to the client.
     package mutating func refuse(samples count: Int, because reason: @autoclosure () -> String) {
         messages.unreadable = UnreadableSamples(
             count: (messages.unreadable?.count ?? 0) + count,
@@ -97,7 +98,7 @@ extension DecodedSeries {
         )
     }
 
-    /// What ``refuse(samples:because:)`` was told; nil if it was not called.
+    /// The samples reported to ``refuse(samples:because:)``; nil if it was not called.
     package var unreadable: UnreadableSamples? { messages.unreadable }
 
     /// Ends the row whose samples were appended last.

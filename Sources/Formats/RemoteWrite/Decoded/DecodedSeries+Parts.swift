@@ -115,7 +115,7 @@ private struct MetadataOwners {
         }
     }
 
-    /// - Parameter name: That of a series, which may have a suffix such as `_bucket`.
+    /// - Parameter name: The metric name of a series, which may have a suffix such as `_bucket`.
     mutating func note(_ name: UnsafeRawBufferPointer, in part: Int) {
         guard !entries.isEmpty else { return }
         let stem = UnsafeRawBufferPointer(

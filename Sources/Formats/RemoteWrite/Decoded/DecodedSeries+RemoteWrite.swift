@@ -13,7 +13,7 @@ extension DecodedSeries {
     /// A series whose fingerprint is known needs no check. If a row has other fields among its labels, the whole request
     /// is read again, field by field.
     ///
-    /// - Parameter limits: Those that the request was read with.
+    /// - Parameter limits: The limits that the request was read with.
     /// - Returns: Whether it was read again; all rows may then be others.
     package mutating func confirmLabels(
         ofRows rows: [Int],

@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// Series whose labels were not looked at.
 extension DecodedWriteRequest {
-    /// The columns get room for so many series at a time.
+    /// The number of series by which the columns grow at a time.
     private static let seriesAtATime = 256
 
     /// Adds some of the next series, as long as they are a ``ScrapedSeries`` and within the limits.

@@ -43,7 +43,7 @@ extension DecodedWriteRequest {
             var previous = UnsafeBufferPointer<UInt8>(start: nil, count: 0)
             while cursor.position < bytes.count {
                 guard let (name, value) = cursor.next(), !value.isEmpty,
-                    // Also refuses an empty first name.
+                    // This comparison also refuses an empty first name.
                     compareBytes(previous, name) < 0
                 else { return false }
                 previous = name

@@ -12,11 +12,11 @@ struct ScrapedSeries {
     /// The offset of the next field of the request.
     let end: Int
 
-    /// Of a series in a request, and of a label in a series.
+    /// The field tag of a series in a request, and of a label in a series.
     private static let firstFieldTag: UInt8 = 0x0a
     /// A sample field: tag and length, the value with its tag, the time with its tag.
     private static let sample = (size: 18, firstBytes: 0x09_1012 as UInt32)
-    /// The same with the value 0, which is left out.
+    /// A sample field with the value 0, which protobuf omits.
     private static let zeroSample = (size: 9, firstBytes: 0x10_0712 as UInt32)
 
     /// Reads the field at an offset of a request; nil if it is anything else.
@@ -34,7 +34,7 @@ struct ScrapedSeries {
         guard size < 1 << 14, size > Self.sample.size, end <= body.count,
             body[start] == Self.firstFieldTag,
             let sampleSize = Self.sampleSize(endingAt: base + end, within: size),
-            // Not the last one of several samples.
+            // The sample must not be the last of several.
             Self.sampleSize(endingAt: base + end - sampleSize, within: size &- sampleSize) == nil
         else { return nil }
         let last = UInt64(littleEndian: (base + end - 8).loadUnaligned(as: UInt64.self))

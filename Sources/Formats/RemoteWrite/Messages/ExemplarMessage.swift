@@ -4,7 +4,7 @@ public import MetricsModel
 ///
 /// Labels are sorted and empty ones removed, as for series.
 public struct ExemplarMessage: Sendable {
-    /// Always ``Exemplar/isStorable``.
+    /// The exemplar, which satisfies ``Exemplar/isStorable``.
     public let exemplar: Exemplar
 
     /// The labels that an exemplar without labels is stored with; responses leave them out.
@@ -109,13 +109,13 @@ public struct ExemplarMessage: Sendable {
 
 /// Why an exemplar is refused; the samples of its series are stored all the same.
 public enum ExemplarFault: Error, Equatable, Sendable, CustomStringConvertible {
-    /// It is not a valid message; offsets count from its start.
+    /// The bytes are not a valid message; offsets count from its start.
     case malformed(WireError)
     /// No longer thrown: labels are optional.
     case labelsMissing
     /// `length` is nil if the labels were too long to count their characters.
     case labelsTooLong(length: Int?)
-    /// What is wrong with a label.
+    /// A label is invalid, for the given reason.
     case labelsInvalid(String)
     /// The timestamp is missing or 0.
     case timestampMissing

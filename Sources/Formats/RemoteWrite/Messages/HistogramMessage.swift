@@ -12,7 +12,7 @@ public struct HistogramMessage: Sendable {
     ///
     /// Messages of 1.0 have none.
     public let startTimestamp: Int64
-    /// Always ``Histogram/isStorable``.
+    /// The histogram, which satisfies ``Histogram/isStorable``.
     public let histogram: Histogram
 
     /// - Parameter bytes: The content of the message. Not trusted.
@@ -35,13 +35,13 @@ public struct HistogramMessage: Sendable {
 
 /// Why a message is no histogram that can be stored.
 public enum HistogramMessageError: Error, Equatable {
-    /// It is not a valid message; offsets count from its start.
+    /// The bytes are not a valid message; offsets count from its start.
     case malformed(WireError)
     /// The message is valid, but its values are not.
     case refused(HistogramFault, timestamp: Int64)
 }
 
-/// What is wrong with a histogram.
+/// The reason why a histogram is invalid.
 public enum HistogramFault: Error, Equatable, Sendable, CustomStringConvertible {
     case unknownSchema(Int64)
     case unknownResetHint(UInt64)

@@ -2,7 +2,7 @@ public import MetricsModel
 
 /// A `MetricMetadata` message of a remote-write request, decoded and checked.
 public struct MetadataMessage: Sendable {
-    /// Always ``MetricMetadata/isStorable``.
+    /// The metadata, which satisfies ``MetricMetadata/isStorable``.
     public let metadata: MetricMetadata
 
     private enum Field {
@@ -102,7 +102,7 @@ extension WireReader {
 
 /// Why a metadata entry is refused; everything else in the request is stored all the same.
 public enum MetadataFault: Error, Equatable, Sendable, CustomStringConvertible {
-    /// It is not a valid message; offsets count from its start.
+    /// The bytes are not a valid message; offsets count from its start.
     case malformed(WireError)
     case nameMissing
     /// Sizes are in bytes.

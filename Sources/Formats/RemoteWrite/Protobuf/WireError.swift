@@ -11,7 +11,7 @@ public struct WireError: Error, Equatable, CustomStringConvertible {
 
     public var description: String { "\(problem.description) (at byte \(offset))" }
 
-    /// What is wrong at this position.
+    /// The kind of error at this position.
     public enum Problem: Error, Equatable, CustomStringConvertible {
         /// The message ends inside a field.
         case truncated

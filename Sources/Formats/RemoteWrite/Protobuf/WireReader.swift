@@ -19,7 +19,7 @@ package struct WireReader {
     @usableFromInline let base: UnsafeRawPointer
     private let count: Int
     @usableFromInline package internal(set) var position: Int
-    /// Within the bytes, and never before `position`.
+    /// The end offset, which is within the bytes, and never before `position`.
     @usableFromInline package var end: Int
 
     /// Returns nil if the bytes are empty.

@@ -4,7 +4,7 @@ package import MetricsModel
 extension ReadAnswer {
     /// A chunk as it is in a message.
     package struct ReceivedChunk {
-        /// As Prometheus numbers encodings.
+        /// The chunk encoding, as numbered by Prometheus.
         package var encoding: UInt8 = 0
         package var bytes = UnsafeRawBufferPointer(start: nil, count: 0)
     }
@@ -14,7 +14,7 @@ extension ReadAnswer {
         package var labels = Labels.empty
         package var timestamps: [Int64] = []
         package var values: [Double] = []
-        /// For ``HistogramMessage``.
+        /// The encoded histograms, which ``HistogramMessage`` reads.
         package var histograms: [UnsafeRawBufferPointer] = []
     }
 
@@ -41,7 +41,7 @@ extension ReadAnswer {
 
     /// Reads the series of a compressed `prometheus.ReadResponse` to one query.
     ///
-    /// - Parameter limit: Most bytes after decompression.
+    /// - Parameter limit: The maximum number of bytes after decompression.
     /// - Throws: ``ReadAnswerError``, or the error of `take`.
     package static func read(
         samples body: [UInt8],

@@ -60,7 +60,7 @@ package enum ReadAnswer {
         /// The first and the last timestamp, in milliseconds.
         let minTime: Int64
         let maxTime: Int64
-        /// As Prometheus numbers encodings.
+        /// The chunk encoding, as numbered by Prometheus.
         let encoding: UInt8
         let bytes: [UInt8]
 

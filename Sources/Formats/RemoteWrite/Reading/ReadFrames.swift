@@ -4,9 +4,9 @@ package struct ReadFrames {
     /// Where the next frame begins in `bytes`.
     private var position = 0
 
-    /// Most bytes of a message; Prometheus accepts 50 MB.
+    /// The maximum size in bytes of a message; Prometheus accepts 50 MB.
     package static let maximumSize = 64 << 20
-    /// Most bytes of an error text that are shown.
+    /// The maximum number of bytes of an error text that are shown.
     private static let maximumTextSize = 1000
 
     package init() {}

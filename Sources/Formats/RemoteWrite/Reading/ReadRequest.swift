@@ -22,13 +22,13 @@ package struct ReadRequest: Sendable {
     /// The form of the answer; nil if the client accepts none that we know.
     package private(set) var form: Form?
 
-    /// Most bytes of a message.
+    /// The maximum size in bytes of a message.
     package static let maximumSize = 4 << 20
 
     /// The bytes of a query or a matcher besides its text, with unused room in its list.
     private static let entrySize = 128
 
-    /// Is called with the bytes that matchers need, or give back if they are negative; an error ends the reading.
+    /// A callback that charges the bytes that matchers need, or releases them if negative; an error ends the reading.
     package typealias Charge = (Int) throws -> Void
 
     /// Reads a compressed message.

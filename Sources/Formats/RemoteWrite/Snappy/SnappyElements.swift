@@ -5,13 +5,13 @@
 enum SnappyElements {
     /// How many bytes after the target may be overwritten.
     static let slack = 64
-    /// With so many bytes left in the source, a tag and the 64 bytes after it can be read.
+    /// The number of source bytes that must remain so that a tag and the 64 bytes after it can be read.
     private static let margin = 65
     /// The length of a longer literal follows its tag.
     private static let longestLiteral = 60
 
     /// - Parameters:
-    ///   - target: Has the decompressed size, and ``slack`` bytes more.
+    ///   - target: A buffer of the decompressed size plus ``slack`` bytes.
     /// - Returns: Whether the elements are valid and fill the target exactly.
     static func decompress(
         _ source: UnsafeRawBufferPointer,

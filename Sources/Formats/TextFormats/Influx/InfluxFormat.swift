@@ -8,7 +8,7 @@ internal import Synchronization
 /// the name of the measurement alone, and punctuation in names becomes `_`. Letters beyond ASCII stay, or all names in
 /// such letters would be the same. Booleans are 1 and 0.
 package final class InfluxFormat: WriteFormat {
-    /// Fields that were left out because they are strings.
+    /// Fields that were skipped because they are strings.
     package struct SkippedStrings: Sendable, Equatable {
         package var count: Int
         /// The line of the first one, from 1.
@@ -54,7 +54,7 @@ package final class InfluxFormat: WriteFormat {
         return !parser.fields.isEmpty
     }
 
-    /// Of the body that was read; nil if it had none.
+    /// The string fields skipped in the body that was read; nil if it had none.
     ///
     /// They are not refused, because the usual inputs of Telegraf have some in every batch.
     package var skippedStrings: SkippedStrings? { skipped.withLock { $0 } }

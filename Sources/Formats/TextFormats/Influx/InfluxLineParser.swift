@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// Reads Influx lines, `measurement,tag=value field=value timestamp`, one after the other.
 struct InfluxLineParser: ~Copyable {
-    /// Most fields of one line.
+    /// The maximum number of fields of one line.
     static let maximumFields = 1 << 16
 
     /// The fields of the last line; the value of a string is nil.

@@ -36,7 +36,7 @@ package struct JSONLineParser: ~Copyable {
     private var starts = JSONColumn()
     private var othersSize = 0
 
-    /// - Parameter pieceSize: Most floats that are in memory at once.
+    /// - Parameter pieceSize: The maximum number of floats that are in memory at once.
     package init(maximumLabels: Int, pieceSize: Int = 1 << 16, maximumOthersSize: Int = 64 << 20) {
         self.maximumOthersSize = maximumOthersSize
         self.pieceSize = pieceSize
@@ -45,7 +45,7 @@ package struct JSONLineParser: ~Copyable {
     }
 
     /// - Parameters:
-    ///   - line: Without its line feed.
+    ///   - line: The line without its line feed.
     ///   - didAdvance: Called after each piece of a long list.
     package mutating func read(
         _ line: TextBytes,

@@ -1,6 +1,6 @@
 /// Reading of labels and other strings in JSON.
 extension LabelList {
-    /// Most bytes of an object with labels.
+    /// The maximum size in bytes of an object with labels.
     private static var maximumObjectSize: Int { 1 << 20 }
 
     /// Reads an object of names and values, and returns its series key.

@@ -2,9 +2,9 @@ internal import MetricsModel
 
 /// Reading of JSON in place; each function skips the blanks in front of what it reads.
 extension TextCursor {
-    /// Most levels of a value that is skipped.
+    /// The maximum nesting depth of a value that is skipped.
     private static var maximumDepth: Int { 16 }
-    /// Most bytes of a string.
+    /// The maximum size in bytes of a string.
     private static var maximumStringSize: Int { 1 << 20 }
 
     /// Reads an object; `member` gets the name with its escapes, and reads the value.

@@ -29,12 +29,12 @@ package struct MetricsLineParser: ~Copyable {
         package var hasExemplar = false
     }
 
-    /// nil until the size of the first timestamp has decided it.
+    /// The dialect; nil until the size of the first timestamp has decided it.
     package private(set) var dialect: MetricsDialect?
     private let extraLabels: Labels
     private let normalisesBounds: Bool
     private var labels: LabelList
-    /// Of exemplars and comments, so that the series stays known.
+    /// A separate list for the labels of exemplars and comments, so that those of the last series are preserved.
     private var otherLabels: LabelList
     /// The text of the last series, and its key; both are kept by ``labels``.
     private var series: (text: TextBytes, key: TextBytes) = (.empty, .empty)
@@ -56,7 +56,7 @@ package struct MetricsLineParser: ~Copyable {
         otherLabels = LabelList(maximumCount: maximumLabels)
     }
 
-    /// - Parameter line: Without its line feed.
+    /// - Parameter line: The line without its line feed.
     package mutating func read(_ line: TextBytes) throws(LineFault) -> Line {
         var cursor = TextCursor(line)
         cursor.skipIndentation()
@@ -87,7 +87,7 @@ package struct MetricsLineParser: ~Copyable {
 
     /// The exemplar of the last line.
     ///
-    /// - Parameter timestamp: For an exemplar that has none.
+    /// - Parameter timestamp: The timestamp for an exemplar that has none.
     package func exemplar(at timestamp: Int64) -> Exemplar {
         Exemplar(
             labels: Labels(unchecked: Array(exemplar.key)),

@@ -1,6 +1,6 @@
 /// Names, quotes and escapes of Prometheus' text format and of OpenMetrics.
 package enum MetricsSyntax {
-    /// What a name belongs to; only that of a metric may have colons without quotes.
+    /// The kind of a name; only a metric name may have colons without quotes.
     package enum NameKind {
         case metric
         case label

@@ -10,7 +10,7 @@ package struct MetricsTextFormat: WriteFormat {
     private let extraLabels: Labels
 
     /// - Parameters:
-    ///   - dialect: With nil, a body that ends in `# EOF` is OpenMetrics.
+    ///   - dialect: The dialect; if nil, a body that ends in `# EOF` is OpenMetrics.
     ///   - now: The time of samples that have none, in milliseconds since the Unix epoch.
     ///   - extraLabels: Added to each series; they replace labels of the same names.
     package init(dialect: MetricsDialect?, now: Int64, extraLabels: Labels = .empty) {

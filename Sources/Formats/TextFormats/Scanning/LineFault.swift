@@ -15,7 +15,7 @@ package struct LineFault: Error {
     /// Place, reason and the text around the place.
     ///
     /// - Parameters:
-    ///   - number: Of the line that has the position, from 1.
+    ///   - number: The number of the line that has the position, from 1.
     ///   - text: The text that was being read.
     package func message(line number: Int, in text: TextBytes) -> String {
         let start = text[..<position].lastIndex(of: .lineFeed).map { $0 + 1 } ?? 0

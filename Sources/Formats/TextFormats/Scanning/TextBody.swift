@@ -3,7 +3,7 @@ internal import RemoteWrite
 
 /// The body of a request that should be text.
 package enum TextBody {
-    /// Most bytes of UTF-16, which is copied to be converted.
+    /// The maximum size in bytes of a UTF-16 body, which is copied to be converted.
     static let maximumUTF16Size = 16 << 20
 
     /// Whether a text begins with the byte-order mark of UTF-16, or with an ASCII character in UTF-16.
@@ -36,7 +36,7 @@ package enum TextBody {
         try converted.withUnsafeBufferPointer(read)
     }
 
-    /// What to add to the message about a broken line of this body.
+    /// A hint to add to the message about a broken line of this body.
     static func advice(for text: TextBytes) -> String {
         text.contains(.lineFeed)
             ? ""

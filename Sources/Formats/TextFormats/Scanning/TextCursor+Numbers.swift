@@ -3,7 +3,7 @@ extension TextCursor {
     /// The NaN that Prometheus stores for the text `NaN`.
     static var ordinaryNaN: Double { Double(bitPattern: 0x7ff8_0000_0000_0001) }
 
-    /// So many digits always fit into 64 bits.
+    /// The number of decimal digits that always fit into 64 bits.
     private static var exactDigits: Int { 19 }
 
     /// A whole number with an optional sign; nil if there is none or it does not fit.

@@ -2,9 +2,9 @@ package import MetricsModel
 
 /// Writes series as JSON lines; ``JSONLineParser`` describes them.
 package struct JSONLinesWriter: SeriesTextWriter {
-    /// Most floats of a line; VictoriaMetrics limits the size of the lines that it imports.
+    /// The maximum number of floats of a line; VictoriaMetrics limits the size of the lines that it imports.
     static let floatsPerLine = 10_000
-    /// Most histograms, and most exemplars, of a line.
+    /// The maximum number of histograms, and of exemplars, in a line.
     static let othersPerLine = 100
 
     package var bytes: [UInt8] = []

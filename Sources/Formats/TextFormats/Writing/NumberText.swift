@@ -4,7 +4,7 @@ internal import MetricsModel
 ///
 /// About 30 ns a point for whole numbers and short decimals, 130 ns for others.
 package struct NumberText {
-    /// Most bytes that one point takes: 22 for the time, 26 for the value, and the punctuation.
+    /// The maximum number of bytes that one point takes: 22 for the time, 26 for the value, and the punctuation.
     package static var maximumSize: Int { 64 }
 
     private let base: UnsafeMutablePointer<UInt8>

@@ -2,9 +2,9 @@ package import MetricsModel
 
 /// Writes series as the text of a file.
 package protocol SeriesTextWriter {
-    /// What was written; the caller may take it out after any call.
+    /// The output so far; the caller may take it out after any call.
     var bytes: [UInt8] { get set }
-    /// What the format cannot hold.
+    /// Counts of the data that the format cannot hold.
     var omitted: OmittedData { get }
 
     /// Adds some samples of a series, which may be added again with others.
@@ -16,7 +16,7 @@ package protocol SeriesTextWriter {
     mutating func finish()
 }
 
-/// Counts of what a ``SeriesTextWriter`` has left out.
+/// Counts of what a ``SeriesTextWriter`` has omitted.
 package struct OmittedData: Sendable, Equatable {
     package var staleMarkers = 0
     /// Native histograms with exponential buckets.
