@@ -8,7 +8,7 @@ struct AlertEndpoint: Sendable {
     /// Whether requests have the token of the common Alertmanagers, which a tenant must not learn.
     var getsToken = false
 
-    /// What follows the path of the URL.
+    /// The suffix that is appended to the path of the URL.
     private var path: String { isWebhook ? "" : "/api/v2/alerts" }
 
     /// The whole URL, without a user.

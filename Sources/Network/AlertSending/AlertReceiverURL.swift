@@ -3,7 +3,7 @@ internal import Foundation
 
 /// Where alerts are sent to: `https://USER:PASSWORD@HOST:PORT/PATH`.
 package struct AlertReceiverURL: Sendable, Equatable, CustomStringConvertible {
-    /// What the host in the URL stands for.
+    /// How the host in the URL is resolved.
     package enum Lookup: Sendable {
         /// All servers at the addresses of the host.
         case addresses
@@ -13,17 +13,18 @@ package struct AlertReceiverURL: Sendable, Equatable, CustomStringConvertible {
 
     package let lookup: Lookup
     package let scheme: String
-    /// Without the brackets of an IPv6 address.
+    /// The host, without the brackets of an IPv6 address.
     package let host: String
-    /// nil for that of the scheme.
+    /// The port; nil for the default port of the scheme.
     package let port: Int?
-    /// With the parameters; percent-encoded.
+    /// The percent-encoded path, including the query parameters.
     package let path: String
     package let user: String?
     package let password: String?
     private let text: String
 
-    /// The prefixes of Thanos and Mimir; their last one differs from the second only in who looks up the addresses.
+    /// The prefixes of Thanos and Mimir; their last one differs from the second only in which resolver looks up the
+    /// addresses.
     private static let prefixes = [
         "dns+": Lookup.addresses, "dnssrv+": .services, "dnssrvnoa+": .services,
     ]
@@ -32,7 +33,7 @@ package struct AlertReceiverURL: Sendable, Equatable, CustomStringConvertible {
 
     /// Reads a URL of http or https, perhaps with a prefix; nil for anything else.
     ///
-    /// After a prefix, the scheme can be left out.
+    /// After a prefix, the scheme can be omitted.
     package init?(_ text: String) {
         let text = text.trimmingCharacters(in: .whitespaces)
         let prefix = Self.prefixes.keys.first { text.lowercased().hasPrefix($0) }
@@ -53,7 +54,7 @@ package struct AlertReceiverURL: Sendable, Equatable, CustomStringConvertible {
         self.text = text
     }
 
-    /// As it was written, without the password.
+    /// The URL as it was written, without the password.
     package var description: String { StoreURL.masked(text) }
 
     /// A list of URLs without passwords, even if it is invalid; each may have `TENANT=` before it.
@@ -64,7 +65,7 @@ package struct AlertReceiverURL: Sendable, Equatable, CustomStringConvertible {
         return items.map(StoreURL.masked).joined(separator: ",")
     }
 
-    /// Only scheme, host and port: paths of webhooks are often secret.
+    /// The URL reduced to scheme, host and port: paths of webhooks are often secret.
     package var origin: String {
         let host = host.contains(":") ? "[\(host)]" : host
         return "\(scheme)://\(host)" + (port.map { ":\($0)" } ?? "")

@@ -75,7 +75,8 @@ package final class AlertSender: Service {
     /// Takes the alerts for all receivers.
     package var sink: any AlertSink { [choice] + webhooks.map(\.receiver) as [any AlertSink] }
 
-    /// Since when any receiver takes no alerts, in milliseconds since the Unix epoch; nil if all do.
+    /// The time since which some receiver has accepted no alerts, in milliseconds since the Unix epoch; nil if all
+    /// accept them.
     var failingSince: Int64? {
         (alertmanagers.map(\.metrics) + webhooks.map(\.metrics)).compactMap(\.failingSince).min()
     }

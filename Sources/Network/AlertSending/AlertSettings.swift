@@ -5,7 +5,7 @@ package import MetricsModel
 package struct AlertSettings: Sendable, Equatable {
     /// URLs without the path of their API.
     package var alertmanagers: [AlertReceiverURL] = []
-    /// Those of single tenants, which take the place of the common ones.
+    /// The Alertmanagers of individual tenants, which replace the common ones.
     package var tenantAlertmanagers: [TenantID: [AlertReceiverURL]] = [:]
     /// The file with the token for the common Alertmanagers; empty if there is none.
     package var alertmanagerTokenFile = ""

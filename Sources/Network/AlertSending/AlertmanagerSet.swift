@@ -15,7 +15,7 @@ final class AlertmanagerSet: AlertSink {
     private typealias Member = (server: FoundServer?, receiver: AlertReceiver)
 
     private struct State {
-        /// Until an address is known, there is one without a server, for which the alerts wait.
+        /// The Alertmanagers; until an address is known, a placeholder without a server queues the alerts.
         var members: [Member]
         var isNameUnknown = false
     }
@@ -82,7 +82,7 @@ final class AlertmanagerSet: AlertSink {
                         tasks.addTask { await transport.serve(receiver, at: endpoint) }
                     }
                 } catch  where isFirst {
-                    // So the alerts count as not delivered.
+                    // Fail the queued alerts, so that they count as undelivered.
                     for (_, unknown) in state.withLock({ $0.members }) {
                         tasks.addTask { await unknown.run { _, _ in throw error } }
                     }
@@ -98,7 +98,7 @@ final class AlertmanagerSet: AlertSink {
 
     /// Looks the name up, and dismisses Alertmanagers that are no longer behind it.
     ///
-    /// - Returns: Those that are new.
+    /// - Returns: The newly found Alertmanagers.
     private func newMembers() async throws -> [Member] {
         do {
             let found = try await cancelWhenGracefulShutdown { try await self.servers() }

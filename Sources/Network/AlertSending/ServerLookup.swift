@@ -6,9 +6,9 @@ internal import NIOPosix
 struct FoundServer: Sendable, Hashable {
     /// The name that its certificate must have.
     var host: String
-    /// nil to connect by the host.
+    /// The IP address; nil to connect by host name.
     var address: String?
-    /// nil for that of the scheme.
+    /// The port; nil for the default port of the scheme.
     var port: Int?
 }
 
@@ -19,7 +19,7 @@ package struct ServerLookup: Sendable {
     /// Finds the IP addresses of a host; may block.
     var resolve: @Sendable (String) throws -> [String] = { try addresses(of: $0) }
 
-    /// The most servers of one name.
+    /// The maximum number of servers of one name.
     static let maximumCount = 100
 
     /// - Throws: ``LookupFailure`` if there is no server, `CancellationError` if the task was cancelled.

@@ -27,7 +27,7 @@ struct WebhookContent {
 
     private var rule: String { batch.alerts.first?.labels["alertname"] ?? "" }
 
-    /// The same in all messages about a rule of a tenant.
+    /// A key that is the same in all messages about a rule of a tenant.
     private var groupKey: String {
         "{tenant=\(QuotedText.quote(tenant.name))}:{alertname=\(QuotedText.quote(rule))}"
     }

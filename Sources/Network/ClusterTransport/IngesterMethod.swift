@@ -70,7 +70,7 @@ enum IngesterMethod: String, CaseIterable {
     /// message.
     static let tenantHeader = "x-scope-orgid"
 
-    /// Has ``SelectRequest/limit``; earlier versions ignore it.
+    /// The header that carries ``SelectRequest/limit``; earlier versions ignore it.
     static let limitHeader = "engram-limit"
 
     /// Marks a stream of writes that come from no client.
@@ -91,7 +91,7 @@ enum IngesterMethod: String, CaseIterable {
         headers.add(name: tenantHeader, value: tenant.name)
         if let limit { headers.add(name: limitHeader, value: "\(limit)") }
         for (name, value) in span?.headers.fields ?? [] {
-            // Each value comes once, so it is not worth a place in the table of headers.
+            // Each value comes once, so it is not worth an entry in the table of headers.
             headers.add(name: name.rawValue, value: value, indexing: .nonIndexable)
         }
         return headers

@@ -40,7 +40,7 @@ public struct TransportSettings: Sendable, Equatable {
     public var shortestReconnectDelay: Duration = .milliseconds(50)
     /// The longest wait between attempts to replace a broken connection.
     public var longestReconnectDelay: Duration = .milliseconds(500)
-    /// After this time without traffic, a process checks whether the other one is alive.
+    /// The idle time after which a process checks whether its peer is alive.
     ///
     /// If there is no answer after half of this time, the connection counts as broken.
     public var keepaliveTime: Duration = .seconds(10)
@@ -70,7 +70,7 @@ public struct TransportSettings: Sendable, Equatable {
     /// The limits that both ends of a connection tell each other.
     ///
     /// - Parameters:
-    ///   - more: Those of one end only.
+    ///   - more: An additional setting that only this end sends.
     ///   - window: The bytes that one call may receive before its task takes them.
     func http2(_ more: HTTP2Setting, window: Int = windowSize) -> NIOHTTP2Handler.Configuration {
         var configuration = NIOHTTP2Handler.Configuration()

@@ -10,20 +10,20 @@ package import MetricsModel
 /// close when the last copy of it is gone.
 package struct S3Client: ObjectStore {
     private let url: BucketURL
-    /// The same for all new objects.
+    /// The headers that all new objects get.
     private let objectHeaders: [S3Request.Field]
     private let session: S3Session
-    /// Most objects on a page of the list.
+    /// The maximum number of objects on a page of the list.
     var pageSize = 1000
 
-    /// In bytes, with the prefix.
+    /// The maximum size of a key in bytes, with the prefix.
     private static let maximumKeySize = 1024
     /// Deletions of one call that are in flight.
     private static let concurrentDeletions = 8
 
     /// Checks the settings and their files, and sends nothing; nil if they name no bucket.
     ///
-    /// - Parameter environment: Has the `AWS_…` variables, proxies and `SSL_CERT_FILE`.
+    /// - Parameter environment: The environment, with the `AWS_…` variables, proxies and `SSL_CERT_FILE`.
     package init?(
         _ settings: S3Settings,
         environment: [String: String],

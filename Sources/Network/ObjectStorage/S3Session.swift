@@ -8,7 +8,7 @@ internal import NIOHTTP1
 internal import Synchronization
 internal import Telemetry
 
-/// Takes a request through its attempts: it waits for its turn, is signed, sent, and retried.
+/// Takes a request through its attempts: it waits for the concurrency limiter, is signed, sent, and retried.
 final class S3Session: Sendable {
     private let url: BucketURL
     private let address: BucketAddress
@@ -101,7 +101,7 @@ final class S3Session: Sendable {
     ) async throws -> Value {
         let metrics = metrics[request.operation]
         do {
-            // A request keeps its turn while it waits for a retry, so a bucket that throttles gets fewer.
+            // A request counts as in flight while it waits for a retry, so a bucket that throttles gets fewer.
             let value = try await limiter.run(for: tenant) {
                 try await retry(request, size: size, isQuery: tenant != nil, read: read)
             }

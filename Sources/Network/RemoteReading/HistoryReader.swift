@@ -10,7 +10,7 @@ package final class HistoryReader {
         package var labels: Labels
         /// Empty only if there are exemplars.
         package var samples: SampleColumns
-        /// Sorted.
+        /// The sorted exemplars.
         package var exemplars: [Exemplar]
     }
 

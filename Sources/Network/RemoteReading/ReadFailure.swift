@@ -3,15 +3,15 @@ internal import RemoteWrite
 
 /// Why a server has not given what it was asked for.
 package struct ReadFailure: Error, Equatable, CustomStringConvertible {
-    /// What may help.
+    /// The kind of failure, classified by the remedy that may help.
     package enum Kind: Sendable {
-        /// Asking for a shorter time or for fewer series.
+        /// A request for a shorter time range or for fewer series may succeed.
         case tooMuch
-        /// Asking for fewer series.
+        /// A request for fewer series may succeed.
         case tooManySeries
-        /// Asking again.
+        /// The failure is transient, so a retry may succeed.
         case passing
-        /// Nothing.
+        /// The failure is permanent.
         case final
     }
 
@@ -22,7 +22,7 @@ package struct ReadFailure: Error, Equatable, CustomStringConvertible {
     /// Seconds that the server wants to be left alone.
     var retryAfter: Int?
 
-    /// Most bytes of a server's text that are read, and most characters that are shown.
+    /// The limits on a server's error text: the bytes that are read, and the characters that are shown.
     private static let maximumBodySize = 64 << 10
     private static let maximumTextLength = 500
 

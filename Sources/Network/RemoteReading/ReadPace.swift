@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// Decides how much time the next request asks for: a day, or its half, quarter and so on.
 struct ReadPace: Equatable {
-    /// Milliseconds.
+    /// The length of the next request's time range, in milliseconds.
     private(set) var length = ReadServer.dayLength / 8
     /// Answers since a limit was hit.
     private var calmCount = Self.patience

@@ -5,7 +5,7 @@ internal import RemoteWrite
 
 /// Single requests for samples, exemplars and metadata.
 extension ReadServer {
-    /// Most bytes of an answer with samples, which is in memory as a whole, before and after decompression.
+    /// The maximum size in bytes of a response with samples, which is in memory as a whole, before and after decompression.
     private static let maximumAnswerSize = 256 << 20
 
     /// Reads the samples of a selection once, and gives each series to `take` when it is whole.

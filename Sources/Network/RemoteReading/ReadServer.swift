@@ -10,7 +10,7 @@ package struct ReadServer {
 
     private let transport: any ReadTransport
     private let pause: Pause
-    /// What stands before `/api/v1`.
+    /// The path before `/api/v1`.
     private var prefix = ""
     private(set) var forms: [ReadRequest.Form] = [.streamedChunks, .samples]
     package private(set) var isEngram = false
@@ -19,9 +19,9 @@ package struct ReadServer {
 
     /// How often a request is sent while its failure may pass; the pauses between them add up to a minute.
     static let maximumTries = 7
-    /// Most seconds between two tries.
+    /// The maximum number of seconds between two tries.
     private static let maximumPause = 60
-    /// Most bytes of an answer in JSON.
+    /// The maximum size in bytes of a JSON response.
     private static let maximumJSONSize = 32 << 20
 
     /// Finds where a server answers remote read, and what it is.
@@ -49,7 +49,7 @@ package struct ReadServer {
 
     /// Sends a request once.
     ///
-    /// - Parameter name: What follows `/api/v1/`.
+    /// - Parameter name: The path after `/api/v1/`.
     /// - Returns: An answer with status 200.
     func send(_ name: String, body: [UInt8]? = nil) async throws -> ServerReply {
         let reply: ServerReply

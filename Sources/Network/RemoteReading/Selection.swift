@@ -4,13 +4,13 @@ internal import PromQL
 
 /// The series and the time that one request asks for.
 struct Selection {
-    /// None selects all series.
+    /// The matchers; an empty list selects all series.
     var matchers: [LabelMatcher]
     var range: TimeRange
 
-    /// Most matchers after divisions; each division adds one.
+    /// The maximum number of matchers after divisions; each division adds one.
     private static let maximumMatcherCount = 100
-    /// Most characters of a value that a division compares, because each nests a group.
+    /// The maximum number of characters of a value that a division compares, because each nests a group.
     private static let maximumPivotLength = 300
 
     /// The matchers with one that needs a label, as selectors must have.
@@ -82,7 +82,7 @@ struct Selection {
         var pattern = ""
         for scalar in value.unicodeScalars.prefix(common + 1).reversed() {
             let code = "\\x{\(String(scalar.value, radix: 16))}"
-            // The text ends here, goes on with a lower character, or with the same one and less behind it.
+            // The text ends here, continues with a lower character, or with the same character and a smaller remainder.
             pattern = "(?:|[^\(code)-\\x{10ffff}].*\(pattern.isEmpty ? "" : "|" + code + pattern))"
         }
         return "(?s)" + pattern

@@ -5,7 +5,7 @@ package struct NamedText: Sendable, Equatable {
     package var name: String
     package var value: String
 
-    /// Most bytes of a list.
+    /// The maximum size in bytes of a list.
     private static let maximumSize = 16 << 10
     private static let nameMarks = "!#$%&'*+-.^_`|~/".utf8
 
@@ -28,7 +28,7 @@ package struct NamedText: Sendable, Equatable {
         return list
     }
 
-    /// As ``list(_:)`` reads it.
+    /// The text form, as ``list(_:)`` reads it.
     package var text: String {
         name + "=" + value.replacing("%", with: "%25").replacing(",", with: "%2C")
     }

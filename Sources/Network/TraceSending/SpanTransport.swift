@@ -29,7 +29,7 @@ struct SpanTransport: Sendable {
 
     let endpoint: TraceEndpoint
     let settings: TracingSettings
-    /// What all spans say about their process.
+    /// The attributes of the process, which all spans share.
     let resource: [NamedText]
 
     /// Bytes of a response that are read.

@@ -3,13 +3,13 @@ internal import Foundation
 
 /// Where spans are sent to: `https://USER:PASSWORD@HOST:PORT/PATH`.
 package struct TraceEndpoint: Sendable, Equatable {
-    /// As it was written.
+    /// The URL as it was written.
     package let text: String
-    /// Only scheme, host and port, for the log.
+    /// The URL reduced to scheme, host and port, for the log.
     package let origin: String
     let user: String?
     let password: String?
-    /// Both are percent-encoded; the parameters begin with `?`.
+    /// The path and the parameters are percent-encoded; the parameters begin with `?`.
     private let path: String
     private let parameters: String
 

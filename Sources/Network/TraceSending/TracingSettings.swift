@@ -1,6 +1,6 @@
 package import Telemetry
 
-/// Which traces a process records, and where it sends them.
+/// The settings for which traces a process records, and where it sends them.
 package struct TracingSettings: Sendable, Equatable {
     /// nil turns tracing off.
     package var endpoint: TraceEndpoint?
@@ -11,7 +11,7 @@ package struct TracingSettings: Sendable, Equatable {
     package var timeout = Duration.seconds(10)
     /// Empty for the name of the executable.
     package var serviceName = ""
-    /// What all spans say about their process.
+    /// The attributes of the process, which all spans share.
     package var attributes: [NamedText] = []
     package var sampling = TraceSampling()
 

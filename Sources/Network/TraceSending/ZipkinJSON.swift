@@ -3,7 +3,8 @@ internal import Telemetry
 
 /// Spans in version 2 of Zipkin's JSON.
 enum ZipkinJSON {
-    /// - Parameter resource: Zipkin has a place only for `service.name`; the others become tags of each span.
+    /// - Parameter resource: The attributes of the process. Zipkin has a field only for `service.name`; the others
+    ///   become tags of each span.
     static func request(_ spans: [FinishedSpan], of resource: [NamedText]) -> [UInt8] {
         let service = resource.first { $0.name == "service.name" }?.value
         let tags = resource.filter { $0.name != "service.name" }

@@ -5,7 +5,7 @@ internal import Synchronization
 
 /// One call: a stream of an HTTP/2 connection, as the task that makes or answers the call sees it.
 ///
-/// Functions that wait are not ended by cancellation, only by the end of the stream. So whoever runs the task calls
+/// Functions that wait are not ended by cancellation, only by the end of the stream. So the owner of the task calls
 /// ``abandon()`` when it is cancelled.
 final class Call: Sendable {
     /// Something that the other end has sent.
@@ -23,11 +23,11 @@ final class Call: Sendable {
         /// Frames that go with the next one that is sent.
         var held: [HTTP2Frame.FramePayload] = []
         var heldSize = 0
-        /// Those with which the other end has begun, once they were read.
+        /// The peer's initial headers, once they have been read.
         var headers: HPACKHeaders?
     }
 
-    /// With this many unsent bytes, a sender waits.
+    /// The number of unsent bytes at which a sender waits.
     static let maximumUnsentSize = 64 << 10
     private static let maximumHeldSize = 48 << 10
 

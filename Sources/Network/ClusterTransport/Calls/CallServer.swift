@@ -63,7 +63,7 @@ final class CallServer: Sendable {
     ///
     /// Cancelling the task closes all connections at once.
     func waitUntilEnded() async {
-        // In a task of its own, the wait goes on after a cancellation.
+        // In a task of its own, the wait continues after a cancellation.
         let wait = Task { await ended.wait() }
         await withTaskCancellationHandler {
             await wait.value

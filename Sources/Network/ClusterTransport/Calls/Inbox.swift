@@ -1,8 +1,8 @@
 internal import NIOCore
 
-/// What was received for a call and not yet taken by its task.
+/// The parts that were received for a call and not yet taken by its task.
 struct Inbox<Reader> {
-    /// With this many bytes of messages, nothing more is taken from the stream, whose window then stops the sender.
+    /// The number of buffered message bytes at which reading from the stream stops, so that flow control stops the sender.
     private let capacity: Int
 
     private var parts = CircularBuffer<Call.Part>()
@@ -17,7 +17,7 @@ struct Inbox<Reader> {
 
     /// Takes the next part, or keeps the reader until there is one.
     ///
-    /// - Returns: The result, and whether receiving had stopped and has to go on.
+    /// - Returns: The result, and whether receiving had stopped and has to continue.
     mutating func next(_ reader: Reader) -> (result: Result<Call.Part?, CallError>?, wasFull: Bool)
     {
         precondition(self.reader == nil, "two tasks read one call")

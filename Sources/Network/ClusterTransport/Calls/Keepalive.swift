@@ -23,7 +23,7 @@ struct Keepalive {
         isAsked = false
     }
 
-    /// What to do at the time that the last step named.
+    /// Returns the next step; call it at the time that the last step named.
     mutating func next(at now: NIODeadline) -> Step {
         if isAsked { return .giveUp }
         guard lastHeard + time <= now else { return .wait(until: lastHeard + time) }

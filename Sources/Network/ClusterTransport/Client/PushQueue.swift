@@ -18,7 +18,7 @@ final class PushQueue: Sendable {
             return sender
         }
 
-        /// What the sending task has to do next.
+        /// The next step of the sending task.
         mutating func nextStep() -> Step {
             if window.hasPayload() { return .send }
             switch window.link {

@@ -8,14 +8,14 @@ internal import MetricsModel
 struct PushWindow<Waiter> {
     /// The state of the stream.
     enum Link: Equatable {
-        /// It was never open, or was just lost and is being opened again: writes wait.
+        /// The stream was never open, or was just lost and is being opened again: writes wait.
         case connecting
         case connected
         /// The server is leaving: it still answers what was sent, and nothing else is accepted.
         case closing
-        /// It is lost, and writes fail at once.
+        /// The stream is lost, and writes fail at once.
         case down(cause: String, wasOpen: Bool)
-        /// It is being opened again after a failed attempt; writes fail at once until it is open.
+        /// The stream is being opened again after a failed attempt; writes fail at once until it is open.
         case retrying(cause: String)
         /// The client has been stopped: admitted writes are still sent and answered, and nothing else is accepted.
         case stopped

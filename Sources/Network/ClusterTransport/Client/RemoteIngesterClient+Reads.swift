@@ -44,7 +44,7 @@ extension RemoteIngesterClient {
         }
     }
 
-    /// Passes on the pieces of the method `Read`; whoever takes them limits their size.
+    /// Passes on the pieces of the method `Read`; the receiver limits their size.
     ///
     /// - Throws: ``CallError`` if the ingester does not know the method.
     func stream(

@@ -16,7 +16,7 @@ public struct IdentityFiles: Sendable, Equatable {
         self.trustRoots = trustRoots
     }
 
-    /// One of the files.
+    /// The role of a file in a TLS identity.
     public enum Part: Sendable, Equatable {
         case certificate
         case key

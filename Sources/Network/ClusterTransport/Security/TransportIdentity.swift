@@ -129,9 +129,9 @@ extension TransportIdentity: Equatable {
 public struct RefusedHandshake: Sendable, Equatable {
     /// The role of this process in the connection.
     public enum Side: String, Sendable, CaseIterable {
-        /// It has accepted the connection.
+        /// This process has accepted the connection.
         case server
-        /// It has made the connection.
+        /// This process has made the connection.
         case client
     }
 

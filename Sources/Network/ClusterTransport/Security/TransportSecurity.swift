@@ -4,9 +4,9 @@ internal import NIOTLS
 
 /// How the calls between processes are protected.
 public enum TransportSecurity: Sendable, Equatable {
-    /// Not at all; calls to and from other machines are therefore not allowed.
+    /// No encryption; calls to and from other machines are therefore not allowed.
     case plaintextOnLoopback
-    /// Not at all; for networks that nobody else can reach, or that encrypt by themselves.
+    /// No encryption; for networks that nobody else can reach, or that encrypt by themselves.
     case plaintext
     /// TLS 1.3 with certificates on both sides.
     case mutual(TransportIdentity)
@@ -88,7 +88,7 @@ final class HandshakeWatch: ChannelInboundHandler, RemovableChannelHandler {
     private let name: String?
     private var isTold = false
 
-    /// - Parameter name: What a client expects in the certificate; nil for the IP address.
+    /// - Parameter name: The name that a client expects in the certificate; nil for the IP address.
     init(
         _ side: RefusedHandshake.Side,
         _ identity: TransportIdentity,

@@ -13,11 +13,11 @@ struct PushReceiver: Sendable {
     let sendsReceipts: Bool
     /// Where the batches of a tenant are stored.
     let executors: @Sendable (TenantID) -> (any TaskExecutor)?
-    /// The same for small batches; nil for the thread of the connection, which saves waking two other threads.
+    /// The executors for small batches; nil for the thread of the connection, which saves waking two other threads.
     let shortWorkExecutors: @Sendable (TenantID) -> (any TaskExecutor)?
     /// Maximum number of batches of this stream that are processed at the same time; no more are read meanwhile.
     let maximumConcurrentWrites: Int
-    /// The same for their bytes; a single batch may be larger.
+    /// The maximum total size in bytes of those batches; a single batch may be larger.
     let maximumSize: Int
     /// Set when the client has to stop sending.
     let draining: StopSignal

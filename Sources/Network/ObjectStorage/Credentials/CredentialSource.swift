@@ -79,7 +79,7 @@ enum CredentialSource: Sendable, Equatable {
         }
     }
 
-    /// For logs.
+    /// The name of the source in logs.
     var name: String {
         switch self {
         case .keys: "keys of the configuration"

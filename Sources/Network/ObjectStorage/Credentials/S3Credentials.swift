@@ -4,7 +4,7 @@ struct S3Credentials: Sendable, Equatable {
     let secret: Secret
     /// Temporary credentials have one.
     let token: Secret?
-    /// Milliseconds since the Unix epoch; nil if the end is not known.
+    /// The expiry time in milliseconds since the Unix epoch; nil if the end is not known.
     let expiration: Int64?
 
     /// - Parameters:
@@ -21,7 +21,7 @@ struct S3Credentials: Sendable, Equatable {
             throw S3SetupError("\(source): the ID of the access key or its secret is missing")
         }
         let token = token?.trimmed.nonEmpty
-        // They go into headers.
+        // The key ID and the token are sent in HTTP headers.
         guard (id + (token ?? "")).utf8.allSatisfy({ 0x21...0x7E ~= $0 }) else {
             throw S3SetupError("\(source): the ID of the access key or the token is not one word")
         }

@@ -9,7 +9,7 @@ final class RequestLimiter: Sendable {
         let continuation: CheckedContinuation<Void, any Error>
     }
 
-    /// Most waiting requests of one tenant.
+    /// The maximum number of waiting requests of one tenant.
     private static let maximumWaiting = 10_000
 
     private let queue: Mutex<RequestQueue<Waiter>>

@@ -1,9 +1,9 @@
 internal import MetricsModel
 
-/// Decides which request is sent next when only so many may be in flight.
+/// Decides which request is sent next under the in-flight limit.
 ///
-/// Tenants take turns, and the requests of each keep their order. Background work, with the tenant nil, takes its turn
-/// like a tenant, but never has more than a quarter of the requests in flight.
+/// Tenants are served round-robin, and the requests of each keep their order. Background work, with the tenant nil,
+/// is scheduled like a tenant, but never has more than a quarter of the requests in flight.
 struct RequestQueue<Request> {
     private let limit: Int
     private var running = 0

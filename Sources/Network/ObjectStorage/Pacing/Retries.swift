@@ -12,7 +12,7 @@ struct Retries {
         case renewCredentials
     }
 
-    /// Most attempts that end in a fault, in silence or in throttling.
+    /// The maximum number of attempts that end in a fault, in silence or in throttling.
     private static let maximumAttempts = 3
     private static let maximumRedirects = 3
     private static let maximumWait = Duration.seconds(20)
@@ -55,7 +55,7 @@ struct Retries {
 ///
 /// Each second and every five successful requests earn one retry.
 struct RetryBudget {
-    /// In thousandths of a retry.
+    /// The maximum budget, in thousandths of a retry.
     private static let capacity: Int64 = 200_000
 
     private var left = capacity

@@ -11,7 +11,7 @@ struct AttemptFailure: Error, Equatable {
         case silence
         case throttling(retryAfter: Duration?)
         case redirect(location: String)
-        /// With the server's milliseconds since the Unix epoch.
+        /// The clocks differ; the server's time is in milliseconds since the Unix epoch.
         case wrongClock(serverTime: Int64)
         /// Other credentials may help.
         case staleCredentials
@@ -22,7 +22,7 @@ struct AttemptFailure: Error, Equatable {
     }
 
     var reason: Reason
-    /// For people.
+    /// A human-readable description of the failure.
     var cause: String
 
     init(_ reason: Reason, _ cause: String) {
@@ -82,7 +82,7 @@ struct AttemptFailure: Error, Equatable {
         }
     }
 
-    /// With a cause of one short line and without the secrets, whatever a server has written.
+    /// A copy whose cause is one short line without the secrets, whatever the server sent.
     func cleaned(of secrets: [Secret?]) -> AttemptFailure {
         let masked = secrets.compactMap { $0?.revealed.nonEmpty }
             .reduce(cause) { $0.replacingOccurrences(of: $1, with: "***", options: .literal) }

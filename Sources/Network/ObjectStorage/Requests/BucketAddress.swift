@@ -5,7 +5,7 @@ struct BucketAddress: Sendable, Equatable {
     let scheme: String
     /// The value of the header `Host`.
     private(set) var authority: String
-    /// What stands before the slash and the key; empty if the bucket is in the host.
+    /// The path before the slash and the key; empty if the bucket is in the host.
     let path: String
     /// Redirects may lead to this host and to those below it.
     private let domain: String

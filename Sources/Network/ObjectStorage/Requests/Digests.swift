@@ -31,7 +31,7 @@ enum Digests {
         return code
     }
 
-    /// In Base64; nil if OpenSSL has no MD5, as in FIPS mode.
+    /// The MD5 digest in Base64; nil if OpenSSL has no MD5, as in FIPS mode.
     static func md5(_ bytes: [UInt8]) -> String? {
         var digest = [UInt8](repeating: 0, count: 16)
         guard EVP_Q_digest(nil, "MD5", nil, bytes, bytes.count, &digest, nil) == 1 else {

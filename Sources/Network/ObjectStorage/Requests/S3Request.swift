@@ -19,7 +19,7 @@ struct S3Request: Sendable {
     }
 
     let operation: Operation
-    /// With the prefix; nil for the bucket itself.
+    /// The object key with the prefix; nil for the bucket itself.
     let key: String?
     let query: [Field]
     /// All are signed; names are in lower case.

@@ -9,7 +9,7 @@ struct S3Response {
     let response: HTTPClientResponse
 
     private static let maximumErrorSize = 64 << 10
-    /// Enough for 1000 of the longest keys, each byte of them escaped.
+    /// The maximum size of a list response, enough for 1000 of the longest keys, each byte of them escaped.
     private static let maximumListSize = 4 << 20
     private static let maximumObjectSize = 16 << 20
 
@@ -68,7 +68,7 @@ struct S3Response {
 
     /// A page of ListObjectsV2, with the prefix removed from the keys.
     ///
-    /// - Parameter token: That of the request.
+    /// - Parameter token: The continuation token of the request.
     func page(below prefix: String, from token: String?) async throws -> ObjectPage {
         let root: XMLElement?
         do {

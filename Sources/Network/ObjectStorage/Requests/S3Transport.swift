@@ -76,7 +76,7 @@ final class S3Transport: Sendable {
     }
 
     /// - Parameters:
-    ///   - size: Most bytes that are sent or received.
+    ///   - size: The maximum number of bytes that are sent or received.
     ///   - firstByte: Longest wait for the head of the response, if it is less than for any progress.
     /// - Throws: ``AttemptFailure`` or `CancellationError`.
     func send<Value: Sendable>(

@@ -32,7 +32,7 @@ struct TrustRoots: Sendable {
         self.texts = texts
     }
 
-    /// What the files have now; nil if they have not changed.
+    /// Reloads the roots from their files; nil if they have not changed.
     func changed() throws(S3SetupError) -> TrustRoots? {
         try files.map { file throws(S3SetupError) in try file.read() } == texts
             ? nil : TrustRoots(files: files)

@@ -1,6 +1,6 @@
 /// Where a bucket is, and how to sign in to it.
 ///
-/// What is empty comes from the usual `AWS_…` variables.
+/// Empty settings come from the usual `AWS_…` variables.
 package struct S3Settings: Sendable, Equatable {
     /// nil if there is no bucket.
     package var url: BucketURL?
@@ -19,7 +19,7 @@ package struct S3Settings: Sendable, Equatable {
     package var storageClass = ""
     /// `AES256`, `aws:kms` or the ARN of a key of KMS; empty for the default of the bucket.
     package var encryption = ""
-    /// Most requests in flight.
+    /// The maximum number of requests in flight.
     package var concurrency = 64
 
     package init() {}

@@ -4,7 +4,7 @@ internal import QueryClient
 /// The URL of an S3 service, or of a service that issues credentials.
 package struct ServiceURL: Sendable, Equatable, CustomStringConvertible {
     let scheme: String
-    /// In lower case; an IPv6 address has brackets.
+    /// The host in lower case; an IPv6 address has brackets.
     let host: String
     /// nil for the usual port of the scheme.
     let port: Int?

@@ -4,12 +4,12 @@ internal import Hummingbird
 internal import Logging
 internal import Querying
 
-/// Logs each change that an operator makes: who, what, for which tenant, and with what result.
+/// Logs each change that an operator makes: the caller, the request, the tenant and the result.
 struct AuditMiddleware: RouterMiddleware {
     let route: Route
     let logger: Logger
 
-    /// Most characters of a URL in the log.
+    /// The maximum number of characters of a URL in the log.
     private static let maximumLength = 500
 
     func handle(

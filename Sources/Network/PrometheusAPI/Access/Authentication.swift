@@ -3,7 +3,7 @@ internal import Hummingbird
 public import MetricsModel
 internal import Querying
 
-/// How a request says who sends it and which tenant it is for.
+/// How a request identifies its caller and its tenant.
 public enum Authentication: Sendable {
     /// Everything belongs to one tenant; the header is not read.
     case none(TenantID)

@@ -3,7 +3,7 @@ internal import Hummingbird
 internal import MetricsModel
 internal import Querying
 
-/// Finds out who calls and for which tenants, and puts both into the context of the request.
+/// Identifies the caller and the tenants, and puts both into the context of the request.
 ///
 /// Nothing else reads what identifies a client.
 struct CallerMiddleware: RouterMiddleware {

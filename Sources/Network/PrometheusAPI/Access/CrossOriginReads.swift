@@ -3,7 +3,7 @@ internal import Hummingbird
 
 /// Lets scripts on web pages of some origins read responses (CORS, in the Fetch standard).
 struct CrossOriginReads: RouterMiddleware {
-    /// Such as `https://grafana.example`; `*` is every origin.
+    /// The allowed origins, such as `https://grafana.example`; `*` is every origin.
     let origins: [String]
 
     func handle(

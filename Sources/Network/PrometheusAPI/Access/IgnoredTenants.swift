@@ -11,7 +11,7 @@ internal import Telemetry
 ///
 /// Data that were stored together cannot be separated later, so operators have to hear of it.
 public final class IgnoredTenants: Sendable {
-    /// Most names that are remembered and logged.
+    /// The maximum number of names that are remembered and logged.
     static let maximumCount = 100
 
     private let known = Mutex<Set<TenantID>>([])

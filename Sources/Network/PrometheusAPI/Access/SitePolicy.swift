@@ -5,7 +5,7 @@ internal import HTTPTypes
 /// A browser sends a request to any address that a page names, also to one that only the person in front of it can
 /// reach. It says where the request comes from, and pages cannot change these headers.
 enum SitePolicy {
-    /// Why a request that changes state is refused; nil if it may go on.
+    /// Why a request that changes state is refused; nil if it may continue.
     static func refusal(of request: HTTPRequest) -> APIError? {
         guard isForeign(request) else { return nil }
         return APIError(

@@ -12,14 +12,14 @@ struct TenantPattern {
     private let text: String
     private let alternatives: [String]
 
-    /// nil if the text is no pattern.
+    /// Parses a pattern; nil if the text is not a pattern.
     init?(_ text: String) throws {
         guard text.utf8.first == UInt8(ascii: "~") else { return nil }
         guard (2...Self.maximumSize).contains(text.utf8.count) else {
             throw APIError(.badData, "a pattern of tenants has 2 to \(Self.maximumSize) bytes")
         }
         self.text = text
-        // Of the characters of tenants, only the star means something to `fnmatch`.
+        // Among the characters allowed in tenant names, only `*` is special to `fnmatch`.
         alternatives = try text.dropFirst().split(separator: "|").map {
             try TenantID(String($0)).name
         }

@@ -13,7 +13,7 @@ public final class TokenAuthentication: Sendable {
     private let pause: Duration
     private let waiting = Atomic(0)
 
-    /// Most requests that wait at the same time; further ones are refused at once.
+    /// The maximum number of requests that wait at the same time; further ones are refused at once.
     private static let maximumWaiting = 1000
 
     private static let forwardedCertificate = HTTPField.Name("x-forwarded-client-cert")
@@ -94,7 +94,7 @@ public final class TokenAuthentication: Sendable {
         return try mesh.caller(forwarded: header, by: peer, hasTLS: hasTLS)
     }
 
-    /// - Parameter limit: Most tenants of one request.
+    /// - Parameter limit: The maximum number of tenants of one request.
     private static func tenants(
         of request: Request,
         for access: Route.Access,

@@ -15,9 +15,9 @@ public struct CatalogAPI: Sendable {
     /// Knows what the catalog may lack; nil if nothing does.
     package var querier: Querier?
 
-    /// Most days of one request.
+    /// The maximum number of days of one request.
     static let maximumDays: Int64 = 400
-    /// Most tenants in one answer.
+    /// The maximum number of tenants in one response.
     static let maximumTenants = 10_000
     /// Days that are shown without `start`, the last one included.
     static let standardDays: Int64 = 7

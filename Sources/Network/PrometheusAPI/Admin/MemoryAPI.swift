@@ -4,7 +4,7 @@ internal import JSONCoding
 internal import MetricsModel
 internal import Scheduling
 
-/// Tells who holds the memory of a process.
+/// Reports how the memory of a process is used.
 struct MemoryAPI: Sendable {
     let ledger: MemoryLedger
 

@@ -4,11 +4,11 @@ internal import Hummingbird
 
 /// Readiness, metrics and configuration of a process.
 public struct OperationsAPI: Sendable {
-    /// Which values a request wants to see; the raw value is that of the parameter `mode`.
+    /// The values that a request wants to see; the raw value is that of the parameter `mode`.
     public enum ShownValues: String, Sendable, CaseIterable {
-        /// Without the parameter.
+        /// The values in force, which are shown if `mode` is absent.
         case inForce = ""
-        /// Those in force that are not the defaults.
+        /// The values in force that are not the defaults.
         case differences = "diff"
         case defaults
     }
@@ -17,7 +17,7 @@ public struct OperationsAPI: Sendable {
     public struct Sources: Sendable {
         /// The metrics of the process in the text format of Prometheus.
         public var metrics: @Sendable () -> String
-        /// The same in OpenMetrics, with exemplars; nil if the process has none.
+        /// The metrics in OpenMetrics, with exemplars; nil if the process has none.
         package var openMetrics: (@Sendable () -> String)?
         /// Whether the process can do its job; if not, the body has a line for each reason.
         public var readiness: @Sendable () -> (isReady: Bool, body: String)

@@ -12,9 +12,9 @@ internal import NIOCore
 package struct OverridesAPI: Sendable {
     private let editor: any OverridesEditing
 
-    /// Most bytes of a body.
+    /// The maximum size in bytes of a body.
     static let maximumBodySize = 1 << 20
-    /// Most versions in one answer.
+    /// The maximum number of versions in one response.
     static let maximumListed = 1000
     private static let path = "/api/v1/user-overrides"
 
@@ -143,12 +143,12 @@ package struct OverridesAPI: Sendable {
     // MARK: Parameters
 
     private static let authorField = HTTPField.Name("X-Engram-Author")
-    /// Most bytes of an author's name or a comment.
+    /// The maximum size in bytes of an author's name or a comment.
     private static let maximumTextSize = 1000
 
     static func tag(_ version: Int64) -> String { "\"\(version)\"" }
 
-    /// Who makes a change; a client with a token can write any header, so the name of its token comes first.
+    /// The author of a change; a client with a token can write any header, so the name of its token comes first.
     private static func author(of request: Request, _ context: APIContext) throws -> String {
         let named = try text(authorField.flatMap { request.headers[$0] }, "X-Engram-Author")
         guard let caller = context.caller else { return named }

@@ -45,7 +45,7 @@ public struct TenantStatisticsAPI: Sendable {
         ]
     }
 
-    /// What the JSON of Cortex means here.
+    /// The description of the Cortex-compatible JSON response, for the route reference.
     static let answer =
         "JSON: `numSeries`, `activeSeries` (with samples in the last 20 minutes) and `ingestionRate` in samples a second"
 

@@ -38,7 +38,7 @@ extension FormParameters {
         throw APIError(.badData, "the request has more than \(maximumCount) parameters")
     }
 
-    /// Without a type, the body is read as an URL-encoded form.
+    /// Adds the parameters in a body, which is read as a URL-encoded form if it has no content type.
     private mutating func add(_ body: ByteBuffer, _ headers: HTTPFields) throws(APIError) {
         if let coding = headers[.contentEncoding], coding.lowercased() != "identity" {
             throw Self.unsupported("Content-Encoding \"\(coding)\"; forms are sent uncompressed")

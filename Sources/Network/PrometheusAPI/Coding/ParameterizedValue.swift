@@ -1,8 +1,8 @@
 /// The value of a header with parameters, such as `form-data; name="query"` (RFC 9110, section 5.6.6).
 struct ParameterizedValue {
-    /// What is before the parameters, in lower case.
+    /// The value before the parameters, in lower case.
     let value: String
-    /// By name in lower case.
+    /// The parameters, by name in lower case.
     private(set) var parameters: [String: String] = [:]
 
     /// Semicolons inside quotes are not expected.

@@ -4,7 +4,7 @@ internal import Synchronization
 
 /// A format in which samples are exposed.
 protocol ExpositionWriter {
-    /// What was written and not taken yet.
+    /// The output that has not been taken yet.
     var bytes: ByteBuffer { get set }
 
     /// Adds a sample with the labels of ``ExpositionFormat/labels(of:)``.
@@ -36,7 +36,7 @@ final class ExpositionAnswer: Sendable {
 
     /// - Parameters:
     ///   - isCompressed: Whether to compress a long answer with gzip.
-    ///   - checkSize: Throws if the answer may not have so many bytes.
+    ///   - checkSize: Throws if the given size in bytes exceeds the limit for the response.
     init(
         _ format: ExpositionFormat,
         isCompressed: Bool,

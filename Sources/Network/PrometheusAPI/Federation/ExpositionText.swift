@@ -6,7 +6,7 @@ internal import TextFormats
 
 /// Writes samples in the text format of Prometheus, or in that of OpenMetrics.
 ///
-/// Native histograms are left out, as Prometheus does; those with custom bounds become classic ones.
+/// Native histograms are omitted, as Prometheus does; those with custom bounds become classic ones.
 struct ExpositionText: ExpositionWriter {
     var bytes = ByteBuffer()
     private let format: ExpositionFormat

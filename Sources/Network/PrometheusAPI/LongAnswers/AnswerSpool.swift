@@ -7,7 +7,7 @@ internal import Scheduling
 ///
 /// A client can read them as slowly as it wants, and costs no more memory than ``memorySize``.
 struct AnswerSpool: Sendable {
-    /// Most bytes of an answer in memory.
+    /// The maximum number of response bytes kept in memory.
     static let memorySize = 1 << 20
     /// Bytes that are read from the file for each write to the client.
     private static let partSize = 256 << 10
@@ -108,7 +108,7 @@ struct AnswerSpool: Sendable {
         }
     }
 
-    /// What stays until the client has read the body; the memory of its request does not.
+    /// The data that is kept until the client has read the body, and so outlives the memory of the request.
     private struct Contents {
         let file: SpoolFile?
         let stored: Int

@@ -18,7 +18,7 @@ final class SpoolFile: Sendable {
 
     /// - Parameters:
     ///   - directories: The first one that takes a file is used.
-    ///   - claim: Is charged for the bytes of the file.
+    ///   - claim: The claim that is charged for the bytes of the file.
     init(in directories: [String], claim: MemoryClaim) throws(Failure) {
         self.claim = claim
         for directory in directories {

@@ -29,7 +29,7 @@ enum HistogramJSON {
         json.raw("]")
     }
 
-    /// Which bounds belong to the bucket: 0 the upper, 1 the lower, 2 none, 3 both.
+    /// The code for which bounds belong to the bucket: 0 the upper, 1 the lower, 2 none, 3 both.
     private static func rule(_ bucket: HistogramBucket) -> Int {
         if bucket.includesLower { return bucket.includesUpper ? 3 : 1 }
         return bucket.includesUpper ? 0 : 2

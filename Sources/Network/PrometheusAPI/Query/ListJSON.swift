@@ -1,7 +1,7 @@
 /// Writes an answer that is a list, cut off at the client's limit.
 enum ListJSON {
     /// - Parameters:
-    ///   - warnings: What may be missing in the list.
+    ///   - warnings: Warnings that the list may be incomplete.
     ///   - size: About how many bytes an element takes; memory for all of them is reserved at once.
     static func write<Element>(
         _ elements: [Element],

@@ -5,11 +5,11 @@ internal import Querying
 
 /// Exact counts of series, labels and values: Prometheus' `status/tsdb` and Mimir's `cardinality/…`.
 extension QueryAPI {
-    /// Most entries of a list; ``QueryingSettings`` limits how much is counted.
+    /// The maximum number of entries of a list; ``QueryingSettings`` limits how much is counted.
     static let maximumListed = 1_000_000
     /// The range without `start` in milliseconds: the last day.
     static let countedSpan: Int64 = 86_400_000
-    /// The same for `count_method=active`: a series is active for 20 minutes after a sample, as in Mimir.
+    /// The default range for `count_method=active`: a series is active for 20 minutes after a sample, as in Mimir.
     static let activeSpan: Int64 = 1_200_000
 
     var cardinalityRoutes: [Route] {

@@ -54,7 +54,7 @@ extension QueryAPI {
         return range
     }
 
-    /// - Throws: An error with status 422 if the tenants may not have a response of so many bytes.
+    /// - Throws: An error with status 422 if `size` exceeds the tenants' limit for responses.
     func checkSize(_ size: Int, _ tenants: TenantSet) throws(APIError) {
         guard let limit = tenants.smallest(\.maxQueryResponseSize, in: limits), size > limit else {
             return

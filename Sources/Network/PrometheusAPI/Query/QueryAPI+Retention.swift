@@ -5,7 +5,7 @@ internal import Limits
 internal import MetricsModel
 internal import Querying
 
-/// What a tenant keeps, and what another retention would remove.
+/// Routes that report a tenant's retained data, and preview the effect of another retention.
 extension QueryAPI {
     var retentionRoutes: [Route] {
         [

@@ -118,7 +118,7 @@ extension QueryAPI {
 
     /// A route below every prefix.
     ///
-    /// - Parameter answer: What the JSON holds.
+    /// - Parameter answer: A description of the JSON response.
     func route(
         _ name: String,
         by methods: [HTTPRequest.Method] = [.get, .post],

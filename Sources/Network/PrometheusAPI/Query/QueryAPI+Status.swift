@@ -6,7 +6,7 @@ internal import MetricsModel
 internal import PromQL
 internal import Querying
 
-/// What clients ask a Prometheus about itself.
+/// The Prometheus status routes.
 extension QueryAPI {
     var statusRoutes: [Route] {
         [
@@ -58,7 +58,7 @@ extension QueryAPI {
         ]
     }
 
-    /// What Grafana asks for as `features`: without an entry, it sees a Prometheus whose rules cannot be edited.
+    /// The `features` that Grafana reads: without an entry, it sees a Prometheus whose rules cannot be edited.
     ///
     /// `ruler_config_api` stands for rules that can be edited, `federated_rules` for rules about several tenants.
     private var editingFeatures: [String] {
@@ -79,7 +79,7 @@ extension QueryAPI {
         ])
     }
 
-    /// Milliseconds; the default of Prometheus.
+    /// The default scrape interval of Prometheus, in milliseconds.
     private static let usualScrapeInterval: Int64 = 60_000
 
     @Sendable private func configuration(
@@ -91,7 +91,8 @@ extension QueryAPI {
         return .success(["yaml": "global:\n  scrape_interval: \(interval)\n"])
     }
 
-    /// Has every key of Prometheus, because some clients need them; what only Go has is 0 or empty.
+    /// Returns all runtime information keys of Prometheus, because some clients need them; Go-specific values are 0
+    /// or empty.
     @Sendable private func runtimeInformation(
         _ context: APIContext,
         _ parameters: QueryParameterReader

@@ -264,7 +264,7 @@ public struct QueryAPI: Sendable {
 }
 
 extension QueryOrigin {
-    /// Who sent the request, with the dashboard that Grafana names.
+    /// Identifies the client that sent the request, with the dashboard that Grafana names.
     fileprivate init(_ request: Request) {
         self.init()
         userAgent = request.headers[.userAgent] ?? ""

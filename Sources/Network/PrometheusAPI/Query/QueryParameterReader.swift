@@ -65,10 +65,10 @@ struct QueryParameterReader {
         return time
     }
 
-    /// Milliseconds; the limit of Prometheus, which counts nanoseconds in 64 bits.
+    /// The maximum duration in milliseconds, as in Prometheus, which counts nanoseconds in 64 bits.
     private static let maximumDuration = 9_223_372_036_854.0
 
-    /// Milliseconds, from a float of seconds or a PromQL duration.
+    /// Reads a duration in milliseconds, from a float of seconds or a PromQL duration.
     func duration(_ name: String) throws -> Int64? {
         guard let text = form.first(name) else { return nil }
         if let seconds = Double(text) {
@@ -87,7 +87,7 @@ struct QueryParameterReader {
         return milliseconds
     }
 
-    /// 0 is no limit, as without the parameter.
+    /// Reads the parameter `limit`; 0 means no limit, as does an absent parameter.
     func limit() throws -> Int {
         guard let text = form.first("limit") else { return 0 }
         guard let limit = Int(text), limit >= 0 else {

@@ -4,7 +4,7 @@ internal import PromQL
 /// Writes the answer to a query, straight from the columns of the result.
 enum ResultJSON {
     /// - Parameters:
-    ///   - limit: Most series in the answer; 0 is no limit.
+    ///   - limit: The maximum number of series in the response; 0 is no limit.
     ///   - statistics: Which statistics are written.
     ///   - check: Called between series and within long ones; an error that it throws ends the writing.
     static func write(
@@ -67,7 +67,7 @@ enum ResultJSON {
         json.raw("}")
     }
 
-    /// A key with an empty list is left out.
+    /// A key with an empty list is omitted.
     private static func matrixSeries(
         _ series: QueryResult.ResultSeries,
         _ json: inout JSONBuffer,

@@ -2,11 +2,11 @@ internal import PromQL
 
 /// Writes the cost of a query as the member `stats` of an answer.
 enum StatisticsJSON {
-    /// Which statistics are written.
+    /// The level of detail of the written statistics.
     enum Detail {
         case none
         case totals
-        /// Also the samples of each step.
+        /// Also includes the samples of each step.
         case perStep
 
         /// - Parameter parameter: The parameter `stats`; `all` selects everything, any other value the totals.

@@ -4,7 +4,7 @@ internal import MetricsModel
 internal import PromQL
 internal import Querying
 
-/// What `engram export` and `engram import` ask before they read all samples.
+/// The routes that `engram export` and `engram import` call before they read all samples.
 extension QueryAPI {
     var daysRoute: Route {
         route(

@@ -37,7 +37,7 @@ extension QueryAPI {
                 "expected 1 to \(Self.maximumExportSelectors) selectors"
             )
         }
-        // VictoriaMetrics takes these, so an answer that ignored them would be believed.
+        // VictoriaMetrics accepts more parameters, so silently ignoring them would mislead the client.
         if let name = parameters.firstUndeclared {
             throw APIError(
                 .badData,
@@ -74,10 +74,10 @@ extension QueryAPI {
         }
     }
 
-    /// What milliseconds of our age become if they are read as seconds.
+    /// The range in which present-day millisecond timestamps fall if they are misread as seconds.
     private static let timesInMilliseconds: Range<Int64> =
         100_000_000_000_000..<10_000_000_000_000_000
-    /// Each selector is a read with its own time limit.
+    /// The maximum number of selectors; each selector is a read with its own time limit.
     private static let maximumExportSelectors = 32
 }
 

@@ -17,7 +17,7 @@ final class RemoteReadAnswer: Sendable {
         /// Where the current query begins in the spool.
         var queryStart = 0
         var queryCount = 0
-        /// What comes before the series of each query.
+        /// The bytes that precede the series of each query.
         var beginnings: [(offset: Int, bytes: [UInt8])] = []
         /// Uncompressed bytes of all queries that have ended.
         var size = 0
@@ -30,7 +30,7 @@ final class RemoteReadAnswer: Sendable {
 
     /// Bytes that are compressed together.
     private static let partSize = 256 << 10
-    /// Most bytes of the chunks in a message, unless a single chunk has more.
+    /// The maximum size in bytes of the chunks in a message, unless a single chunk has more.
     ///
     /// A Prometheus takes the chunks of each message for a series of its own. So nearly all series should fit into one, and
     /// messages of 50 MB are the largest that it accepts.
@@ -38,7 +38,7 @@ final class RemoteReadAnswer: Sendable {
 
     /// - Parameters:
     ///   - keepsStarts: Whether the client reads chunks with start timestamps.
-    ///   - checkSize: Throws if the answer may not have so many bytes.
+    ///   - checkSize: Throws if the given size in bytes exceeds the limit for the response.
     init(
         _ form: ReadRequest.Form,
         keepsStarts: Bool = false,

@@ -11,7 +11,7 @@ final class RequestMemory: Sendable {
     /// A body is there as it was received, as text and as decoded values.
     private static let copiesOfBody = 3
 
-    /// That of the request whose response is being written.
+    /// The memory account of the request whose response is being written.
     @TaskLocal static var current: RequestMemory?
 
     let tenant: TenantID
@@ -52,7 +52,7 @@ final class RequestMemory: Sendable {
 
     /// Takes bytes for a writer that cannot throw.
     ///
-    /// - Returns: False if it has to leave out the rest; ``checkText()`` then throws.
+    /// - Returns: False if it has to omit the rest; ``checkText()`` then throws.
     func takeForText(_ bytes: Int) -> Bool {
         do {
             try text.take(bytes)

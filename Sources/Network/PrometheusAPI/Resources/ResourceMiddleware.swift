@@ -23,7 +23,7 @@ struct ResourceMiddleware: RouterMiddleware {
         next: (Request, APIContext) async throws -> Response
     ) async throws -> Response {
         var context = context
-        // Whoever asks for the data of several tenants is counted as the first of them.
+        // A request for several tenants is charged to the first of them.
         let tenant = context.requestedTenants?.tenants[0] ?? .anonymous
         context.memory = RequestMemory(of: tenant, in: resources.ledger)
         try context.memory.take(head: request.head)

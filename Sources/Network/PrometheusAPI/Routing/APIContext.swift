@@ -4,16 +4,16 @@ internal import MetricsModel
 internal import NIOCore
 internal import Querying
 
-/// What travels with one request.
+/// The context of one request.
 package struct APIContext: RequestContext {
     package var coreContext: CoreRequestContextStorage
     /// The client at the other end of the connection; nil without a connection, as in tests of routes.
     let client: ClientPresence?
-    /// Who presented the access token; nil without one.
+    /// The caller that presented the access token; nil without one.
     ///
     /// ``CallerMiddleware`` sets this and the next property.
     var caller: Caller?
-    /// Whose data the request is about; nil if it names no tenant, or its route needs none.
+    /// The tenants whose data the request is about; nil if it names no tenant, or its route needs none.
     var requestedTenants: TenantSet?
     /// The parameters that the route declares; nil outside of a route.
     var declaredParameters: [Route.Parameter]?

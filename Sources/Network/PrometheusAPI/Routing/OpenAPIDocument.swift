@@ -79,7 +79,7 @@ enum OpenAPIDocument {
         return text
     }
 
-    /// One of these is enough.
+    /// The security requirements of a route, any one of which is sufficient.
     private static func security(_ route: Route) -> String {
         switch route.access {
         case .anyone: "[]"

@@ -9,7 +9,7 @@ internal import Hummingbird
 struct Route: Sendable {
     typealias Handler = @Sendable (Request, APIContext) async throws -> Response
 
-    /// Who may call a route, and for which tenants.
+    /// The clients that may call a route, and for which tenants.
     enum Access: Sendable {
         /// No tenant is needed, and none is read.
         case anyone
@@ -54,7 +54,7 @@ struct Route: Sendable {
         }
     }
 
-    /// What Prometheus, Cortex and Mimir have before the paths of Prometheus, the usual one first.
+    /// The prefixes under which Prometheus, Cortex and Mimir serve the Prometheus API, the usual one first.
     static let prefixes = ["/prometheus", "/api/prom", ""]
 
     /// Stands before a path that names the tenant, for clients that cannot send a header.
@@ -82,7 +82,7 @@ struct Route: Sendable {
     ///
     /// Other routes refuse callers that may see only a part.
     let showsOnlyVisible: Bool
-    /// What it does, in one sentence without markup.
+    /// A description of the route, in one sentence without markup.
     let summary: String
     let parameters: [Parameter]
     /// The meaning of each status, without the errors that every route can have.

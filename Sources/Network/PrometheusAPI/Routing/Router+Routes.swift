@@ -10,7 +10,7 @@ extension Router where Context == APIContext {
     /// - Parameters:
     ///   - hosts: The hosts that the server answers for; nil for all.
     ///   - corsOrigins: See ``CrossOriginReads``.
-    ///   - ignoredTenants: Notes tenants that requests name in vain; nil if nobody wants to know.
+    ///   - ignoredTenants: Records the tenants that requests name but that are ignored; nil to record none.
     ///   - allowsFederation: Whether a request may read the data of several tenants.
     ///   - hasTLS: Whether connections have TLS.
     ///   - tracer: Samples the requests of tenants; nil if tracing is off.

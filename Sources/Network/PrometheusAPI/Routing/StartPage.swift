@@ -32,7 +32,7 @@ enum StartPage {
         }
     }
 
-    /// - Parameter root: What links begin with.
+    /// - Parameter root: The prefix of links.
     private static func html(_ title: String, _ sections: [RouteSection], root: String) -> String {
         let tables = sections.map { section in
             "<h2>\(section.title)</h2>\(section.note.isEmpty ? "" : "<p>\(section.note)</p>")<table>\n"

@@ -99,7 +99,7 @@ extension QueryAPI {
         }
     }
 
-    /// By metric; if clients sent different entries, one of them.
+    /// The metadata by metric; if clients sent different entries, one of them is chosen.
     private func metadata(
         of tenants: TenantSet,
         in range: TimeRange

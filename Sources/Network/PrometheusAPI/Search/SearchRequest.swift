@@ -18,7 +18,7 @@ struct SearchRequest {
     let selectors: [[LabelMatcher]]
     let range: TimeRange
     let showsScore: Bool
-    /// Most results in the answer.
+    /// The maximum number of results in the response.
     let limit: Int
     /// Results on each line of the answer.
     let batchSize: Int

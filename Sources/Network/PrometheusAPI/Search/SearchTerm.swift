@@ -28,7 +28,7 @@ struct SearchTerm: Sendable {
             return score > 0 && score >= threshold ? score : nil
         case .jaroWinkler:
             if let start = Self.position(of: characters, in: text) {
-                // From 1 at the beginning to 0.1 at the end.
+                // The score falls from 1 at the beginning to 0.1 at the end.
                 return 1 - 0.9 * Double(start) / Double(text.count - characters.count)
             }
             guard threshold > 0 else { return nil }
@@ -48,7 +48,7 @@ struct SearchTerm: Sendable {
 
 /// Rates how close together the characters of a term are in a text that has them in the same order.
 private enum Subsequence {
-    /// Only the term itself has 1.
+    /// A factor that reserves the score 1 for an exact match.
     private static let scale = 0.999
 
     /// - Returns: 0 if the text does not have the characters in this order.
@@ -84,7 +84,7 @@ private enum Subsequence {
             rating += Double((next - runStart) * (next - runStart))
             runEnd = next
         }
-        // What follows the last run counts half.
+        // The text after the last run counts half.
         if runEnd < text.count { rating -= Double(text.count - runEnd) * share * 0.5 }
         return rating
     }
@@ -92,7 +92,7 @@ private enum Subsequence {
 
 /// The similarity of two texts by Winkler (1990), for typing errors.
 private enum JaroWinkler {
-    /// What each of the first characters adds if they are equal.
+    /// The weight of each character in a common prefix.
     private static let prefixWeight = 0.1
     private static let maximumPrefix = 4
 

@@ -12,7 +12,7 @@ final class ConnectionMemory: ChannelInboundHandler {
 
     /// The size of the read buffer of every connection, and of a frame or a record of TLS.
     private static let smallSize = 16 << 10
-    /// With a buffer of this size, a usual write request is read at once and need not be copied.
+    /// The buffer size at which a typical write request is read at once and need not be copied.
     private static let largeSize = 256 << 10
 
     private let ledger: MemoryLedger

@@ -4,16 +4,16 @@ internal import NIOHTTP1
 /// Closes a connection only after its client has received every response that was written to it.
 ///
 /// Closing a channel drops what its socket has not taken yet, so a large response would end in the middle. This
-/// handler sits next to the HTTP encoder and holds back each close, whoever asks for it: the server that stops, the
-/// timer for idle connections, or the end of a request with `Connection: close`. It also ends connections as the client's
-/// version of HTTP expects, since the handlers behind it see no version.
+/// handler sits next to the HTTP encoder and holds back each close, whatever its source: the server that stops, the
+/// timer for idle connections, or the end of a request with `Connection: close`. It also ends connections as the
+/// client's version of HTTP expects, since the handlers behind it see no version.
 final class GracefulClose: ChannelDuplexHandler {
     typealias InboundIn = HTTPServerRequestPart
     typealias InboundOut = HTTPServerRequestPart
     typealias OutboundIn = HTTPServerResponsePart
     typealias OutboundOut = HTTPServerResponsePart
 
-    /// What a response depends on of its request.
+    /// The properties of a request that its response depends on.
     private struct Request {
         var version: HTTPVersion
         var keepsAlive: Bool
@@ -31,7 +31,7 @@ final class GracefulClose: ChannelDuplexHandler {
         case lingering
     }
 
-    /// A client that takes no byte for so long is given up.
+    /// The time after which a client that reads no bytes is disconnected.
     private let stallTimeout: TimeAmount
     /// How long the client may take to close its end.
     private let lingerTimeout: TimeAmount

@@ -34,7 +34,7 @@ final class HTTP2Windows: ChannelInboundHandler {
     /// The bytes before the head of the next frame.
     private var skipSize = HTTP2Windows.prefaceSize
     private var head = ByteBuffer()
-    /// What the client may still send of the added window of the connection.
+    /// The number of bytes that the client may still send within the added connection window.
     private var credit = 0
     /// The streams whose last frame was a part of the body, and not its end.
     private var sending: Set<UInt32> = []

@@ -33,7 +33,7 @@ public final class HTTPServer: Service {
         /// Further clients wait until a connection closes; nil for no limit.
         package var connectionLimit: ConnectionLimit?
         package var resources = TenantResources()
-        /// What patterns of tenants are matched against.
+        /// The tenants that tenant patterns are matched against.
         package var knownTenants: KnownTenants?
 
         public init(operations: OperationsAPI) { self.operations = operations }
@@ -99,9 +99,9 @@ public final class HTTPServer: Service {
         }
     }
 
-    /// A connection without traffic for so long is closed, even during a request.
+    /// A connection without traffic for this long is closed, even during a request.
     static let idleTimeout = TimeAmount.seconds(120)
-    /// Most bytes of the URL and the headers of a request.
+    /// The maximum size in bytes of the URL and the headers of a request.
     ///
     /// Grafana sends long selectors with GET.
     static let maximumHeadSize = 1 << 20

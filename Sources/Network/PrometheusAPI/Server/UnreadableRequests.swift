@@ -15,7 +15,7 @@ final class UnreadableRequests: ChannelDuplexHandler, RemovableChannelHandler {
 
     /// Requests that have a head, and whose response has not ended.
     private var openRequests = 0
-    /// What ended the reading of requests.
+    /// The error that ended the reading of requests.
     private var error: (any Error)?
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {

@@ -7,7 +7,7 @@ internal import Querying
 
 /// Serves the web interface.
 public struct WebAPI: Sendable {
-    /// What the page has to know before its first request.
+    /// The information that the page needs before its first request.
     public struct Facts: Sendable {
         /// The version of Engram.
         public var version: String

@@ -11,7 +11,7 @@ struct WebFiles: Sendable {
         let compressed: ByteBuffer?
     }
 
-    /// By their paths, such as `explore/page.js`.
+    /// The files by their paths, such as `explore/page.js`.
     let files: [String: File]
     /// Changes with any of the files, so that browsers can keep them for ever.
     let version: String
@@ -67,14 +67,14 @@ struct WebFiles: Sendable {
         return WebFiles(files)
     }
 
-    /// One file as it is on the disk now; nil if it is no part of the interface.
+    /// One file as it is on the disk now; nil if it is not part of the interface.
     static func file(_ path: String, in directory: String) -> File? {
         guard contentType(of: path) != nil, !path.contains("..") else { return nil }
         let text = try? String(contentsOfFile: "\(directory)/\(path)", encoding: .utf8)
         return text.map { File(text: $0, compressed: nil) }
     }
 
-    /// The type of a file by the end of its name; nil if it is no part of the interface.
+    /// The type of a file by the end of its name; nil if it is not part of the interface.
     static func contentType(of path: String) -> String? {
         switch path.split(separator: ".").last {
         case "html": "text/html; charset=utf-8"

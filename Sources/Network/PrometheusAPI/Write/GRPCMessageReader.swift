@@ -3,7 +3,7 @@ internal import RemoteWrite
 /// Reads the one message of a unary gRPC call: a byte that says whether it is compressed, its size, and the message.
 struct GRPCMessageReader<Format: WriteFormat>: WriteRequestReader {
     let format: Format
-    /// What `grpc-encoding` names.
+    /// The compression that `grpc-encoding` names.
     let compression: BodyCompression
 
     func decompressedSize(

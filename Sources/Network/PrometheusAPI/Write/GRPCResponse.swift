@@ -16,7 +16,8 @@ enum GRPCResponse {
         return response(body, trailers: fields(["grpc-status": "0"]))
     }
 
-    /// Has the failure's HTTP status for metrics and traces, until ``GRPCStatusMiddleware`` replaces it.
+    /// An error response, which has the failure's HTTP status for metrics and traces, until
+    /// ``GRPCStatusMiddleware`` replaces it.
     ///
     /// - Parameter details: A `google.rpc.Status`.
     static func failure(_ failure: WriteFailure, details: [UInt8]) -> Response {

@@ -53,7 +53,7 @@ extension PushAPI {
         ]
     }
 
-    /// Some clients fail without it.
+    /// The InfluxDB version header, without which some clients fail.
     ///
     /// Version 1.8 is the one that has the paths of both 1 and 2.
     private static let influxVersion = HTTPField.Name("X-Influxdb-Version")

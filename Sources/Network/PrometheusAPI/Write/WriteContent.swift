@@ -34,7 +34,7 @@ enum WriteContent {
     }
 
     private static func version(ofType type: String) throws(WriteFailure) -> WriteVersion {
-        // What Prometheus sends for 1.0, without work on each of its characters.
+        // Fast path for the content type that Prometheus sends for 1.0.
         if type == "application/x-protobuf" { return .one }
         let parts = type.split(separator: ";").map { part in
             part.filter { !$0.isWhitespace && $0 != "\"" }.lowercased()

@@ -19,7 +19,7 @@ public struct WriteEndpoint: Sendable {
     /// Milliseconds since the Unix epoch.
     let now: @Sendable () -> Int64
 
-    /// Most bytes of a body for which memory is reserved at once.
+    /// The maximum size in bytes of a body for which memory is reserved at once.
     private static let usualBodySize = 1 << 20
 
     public init(distributor: Distributor, limits: LimitsTable, now: @escaping @Sendable () -> Int64)
@@ -87,7 +87,7 @@ public struct WriteEndpoint: Sendable {
         }
     }
 
-    /// Most compressed bytes of one request.
+    /// The maximum number of compressed bytes of one request.
     private var maximumBodySize: Int { distributor.settings.maximumRequestSize }
 
     /// - Throws: ``PushError``, which is already counted, or an error of the connection.
@@ -124,7 +124,7 @@ public struct WriteEndpoint: Sendable {
                 body = part
                 continue
             }
-            // What a client announces need not come, so only the usual size is believed.
+            // Content-Length is untrusted, so reserve at most 1 MiB.
             body.reserveCapacity(min(max(size, 0), Self.usualBodySize))
             body.writeImmutableBuffer(part)
         }
