@@ -22,7 +22,7 @@ package struct RingIngester: Sendable {
 
     /// Opens the log, and locks the data directory for this process.
     ///
-    /// - Parameter member: Its name and where it is; without tokens.
+    /// - Parameter member: The ingester's name and location, without tokens.
     package init(
         _ builder: RoleBuilder,
         member: RingMember,

@@ -30,11 +30,11 @@ package struct RoleBuilder: Sendable {
     package var appliesRetention: @Sendable () -> Bool = { true }
     /// Whether the limits in the store have been read; the sizes of shards are unknown before.
     package var areLimitsRead: @Sendable () -> Bool = { true }
-    /// nil for a store that cannot be away.
+    /// The local copies of the store; nil for a store that is always available.
     package var copies: StoreCopyFiles?
-    /// nil for a store that cannot go back while the process runs.
+    /// The follower of the store; nil for a store that cannot go back while the process runs.
     let follower: StoreFollower?
-    /// nil for such a store, too.
+    /// The memory of the ring; nil for a store that cannot go back while the process runs.
     let ringMemory: RingMemory?
     package let logger: Logger
     let use: TenantUse

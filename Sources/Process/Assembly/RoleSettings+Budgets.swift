@@ -16,7 +16,7 @@ extension RoleSettings {
         case querier
     }
 
-    /// What a process needs besides its budgets: threads, connections, the ring.
+    /// The bytes that a process needs besides its budgets: threads, connections, the ring.
     private static let fixedSize = 48 << 20
 
     /// Lowers the budgets of memory to parts of ``resources``; `docs/operation/limits.md#memory-of-a-process` has the table.

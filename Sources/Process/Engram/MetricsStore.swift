@@ -18,7 +18,7 @@ public final class MetricsStore: Sendable {
     /// Opens a folder, or creates it; returns when all samples in it can be read.
     ///
     /// - Parameters:
-    ///   - limits: Those of each tenant, such as the retention. By default samples are kept for ever.
+    ///   - limits: The limits of each tenant, such as the retention. By default samples are kept for ever.
     ///   - logger: By default, only warnings and errors are logged.
     public init(
         directory: String,

@@ -36,7 +36,7 @@ final class Announcement: Service, CustomStringConvertible {
     ///
     /// - Parameters:
     ///   - hasPages: Whether the web interface is on.
-    ///   - authentication: What clients have to send.
+    ///   - authentication: The authentication that clients have to use.
     ///   - ownTenant: The tenant with the metrics of the process; nil if they are not stored.
     static func firstSteps(
         url: String,

@@ -20,7 +20,7 @@ package enum DataDirectory {
             || executable == .querier && settings.roles.querier.diskCacheSize > 0
     }
 
-    /// The copies with which a process starts while PostgreSQL is away; several roles may share a directory.
+    /// The copies with which a process starts while PostgreSQL is unavailable; several roles may share a directory.
     static func storeCopies(
         _ settings: ServiceSettings,
         of executable: Executable,

@@ -17,7 +17,7 @@ struct PeerService: Service {
     let server: RPCServer
     /// Where other machines reach the server.
     let host: String
-    /// The secret that callers need; whoever can read it in the store can read all samples there, too.
+    /// The secret that callers need; anyone who can read it in the store can read all samples there, too.
     let key: String
     let peers: QuerierPeers
     let store: any SQLStore
@@ -55,7 +55,7 @@ struct PeerService: Service {
         var unreachable: Set<String> = []
         let job = PeriodicJob(every: membership.pollInterval, startsAtOnce: true, on: SystemClock())
         await job.run {
-            // While the store is away, the last list is used.
+            // While the store is unavailable, the last list is used.
             guard let holders = try? await store.leaseHolders(Self.leasePrefix) else { return }
             for holder in Set(clients.keys).subtracting(holders) {
                 clients.removeValue(forKey: holder)?.shutdown()
@@ -72,7 +72,8 @@ struct PeerService: Service {
         }
     }
 
-    /// nil for a querier of another build, whose results could differ, or one that must not be called without TLS.
+    /// The client of a peer; nil for a querier of another build, whose results could differ, or one that must not
+    /// be called without TLS.
     private func client(of holder: String) -> (name: String, RemoteQuerierClient)? {
         let fields = holder.split(separator: " ", maxSplits: 2).map(String.init)
         guard fields.count == 3, fields[2] == BuildInformation.summary else { return nil }

@@ -8,10 +8,10 @@ package protocol SampleFeed: Sendable {
     /// Writes what has to be there before the process is ready and evaluates rules.
     func writePast(to distributor: Distributor, limits: LimitsTable) async throws
 
-    /// Goes on writing until its task is cancelled.
+    /// Continues writing until its task is cancelled.
     func writeLive(to distributor: Distributor, limits: LimitsTable) async throws
 
-    /// What the process prints when it is ready.
+    /// The text that the process prints when it is ready.
     func greeting(url: String) -> String
 }
 

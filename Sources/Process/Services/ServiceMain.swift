@@ -34,7 +34,7 @@ public enum ServiceMain {
     private static var arguments: [String] { Array(CommandLine.arguments.dropFirst()) }
 
     private static func run(_ executable: Executable, _ arguments: [String]) async -> Never {
-        // Until `HangupService` runs.
+        // Ignore SIGHUP until `HangupService` runs.
         signal(SIGHUP, SIG_IGN)
         await run(load(executable, arguments)).exit()
     }

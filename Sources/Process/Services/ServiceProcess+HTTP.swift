@@ -20,7 +20,7 @@ internal import Telemetry
 
 /// The HTTP server and its APIs.
 extension ServiceProcess {
-    /// What every process serves.
+    /// The parts of the HTTP server that every process serves.
     func parts(title: String) -> HTTPServer.Parts {
         let sources = telemetry.operations(configuration, limits: limits, readiness: readiness)
         var parts = HTTPServer.Parts(operations: OperationsAPI(title: title, sources: sources))
@@ -81,7 +81,7 @@ extension ServiceProcess {
         let (ring, membership) = (store.kind, settings.roles.membership)
         return RingAPI(
             members: {
-                // While the store is away, the page shows the last copy.
+                // While the store is unavailable, the page shows the last copy.
                 try? await watch.refreshAll()
                 return watch.members
             },
@@ -122,7 +122,7 @@ extension ServiceProcess {
 
     /// The HTTP server, and the service that delays its stop.
     ///
-    /// - Parameter announcement: Is told where the server listens.
+    /// - Parameter announcement: The announcement that is told where the server listens.
     func server(_ parts: HTTPServer.Parts, announcement: Announcement? = nil) -> [any Service] {
         let listen = settings.http.listen
         let (log, isInPod) = (logger, settings.isInPod)

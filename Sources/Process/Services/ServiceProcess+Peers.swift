@@ -12,7 +12,7 @@ internal import StorageSchema
 
 /// How a querier shares large queries with others.
 extension ServiceProcess {
-    /// nil if this querier shares none.
+    /// The peers of this querier; nil if it shares no queries.
     func peers() -> QuerierPeers? {
         guard settings.roles.querying.largeQuerySize > 0 else { return nil }
         return QuerierPeers { [logger] name, cause in
@@ -28,7 +28,7 @@ extension ServiceProcess {
         let listen = settings.rpc.querierAddress(beside: settings.http.listen)
         let key = (0..<2).map { _ in String(UInt64.random(in: .min ... .max), radix: 36) }.joined()
         var transport = transport
-        // Whoever sent a part computes it itself.
+        // The querier that sent an unfinished part computes it itself.
         transport.drainTimeout = .seconds(1)
         // A firewall or a certificate may keep queriers apart for good.
         transport.longestReconnectDelay = .seconds(5)

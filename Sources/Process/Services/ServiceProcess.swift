@@ -35,7 +35,7 @@ struct ServiceProcess {
     let keySet: KeySetWatch?
     let accessTokens: AccessTokenRegister
     let ignoredTenants: IgnoredTenants
-    /// What writes samples in place of clients; only `engram` has one.
+    /// A source that writes samples in place of clients; only `engram` has one.
     var feed: (any SampleFeed)?
     let fileLimit = FileLimit.raise()
     private let reloadSignal = ReloadSignal()

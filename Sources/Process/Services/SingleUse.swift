@@ -34,7 +34,7 @@ struct SingleUse {
         }
     }
 
-    /// Checks before the process takes any request, unless the store is away or has no schema yet.
+    /// Checks before the process takes any request, unless the store is unavailable or has no schema yet.
     func checkIfStoreAnswers() async throws {
         let (answers, feed) = AsyncStream.makeStream(of: Bool.self)
         // These tasks are not structured, because the start must not wait for a connection that hangs.
@@ -84,7 +84,7 @@ struct SingleUse {
         ).run()
     }
 
-    /// Waits for a store that is away; the services that need a table report any other error.
+    /// Waits for a store that is unavailable; the services that need a table report any other error.
     private func patiently<Row>(_ read: () async throws -> [Row]) async throws -> [Row] {
         while true {
             do { return try await read() } catch StoreError.unavailable {

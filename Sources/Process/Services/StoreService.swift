@@ -11,7 +11,7 @@ struct StoreService: Service {
     let store: Store
     let migrating: Bool
     let use: SingleUse
-    /// Reads limits and tokens from the store, or from their copies while it is away.
+    /// Reads limits and tokens from the store, or from their copies while it is unavailable.
     let readState: @Sendable () async -> Void
     /// Whether that has succeeded.
     let hasState: @Sendable () -> Bool

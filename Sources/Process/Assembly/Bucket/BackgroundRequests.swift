@@ -24,7 +24,7 @@ package final class BackgroundRequests: ObjectStore {
         self.clock = clock
     }
 
-    /// For how long since the last call such a request was under way.
+    /// Returns how long such requests have been in flight since the last call.
     func takeWaitingTime() -> Duration {
         state.withLock { state in
             state.count(adding: 0, at: clock.uptime)

@@ -7,7 +7,7 @@ internal import Synchronization
 /// Keeps a new or restored database from answering without a warning, until a sweep has compared its
 /// catalog with the bucket.
 final class FirstSweepWait: Sendable {
-    /// What is known in one term of the database.
+    /// The findings in one term of the database.
     private struct Finding {
         let term: String?
         /// When a query first asked, as milliseconds of uptime.

@@ -8,7 +8,7 @@ extension RoleBuilder {
     ///
     /// - Parameters:
     ///   - bucket: nil if it has none; then it only watches whether it should have one.
-    ///   - requests: Those of the compactor to the same bucket.
+    ///   - requests: The requests of the compactor to the same bucket.
     ///   - compacts: Whether it compacts, and so also moves blocks and sweeps.
     package func services(
         of bucket: (any ObjectStore)?,

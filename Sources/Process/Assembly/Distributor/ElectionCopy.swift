@@ -4,7 +4,7 @@ internal import MetricsModel
 /// Keeps the copy of the elected HA replicas up to date; most polls read only some of them.
 struct ElectionCopy {
     private let copies: (any StoreCopies)?
-    /// By tenant and HA cluster; nil before the first read.
+    /// The election rows by tenant and HA cluster; nil before the first read.
     private var rows: [TenantID: [ByteString: HAElectionRow]]?
 
     init(in copies: (any StoreCopies)?) { self.copies = copies }

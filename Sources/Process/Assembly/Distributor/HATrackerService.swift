@@ -14,7 +14,7 @@ struct HATrackerService: Service {
     let clock: any ProcessClock
     let logger: Logger
 
-    /// One of this many polls reads all rows; the others read only the rows that were written lately.
+    /// The number of polls per read of all rows; the other polls read only recently written rows.
     private static let pollsForAll = 12
     /// Longest time between two rounds.
     private static let longestTick = Duration.seconds(1)

@@ -10,7 +10,7 @@ internal import Synchronization
 /// So an ingester notices that it has started on a snapshot from an outage of the store.
 package final class LogStampWitness: Service {
     private struct State {
-        /// By the name of the log; a stamp is dropped when its ingester has confirmed it after the outage.
+        /// The stamps by the name of the log; a stamp is dropped when its ingester has confirmed it after the outage.
         var stamps: [String: Int64]
         /// The logs whose ingesters have not answered the last call yet.
         var asked: Set<String> = []

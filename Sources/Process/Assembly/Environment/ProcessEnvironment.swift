@@ -1,7 +1,7 @@
 package import ClusterInterface
 internal import Machine
 
-/// What the roles of a process get from its machine: time, random numbers, a disk and threads.
+/// The resources that the roles of a process get from its machine: time, random numbers, a disk and threads.
 ///
 /// The assembly reaches the machine in no other way, so the simulation can run it on virtual time.
 package struct ProcessEnvironment: Sendable {

@@ -109,7 +109,7 @@ struct IngesterNode: Sendable {
 
     /// Replays segments that are complete.
     ///
-    /// - Parameter restored: What does not have to be replayed.
+    /// - Parameter restored: The part of the log that a checkpoint restored, which is not replayed.
     private func read(
         _ range: Range<UInt64>,
         after restored: RestoredLog?

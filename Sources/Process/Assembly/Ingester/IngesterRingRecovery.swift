@@ -9,7 +9,7 @@ internal import Synchronization
 /// An ingester's part in the recovery of a ring that went back; its disk keeps the ``RingMemory`` of the process.
 final class IngesterRingRecovery: RingRecovery {
     private struct State {
-        /// What the disk has.
+        /// The known ingesters as last saved to disk.
         var saved: KnownIngesters
         var reminder: Reminder
         /// The uptime at which the ring was last found without this ingester.
@@ -43,7 +43,7 @@ final class IngesterRingRecovery: RingRecovery {
         state = Mutex(State(saved: known, reminder: reminder))
     }
 
-    /// Also saves what has changed.
+    /// Saves any change to the known ingesters, and then compares them with the database.
     func listForgottenIngesters(in term: String) async throws {
         save()
         try await memory.compare(in: term)

@@ -5,7 +5,7 @@ package import Ingestion
 package struct IngesterSettings: Sendable {
     /// When records of the write-ahead log reach the disk.
     package enum WALSync: String, Sendable, CaseIterable {
-        /// Before the write is acknowledged; records that wait together share one `fsync`.
+        /// Records are synced before the write is acknowledged; records that wait together share one `fsync`.
         case batch
         /// Every ``IngesterSettings/walSyncInterval``; a power failure loses the samples since.
         case interval
@@ -14,7 +14,7 @@ package struct IngesterSettings: Sendable {
     }
 
     package var walSync = WALSync.batch
-    /// Without effect unless ``walSync`` is `interval`.
+    /// The time between syncs of the log; used only if ``walSync`` is `interval`.
     package var walSyncInterval = Duration.seconds(1)
     /// Bytes of memory for heads; 0 for a part of the available memory, see ``RoleSettings/fitBudgets(to:)``.
     package var maxMemory = 0

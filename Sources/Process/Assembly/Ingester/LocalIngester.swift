@@ -23,7 +23,7 @@ struct LocalIngester: RingView, IngesterDirectory {
         targets = WriteTargets(ring: HashRing(members: [member]) { _ in true }) { _ in ingester }
     }
 
-    /// Always the same: while the ingester starts, it refuses writes itself.
+    /// Always returns the same targets: while the ingester starts, it refuses writes itself.
     func current() -> WriteTargets { targets }
 
     func readers() -> ReadSet {

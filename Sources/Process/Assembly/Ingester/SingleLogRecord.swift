@@ -8,7 +8,7 @@ internal import StorageSchema
 internal import Synchronization
 internal import Telemetry
 
-/// Lets the store and the log of a single `engram` know how far the other one has got.
+/// Records the progress of a single `engram`'s log in the store, and the store's progress in the log.
 ///
 /// So the next process notices if either is new or an older copy, and knows the time range of the loss.
 final class SingleLogRecord: Sendable {
@@ -22,7 +22,7 @@ final class SingleLogRecord: Sendable {
 
     private static let interval = Duration.seconds(2)
     private static let reminderInterval = Duration.seconds(600)
-    /// Without new samples or flushes, the store is told after this time, in milliseconds.
+    /// The interval in milliseconds at which the store is updated if there are no new samples or flushes.
     private static let idleInterval: Int64 = 60_000
 
     init(

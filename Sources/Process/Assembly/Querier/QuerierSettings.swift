@@ -2,7 +2,7 @@ internal import Querying
 
 /// Settings of the read path that do not belong to the querier itself, whose settings are in `Querying`.
 package struct QuerierSettings: Sendable {
-    /// What the process does, a part of ``allRoles``; never empty.
+    /// The roles of the process, a subset of ``allRoles``; never empty.
     package var roles = Self.allRoles
     /// Whether a request may read the data of several tenants.
     package var allowsFederation = true

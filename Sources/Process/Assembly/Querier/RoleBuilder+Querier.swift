@@ -6,7 +6,7 @@ package import ServiceLifecycle
 internal import StorageSchema
 
 extension RoleBuilder {
-    /// Enough for 15 tenants with heavy queries at the same time.
+    /// The number of parked threads, enough for 15 tenants with heavy queries at the same time.
     private static let parkedThreads = 30
 
     /// - Parameters:

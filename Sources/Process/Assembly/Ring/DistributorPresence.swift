@@ -8,7 +8,7 @@ internal import Telemetry
 
 /// Sends heartbeats of this distributor to the store, and learns how many distributors are alive.
 ///
-/// While the store is away, the last count stays.
+/// While the store is unavailable, the last count stays.
 package struct DistributorPresence: Service {
     let store: any DistributorStore
     let settings: MembershipSettings
@@ -48,7 +48,7 @@ package struct DistributorPresence: Service {
             on: clock
         )
         await job.run { isKnown = await beat() }
-        // If the store is away, the process does not wait for it; the row expires by itself.
+        // If the store is unavailable, the process does not wait for it; the row expires by itself.
         if isKnown { try? await store.forget(distributor: name) }
     }
 
@@ -65,7 +65,7 @@ package struct DistributorPresence: Service {
         }
     }
 
-    /// At least three heartbeats, so that a late one does not change the count.
+    /// The timeout, which is at least three heartbeats, so that a late one does not change the count.
     private var timeout: Duration {
         max(settings.heartbeatTimeout, settings.pollInterval * 4)
     }

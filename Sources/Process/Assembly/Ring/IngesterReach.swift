@@ -10,7 +10,7 @@ package enum IngesterReach {
     /// Causes in one text.
     private static let maximumCauses = 5
 
-    /// Not ready if most writes would fail.
+    /// The readiness for writes: not ready if most writes would fail.
     package static func ofWrites(_ distributor: Distributor) -> Readiness.Condition {
         guard let obstacle = distributor.writeObstacle else { return .ready }
         let missing = obstacle.missing.map { missing in
@@ -26,7 +26,7 @@ package enum IngesterReach {
         )
     }
 
-    /// Not ready only if no ingester can be reached: some may be missing, and a partial response needs only one.
+    /// The readiness for reads: not ready only if no ingester can be reached, since a partial response needs only one.
     package static func ofReads(_ readers: ReadSet) -> Readiness.Condition {
         let missing = readers.members.compactMap { member in
             member.client.unreachableCause.map { (member.instance, $0) }

@@ -11,12 +11,12 @@ package struct ProcessPresence: Service {
     private let leasePrefix: String
     private let holder: String
     private let interval: Duration
-    /// At least four renewals, so that a late one does not hide the process.
+    /// The duration of the lease: at least four renewals, so that a late one does not hide the process.
     private let duration: Duration
     private let clock: any ProcessClock
     private let logger: Logger
 
-    /// - Parameter holder: What the lease tells.
+    /// - Parameter holder: The text that is stored as the holder of the lease.
     package init(
         leasePrefix: String,
         holder: String,
@@ -44,11 +44,11 @@ package struct ProcessPresence: Service {
             } catch {
                 if Task.isCancelled { return }
                 isStoreUp = false
-                // Other services warn that the store is away.
+                // Other services warn that the store is unavailable.
                 logger.debug("presence is not renewed", metadata: ["error": "\(error)"])
             }
         }
-        // If the store is away, the process does not wait for it; the lease ends by itself.
+        // If the store is unavailable, the process does not wait for it; the lease ends by itself.
         if isStoreUp, let lease { try? await store.releaseLease(lease) }
     }
 

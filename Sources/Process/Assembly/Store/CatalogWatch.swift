@@ -10,7 +10,7 @@ struct CatalogWatch: Service {
     let clock: any ProcessClock
     let logger: Logger
 
-    /// In milliseconds.
+    /// The time between checks, in milliseconds.
     private static let interval: Int64 = 300_000
 
     func run() async throws {

@@ -4,13 +4,13 @@ internal import ClusterMembership
 internal import ServiceLifecycle
 package import StorageSchema
 
-/// Has the ingesters flush a tenant when an import asks for it through the store.
+/// Makes the ingesters flush a tenant when an import asks for it through the store.
 package struct FlushRequestService: Service {
     private let store: any SQLStore & RoleStore
     private let ingesters: any IngesterDirectory
     private let clock: any ProcessClock
 
-    /// An import of many tenants asks again soon, so a request is followed by so many quick looks.
+    /// The number of quick polls after a request, because an import of many tenants soon sends the next one.
     private static let quickLooks = 50
 
     package init(

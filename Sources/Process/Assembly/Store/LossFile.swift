@@ -13,7 +13,7 @@ struct LossFile: Sendable {
         ///
         /// The disk knows nothing of those blocks, except that a new database lacks them.
         var earlierBlocksEnd: Int64
-        /// Those that no operator has acknowledged.
+        /// The losses that no operator has acknowledged.
         var losses: [DataLoss] = []
     }
 
@@ -21,7 +21,7 @@ struct LossFile: Sendable {
 
     private static let name = "losses"
 
-    /// nil if no run has written it, or if it is damaged.
+    /// Reads the file; nil if no run has written it, or if it is damaged.
     func read() -> Contents? {
         let text = disk.text(of: Self.name) ?? ""
         let lines = text.split(separator: "\n").map { $0.split(separator: " ") }

@@ -33,7 +33,7 @@ package struct LossWatch: Service {
                 if file != nil { known = try await restore(known) }
                 try await copy.refresh()
             } catch {
-                // `StoreWatch` reports a store that is away.
+                // `StoreWatch` reports a store that is unavailable.
                 return
             }
             let losses = copy.losses
@@ -48,7 +48,7 @@ package struct LossWatch: Service {
 
     /// Records the losses that the disk knows of and the store may not.
     ///
-    /// - Returns: What the disk has to remember of this store, without losses.
+    /// - Returns: The state of this store to save on disk, without losses.
     private func restore(_ known: LossFile.Contents?) async throws -> LossFile.Contents {
         let cluster = try await store.clusterID()
         guard let known else {

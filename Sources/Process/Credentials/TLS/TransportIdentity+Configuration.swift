@@ -42,7 +42,7 @@ extension TransportIdentity {
 
     /// The identity of the HTTP server; nil if it has no TLS.
     ///
-    /// - Parameter logger: Is told of failed handshakes; nil to only check the files.
+    /// - Parameter logger: The logger for failed handshakes; nil to only check the files.
     /// - Throws: An error that names the configuration key of an invalid file.
     package static func http(
         _ configuration: LoadedConfiguration,

@@ -14,7 +14,7 @@ internal import Telemetry
 /// that went back has a revoked token again, it stays refused too, and is revoked once more.
 package final class AccessTokenWatch: Service {
     private struct State {
-        /// What was read last; nil before the first read.
+        /// The tokens as last read; nil before the first read.
         var list: AccessTokenList?
         var polls = 0
         /// Whether the register has tokens, from the store or from their copy.
@@ -46,9 +46,9 @@ package final class AccessTokenWatch: Service {
     ///
     /// It is short, so that new tokens soon work, and revoked ones soon do not.
     private static let interval = Duration.seconds(1)
-    /// One of this many polls reads all tokens: a restored backup may have the known version with other tokens.
+    /// The number of polls per read of all tokens: a restored backup may have the known version with other tokens.
     private static let pollsForAll = 30
-    /// Most revoked tokens that are remembered.
+    /// The maximum number of revoked tokens that are remembered.
     private static let maximumRevoked = 10_000
 
     init(
@@ -152,7 +152,7 @@ package final class AccessTokenWatch: Service {
         }
     }
 
-    /// Whoever creates a token has access to the store, so the servers' logs are the place to see it.
+    /// Logs changes to the tokens; their creator has access to the store, so the servers' logs serve as the audit trail.
     ///
     /// - Parameter isOnward: Whether the store cannot have gone back, so that the tokens that are gone were revoked.
     /// - Returns: The IDs of the tokens that are gone.
@@ -201,7 +201,7 @@ package final class AccessTokenWatch: Service {
         return tokens.filter { !known.contains($0.id) }
     }
 
-    /// - Returns: Whether the store was away before.
+    /// - Returns: Whether the store was unavailable before.
     private func setAway(_ isAway: Bool) -> Bool {
         state.withLock { state in
             defer { state.isAway = isAway }

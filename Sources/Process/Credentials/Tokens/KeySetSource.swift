@@ -13,7 +13,7 @@ package struct KeySetSource: Sendable {
     let location: String
     /// Authorities for the URL besides those of the system; empty if there are none.
     var trustRootsFile = ""
-    /// Has the bearer token for the URL; empty if it needs none.
+    /// The file with the bearer token for the URL; empty if it needs none.
     var tokenFile = ""
     var requests = OutgoingRequests()
 

@@ -7,7 +7,7 @@ struct RevokedTokensFile: Sendable {
     /// - Parameter directory: Where the process has its data.
     init(directory: String) { path = directory + "/revoked-tokens" }
 
-    /// None if no run has written the file.
+    /// Reads the revoked tokens; empty if no run has written the file.
     func read() -> [String] {
         let text = (try? String(contentsOfFile: path, encoding: .utf8)) ?? ""
         return text.split(separator: "\n").map(String.init)

@@ -13,8 +13,8 @@ package enum Configuration {
     ///
     /// - Parameters:
     ///   - arguments: The arguments after the program's name and its subcommand.
-    ///   - environment: Of variables that do not start with `ENGRAM_`, only OpenTelemetry's and that of Kubernetes' API
-    ///     server count.
+    ///   - environment: The environment variables. Besides `ENGRAM_…`, only those of OpenTelemetry and of
+    ///     Kubernetes' API server are read.
     ///   - host: For defaults that depend on the machine.
     /// - Throws: The mistakes, with the status to exit with.
     package static func load(

@@ -43,7 +43,7 @@ struct ConfigurationFile {
     /// The place of a key in the file.
     func source(of entry: Entry) -> ValueSource { .file(path: path, line: entry.line) }
 
-    /// Keys of the section `limits` that are no limits of tenants.
+    /// Keys of the section `limits` that are not tenant limits.
     private static let otherLimitKeys = Set(OverridesSettings.keys.map(\.name))
 
     /// The keys whose values may have lists and mappings in them.

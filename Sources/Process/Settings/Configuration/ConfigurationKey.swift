@@ -21,7 +21,7 @@ package struct ConfigurationKey: Sendable {
     package let environmentVariable: String
     /// The executables that have this key, in the order of ``Executable``.
     package let executables: [Executable]
-    /// What the key does, in whole sentences.
+    /// The description of the key, in whole sentences.
     package let documentation: String
     /// Whether values may hold a password, which is masked wherever a value is shown.
     package let holdsSecret: Bool
@@ -104,7 +104,7 @@ package struct ConfigurationKey: Sendable {
         all.filter { $0.executables.contains(executable) }
     }
 
-    /// What is accepted: type and range.
+    /// A description of the accepted type and range.
     package var expectation: String { property.expectation }
 
     /// The placeholder for the value in `--help`.

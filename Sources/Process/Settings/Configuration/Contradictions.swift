@@ -33,7 +33,7 @@ enum Contradictions {
     ///
     /// - Parameters:
     ///   - files: The TLS files of a port by their keys.
-    ///   - needs: What TLS needs there.
+    ///   - needs: The files that TLS needs on that port, as text for the message.
     private static func missingFile(
         _ key: String,
         _ files: [String: String],

@@ -3,7 +3,7 @@ package import Limits
 
 /// A configuration that has been read and checked.
 package struct LoadedConfiguration: Sendable {
-    /// What the process has to do now.
+    /// The action that the process has to take now.
     package enum Action: Sendable, Equatable {
         /// Start.
         case run
@@ -14,12 +14,12 @@ package struct LoadedConfiguration: Sendable {
 
     package let executable: Executable
     package let settings: ServiceSettings
-    /// The places of the values that are not defaults, by key.
+    /// The sources of the values that are not defaults, by key.
     package let sources: [String: ValueSource]
     package internal(set) var action: Action
     /// The limits of single tenants in the overrides file.
     package let overrides: TenantOverrides
-    /// What in the files may not do what its author expects.
+    /// Warnings about settings in the files that may not do what their author expects.
     package internal(set) var warnings: [ConfigurationWarning] = []
     /// Whether the settings have been read: `--help` and `--version` ignore them.
     package internal(set) var wasRead = true
@@ -33,7 +33,7 @@ package struct LoadedConfiguration: Sendable {
     /// All values in force.
     package var inForce: ShownConfiguration { shown(settings, from: sources) }
 
-    /// Only the values that were set and are not the defaults.
+    /// The configuration with only the values that were set and are not the defaults.
     package var changes: ShownConfiguration {
         let defaults = ServiceSettings(defaultsFor: executable)
         return shown(settings, from: sources) { key in

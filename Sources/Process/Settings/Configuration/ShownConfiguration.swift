@@ -9,7 +9,7 @@ package struct ShownConfiguration: Sendable {
         let source: ValueSource?
     }
 
-    /// In the order of ``ConfigurationKey/all``.
+    /// The entries, in the order of ``ConfigurationKey/all``.
     let entries: [Entry]
 
     /// YAML that the same executable accepts as a file.

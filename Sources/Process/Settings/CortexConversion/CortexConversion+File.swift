@@ -6,7 +6,7 @@ internal import YAMLCoding
 extension CortexConversion {
     /// A file that is read.
     package struct File: Sendable {
-        /// For messages.
+        /// The path of the file, for messages.
         package var path: String
         package var bytes: [UInt8]
 

@@ -3,7 +3,7 @@ internal import Limits
 internal import YAMLCoding
 
 extension CortexConversion {
-    /// Which of the two has written the files; their defaults differ.
+    /// The system, Cortex or Mimir, that the files were written for; their defaults differ.
     package enum Origin: Sendable {
         case cortex
         case mimir
@@ -26,7 +26,7 @@ extension CortexConversion {
             }
         }
 
-        /// What it does without being told and Engram does not, as keys and values here.
+        /// The defaults of that system that differ from Engram's, as Engram keys and values.
         var defaults: [(key: String, text: String)] {
             let guards = guards
             let limits = LimitKey.all.compactMap { limit in
@@ -40,7 +40,7 @@ extension CortexConversion {
         private var guards: [String: String] {
             switch self {
             case .cortex:
-                // What Engram accepts out of order, and its exemplars, harm no other tenant.
+                // In Engram, a tenant's out-of-order samples and exemplars harm no other tenant.
                 LimitKey.all.filter { !["lateWindow", "maxExemplars"].contains($0.name) }
                     .reduce(into: [:]) { $0[$1.name] = $1.definition.cortexDefault }
             case .mimir:

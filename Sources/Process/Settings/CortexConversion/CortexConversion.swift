@@ -11,7 +11,7 @@ package struct CortexConversion: Sendable {
     package private(set) var overrides: String?
     /// Keys that the files did not have, with the values that are defaults there: `limits.maxSeries: 5000000`.
     package private(set) var added: [String] = []
-    /// What was left out or has another value, with its place and the reason.
+    /// The settings that were dropped or changed, each with its location and the reason.
     package private(set) var leftOut: [String] = []
     /// A sentence for the operator if the configuration has keys of the other program; nil if it has none.
     package let originNote: String?
@@ -20,11 +20,11 @@ package struct CortexConversion: Sendable {
     var texts: [String: String] = [:]
     private(set) var relatedKeys: [RelatedKey] = []
 
-    /// Most keys that are listed in ``leftOut``; a configuration with all keys of Mimir has fewer.
+    /// The maximum number of keys that are listed in ``leftOut``; a configuration with all keys of Mimir has fewer.
     private static let maximumListedCount = 5000
 
     private let path: String
-    /// Keys that were left out, and that ``leftOut`` has no room for.
+    /// The number of dropped keys that ``leftOut`` has no room for.
     private var unlistedCount = 0
     /// Where the values come from, as far as they are in the first file.
     private var sources: [String: ValueSource] = [:]
@@ -34,7 +34,8 @@ package struct CortexConversion: Sendable {
 
     /// - Parameters:
     ///   - runtime: The runtime configuration, which has the overrides; nil if there is none.
-    ///   - expected: What the operator says; Cortex gives way to keys that only Mimir has.
+    ///   - expected: The origin given by the operator; Mimir is assumed instead of Cortex if the file has keys that
+    ///     only Mimir has.
     ///   - overridesPath: Where the new overrides file will be.
     /// - Throws: An error if a file is not YAML, or is another kind of file.
     package init(
@@ -209,7 +210,7 @@ package struct CortexConversion: Sendable {
         while let error = contradiction, case .contradiction(let key, _, _, _) = error,
             texts.removeValue(forKey: key) != nil
         { leftOut.append(error.description) }
-        // One that is left concerns a default, which the operator has to change.
+        // A remaining contradiction concerns a default, which the operator has to change.
         if let contradiction { leftOut.append(contradiction.description) }
     }
 
@@ -235,7 +236,7 @@ package struct CortexConversion: Sendable {
         var settings = ServiceSettings(defaultsFor: .distributor)
         for key in ConfigurationKey.all {
             guard let text = texts[key.name] else { continue }
-            // It was accepted before.
+            // The value was accepted before.
             do { try key.property.assign(text, &settings) } catch { continue }
         }
         return settings

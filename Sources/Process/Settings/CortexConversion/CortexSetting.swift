@@ -2,7 +2,7 @@ internal import ConfigurationText
 
 /// A key in the configuration of Cortex or Mimir, and what becomes of it.
 ///
-/// Of the section `limits`, this table has only what is a setting here; ``LimitsReader`` reads the rest.
+/// This table has only those keys of the section `limits` that are settings in Engram; ``LimitsReader`` reads the rest.
 struct CortexSetting: Sendable {
     enum Fate: Sendable {
         /// The key here with the same meaning, and how its value is written.
@@ -10,7 +10,7 @@ struct CortexSetting: Sendable {
         /// A part of an address: `http.listen` or `rpc.listen`.
         case host(of: String)
         case port(of: String)
-        /// One of several durations for a key here, of which the longest counts.
+        /// One of several durations that map to the same Engram key; the longest is used.
         case longest(String)
         /// The value of a key here, unless another key of the file sets it.
         case fallback(String)
@@ -18,7 +18,7 @@ struct CortexSetting: Sendable {
         case alertmanagerDiscovery
         /// Whether clients of the HTTP server need certificates.
         case clientCertificates
-        /// Nothing here; the clause says why, or what there is instead.
+        /// Engram has no such setting; the clause says why, or what there is instead.
         case none(String)
 
         /// The key here that gets the value or a part of it; nil if there is none.
@@ -42,7 +42,7 @@ struct CortexSetting: Sendable {
         var form: ValueForm?
     }
 
-    /// With dots between the names.
+    /// The path of the key, with dots between the names.
     let path: String
     let fate: Fate
 
@@ -58,12 +58,12 @@ struct CortexSetting: Sendable {
         byPath[path] != nil || settings.contains { $0.path.hasPrefix(path + ".") }
     }
 
-    /// What Cortex says for the value of a key here; empty if it has nothing like it.
+    /// The Cortex settings that correspond to the value of an Engram key; empty if there are none.
     static func values(of key: String, _ text: String) -> [(path: String, text: String)] {
         var values: [(path: String, text: String)] = []
         for setting in settings {
             switch setting.fate {
-            // Of two names for the same, the second one is Mimir's.
+            // If a setting has two names, the second one is Mimir's.
             case .key(key, let spelling): return [(setting.path, spelling.cortex(text))]
             case .host(of: key): values.append((setting.path, NetworkAddress(text)?.host ?? ""))
             case .port(of: key):
@@ -183,7 +183,7 @@ struct CortexSetting: Sendable {
     private static let ingesterClient = "ingester_client.grpc_client_config"
     /// The client for Alertmanagers.
     private static let rulerClient = "ruler.alertmanager_client"
-    /// The same in newer versions of Mimir, where each tenant can have its own.
+    /// The path of the Alertmanager client in newer versions of Mimir, where each tenant can have its own.
     private static let tenantClient = "limits.ruler_alertmanager_client_config"
 
     private static let rules: [CortexSetting] = [
@@ -253,7 +253,7 @@ struct CortexSetting: Sendable {
         "no statistics are sent anywhere": "usage_stats",
     ]
 
-    /// The paths of keys in both places of the client for Alertmanagers.
+    /// The paths of keys in both sections that configure the Alertmanager client.
     private static func alertmanagerClients(_ names: String...) -> String {
         names.map { "\(rulerClient).\($0) \(tenantClient).\($0)" }.joined(separator: " ")
     }

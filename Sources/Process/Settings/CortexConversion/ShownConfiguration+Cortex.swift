@@ -3,7 +3,7 @@ internal import ConfigurationText
 internal import Limits
 
 extension ShownConfiguration {
-    /// The same with the sections and names of Cortex, for programs that read its `/config`.
+    /// The configuration with the sections and names of Cortex, for programs that read its `/config`.
     package var cortexYAML: String {
         var text =
             "# Settings that Cortex does not have are left out; without names=cortex, all are here.\n"
@@ -24,7 +24,7 @@ extension ShownConfiguration {
     private struct Line {
         /// The sections and the name.
         let path: [Substring]
-        /// As YAML.
+        /// The value as YAML.
         let value: String
         let comment: String
     }

@@ -18,7 +18,7 @@ package struct AuthSettings: Sendable, Equatable {
     package var jwtKeySet = ""
     /// Authorities for that URL besides those of the system; empty if there are none.
     package var jwtKeySetTrustRootsFile = ""
-    /// Has the bearer token for that URL; empty if it needs none.
+    /// The file with the bearer token for that URL; empty if it needs none.
     package var jwtKeySetTokenFile = ""
     package var jwt = JWTPolicy()
     package var mesh = MeshAccess()

@@ -27,7 +27,7 @@ package struct RPCSettings: Sendable, Equatable {
         return NetworkAddress(host: isAddress ? http.host : "", port: 0)
     }
 
-    /// What an operator has to do before calls can leave the machine.
+    /// A message that says what an operator has to do before calls can leave the machine.
     package static let remedy =
         "set rpc.tlsCertificateFile, rpc.tlsKeyFile and rpc.tlsTrustRootsFile; or set rpc.plaintext to true "
         + "if no one else has access to the network"

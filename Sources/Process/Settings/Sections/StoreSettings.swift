@@ -2,7 +2,7 @@ package import ConfigurationText
 
 /// The store, which has the blocks, their catalog and the ring.
 package struct StoreSettings: Sendable, Equatable {
-    /// By default, `engram` uses a file in `data.directory`.
+    /// The URL of the store; by default, `engram` uses a file in `data.directory`.
     package var url = StoreURL.sqlite(path: "./data/engram.db")
     package var urlFile = ""
     package var passwordFile = ""
@@ -52,7 +52,7 @@ package struct StoreSettings: Sendable, Equatable {
 }
 
 extension StoreSettings {
-    /// What the files say now.
+    /// Reads the current URL and password from their files.
     package func credentials() throws(ConfigurationError) -> (url: String?, password: String?) {
         (try Self.line(in: urlFile), try Self.line(in: passwordFile))
     }

@@ -6,7 +6,7 @@ package import Telemetry
 package struct TelemetrySettings: Sendable, Equatable {
     package var logLevel = Logger.Level.info
     package var logFormat = LogFormat.text
-    /// 0 turns it off.
+    /// The interval of self-monitoring; 0 turns it off.
     package var selfMonitoringInterval = Duration.seconds(15)
     package var selfMonitoringTenant = "anonymous"
 

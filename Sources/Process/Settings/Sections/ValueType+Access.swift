@@ -94,7 +94,7 @@ extension ValueType where Value == String {
         }
     }
 
-    /// The name of a service in traces, with places for the names of a workload.
+    /// The name of a service in traces, with placeholders for the names of a workload.
     static var traceService: Self {
         Self("NAME", "a name that may contain {app}, {workload} and {namespace}") { text in
             let rest = ["{app}", "{workload}", "{namespace}"].reduce(text) {
