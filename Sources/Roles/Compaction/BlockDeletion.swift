@@ -5,7 +5,7 @@ internal import Synchronization
 
 /// Writes one block again without deleted samples.
 struct BlockDeletion {
-    /// What is to replace a block.
+    /// The replacement for a block.
     struct Result {
         /// Staged blocks, or the block itself if it loses nothing.
         var children: [BlockRecord]

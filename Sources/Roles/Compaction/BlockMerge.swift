@@ -46,7 +46,7 @@ public struct BlockMerge: ~Copyable, Sendable {
     public private(set) var passedCount = 0
     /// Whether the last block ended with a series of which the next block has further samples.
     package private(set) var hasDividedSeries = false
-    /// The same count once all blocks are merged.
+    /// The value that ``passedCount`` reaches once all blocks are merged.
     public let seriesCount: Int
 
     /// - Parameters:

@@ -31,7 +31,7 @@ public struct CompactionPlan: Sendable, Equatable {
     /// Bytes of late samples of a day in the bucket that may wait in the database.
     static let largestWaitingSize = 1 << 30
 
-    /// In order of time.
+    /// The jobs, in order of time.
     ///
     /// No block is in two jobs.
     public let jobs: [Job]

@@ -12,7 +12,7 @@ public struct CompactionReport: Sendable, Equatable {
     /// A sample that several blocks had counts once.
     public var samplesOut = 0
     public var duration = Duration.zero
-    /// The most bytes that the merge held at a time, approximately.
+    /// The peak number of bytes that the merge held at a time, approximately.
     public var peakMemory = 0
 }
 
@@ -31,7 +31,7 @@ public struct CompactionPassReport: Sendable, Equatable {
     public var failures: [String] = []
 }
 
-/// What a compactor reports while it works.
+/// An event that a compactor reports while it works.
 public enum CompactionEvent: Sendable {
     case merged(CompactionReport)
     case progressed(CompactionStatus.Job)

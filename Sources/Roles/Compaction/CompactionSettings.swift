@@ -9,13 +9,13 @@ public struct CompactionSettings: Sendable {
     public var interval: Duration = .seconds(300)
     /// How long after the end of a day or window ingesters may still flush its blocks.
     public var delay: Int64 = 3_600_000
-    /// For how long after its end a day still gets many late samples.
+    /// The number of milliseconds after its end for which a day still gets many late samples.
     ///
     /// Until then they are merged in batches.
     public var lateTime: Int64 = 36 * 3_600_000
-    /// Most blocks that one merge reads.
+    /// The maximum number of blocks that one merge reads.
     public var maximumInputs = 64
-    /// Most series in one block.
+    /// The maximum number of series in one block.
     ///
     /// A merge of more makes several blocks.
     public var maximumSeries = 1_000_000
@@ -31,7 +31,7 @@ public struct CompactionSettings: Sendable {
     package var maximumInputSize = Int.max
     /// Called with the bytes by which the memory of a merge has grown, or shrunk if they are negative.
     package var noteMemory: @Sendable (Int, TenantID) -> Void = { _, _ in }
-    /// Sets a merge aside that has ended the process twice.
+    /// Suspends a merge that has crashed the process twice.
     package var crashGuard = CrashGuard.none
     /// Takes the new blocks of days that belong in a bucket; nil without one.
     package var uploader: BlockUploader?

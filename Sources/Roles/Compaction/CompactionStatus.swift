@@ -1,7 +1,7 @@
 public import MetricsModel
 internal import Synchronization
 
-/// What a compactor does and has done, for operators.
+/// The current and past work of a compactor, for operators.
 public struct CompactionStatus: Sendable, Equatable {
     /// A merge that is running.
     public struct Job: Sendable, Equatable {
@@ -11,7 +11,7 @@ public struct CompactionStatus: Sendable, Equatable {
         public var blocks: Int
         /// Size in bytes of the blocks that are merged.
         public var size: Int
-        /// From 0 to 1.
+        /// The completed fraction, from 0 to 1.
         public var progress = 0.0
         /// Milliseconds since the Unix epoch.
         public var startedAt: Int64

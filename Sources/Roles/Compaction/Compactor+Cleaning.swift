@@ -3,7 +3,7 @@ internal import CoreMetrics
 internal import MetricsModel
 
 extension Compactor {
-    /// Most blocks that one call of the store deletes.
+    /// The maximum number of blocks that one call of the store deletes.
     private static var removalLimit: Int { 32 }
 
     /// Applies retention, and deletes blocks that were retired long enough ago.

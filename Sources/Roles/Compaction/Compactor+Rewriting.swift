@@ -34,7 +34,7 @@ extension Compactor {
                     do {
                         if try await lacksSummaries(block) { try await rewrite(block, &report) }
                     } catch StoreError.notLive {
-                        // Its replacement has summaries.
+                        // The block was replaced, and its replacement has summaries.
                     } catch let error where !(error is CancellationError) {
                         report.failures.append("block \(block.id) of tenant \(tenant): \(error)")
                     }

@@ -27,23 +27,23 @@ public final class Compactor: Sendable {
     private let board = StatusBoard()
     let metrics = CompactionMetrics()
 
-    /// Most days of one pass.
+    /// The maximum number of days of one pass.
     ///
     /// The rest waits for the next pass.
     private static let maximumQueue = 10_000
-    /// Most catalog rows or tenants in one call of the store.
+    /// The maximum number of catalog rows or tenants in one call of the store.
     static let pageSize = 1000
-    /// Most jobs of a day in one pass.
+    /// The maximum number of jobs of a day in one pass.
     ///
     /// Each job leaves fewer blocks, so this limit is never reached.
     private static let maximumJobsPerDay = 64
 
     /// - Parameters:
-    ///   - filter: The samples that merges leave out.
+    ///   - filter: The samples that merges drop.
     ///   - deletions: nil if other compactors process deletion requests.
     ///   - now: Milliseconds since the Unix epoch.
     ///   - clock: Measures the time until leases are renewed.
-    ///   - order: Sorts the days of a pass; the last one of a tenant is merged first, and tenants take turns.
+    ///   - order: Sorts the days of a pass; the last one of a tenant is merged first, and tenants are served round-robin.
     ///   - onEvent: Called with each event; must return at once.
     public convenience init(
         settings: CompactionSettings,
@@ -129,7 +129,7 @@ public final class Compactor: Sendable {
         return report
     }
 
-    /// Only merges, so it does not count as a successful pass.
+    /// Runs only the merges that are due, which does not count as a successful pass.
     ///
     /// - Throws: As ``runPass()``.
     package func mergeDueDays() async throws -> CompactionPassReport {

@@ -18,7 +18,7 @@ struct DeletionPass {
     /// Whether blocks in the bucket are left for the next pass, unless they can go unread.
     var isBucketAway = false
 
-    /// After so many refusals of the bucket, a pass reads no further block in it.
+    /// The number of refusals by the bucket after which a pass reads no more blocks from it.
     private static let maximumRefusals = 8
 
     /// The result of a pass.
@@ -50,7 +50,7 @@ struct DeletionPass {
             limit: .max
         )
         var (leftCount, refusals) = (0, 0)
-        // Those in the database first, because they need no bucket.
+        // Blocks in the database come first, because they need no bucket.
         for block in blocks.filter({ $0.objectKey == nil }) + blocks.filter({ $0.objectKey != nil })
         {
             try Task.checkCancellation()
@@ -141,7 +141,7 @@ struct DeletionPass {
     }
 }
 
-/// What processing deletion requests needs besides a store.
+/// The dependencies for processing deletion requests, besides a store.
 public struct DeletionSupport: Sendable {
     /// Returns the matchers of a PromQL selector.
     let parse: @Sendable (String) throws -> [LabelMatcher]

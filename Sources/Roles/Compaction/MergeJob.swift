@@ -48,7 +48,7 @@ struct MergeJob {
     ///
     /// Queries do not find them yet.
     ///
-    /// - Returns: The blocks, and the most bytes that were held at a time, approximately.
+    /// - Returns: The blocks, and the peak number of bytes that were held at a time, approximately.
     func stageChildren(
         onProgress: @Sendable (Double) -> Void
     ) async throws -> (children: [BlockRecord], peakMemory: Int) {

@@ -1,8 +1,8 @@
 /// A merge needs more memory than the process can give it; its blocks stay as they are.
 struct MergeTooLarge: Error, CustomStringConvertible {
-    /// What is too large.
+    /// The data that is too large, as named in the message.
     let subject: String
-    /// In bytes.
+    /// The memory limit, in bytes.
     let limit: Int
 
     var description: String {

@@ -15,7 +15,7 @@ struct RetentionPass {
         /// Blocks that were written again, or removed because nothing was left of them.
         var blocks = 0
         var samples = 0
-        /// By how many bytes the blocks have become smaller.
+        /// The number of bytes by which the blocks have shrunk.
         var size = 0
         /// Whether blocks are left for the next pass.
         var isCut = false
@@ -31,9 +31,10 @@ struct RetentionPass {
     /// Whether the tenant still has the policy of the plan.
     let isCurrent: @Sendable () -> Bool
 
-    /// Most blocks of one tenant in a pass, so that merges and other tenants do not wait for years of them.
+    /// The maximum number of blocks of one tenant in a pass, so that merges and other tenants do not wait for years
+    /// of them.
     private static let maximumBlocks = 256
-    /// The same for the bytes of the blocks that are written again.
+    /// The maximum total size in bytes of one tenant's blocks that a pass rewrites.
     private static let maximumSize = 2 << 30
     /// Label pages that are open at the same time.
     private static let pagesPerStep = 32

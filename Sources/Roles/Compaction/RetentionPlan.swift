@@ -9,12 +9,12 @@ struct RetentionPlan: Sendable {
     struct Step: Sendable {
         /// The times of the blocks' last samples.
         let range: TimeRange
-        /// By each policy, the current one first; none is empty.
+        /// The expired series under each policy, the current policy first; no entry is empty.
         let expired: [ExpiredSeries]
 
         func removes(_ labels: Labels) -> Bool { expired.allSatisfy { $0.contains(labels) } }
 
-        /// What a block is marked with after the step.
+        /// The digest that a block is marked with after the step.
         var digest: Int64 { Set(expired.map(\.digest)).reduce(0, &+) }
 
         /// A block with one of these marks has nothing to lose: the step removes no more than any single policy.
@@ -23,7 +23,7 @@ struct RetentionPlan: Sendable {
 
     /// Blocks that end by this time are retired whole; `Int64.min` if none are.
     let retiredEnd: Int64
-    /// For the later blocks, oldest first.
+    /// The steps for the later blocks, oldest first.
     let steps: [Step]
 
     /// - Parameters:

@@ -1,11 +1,11 @@
 package import ClusterInterface
 package import MetricsModel
 
-/// What a compactor needs to apply retention rules, and to let changes wait.
+/// The dependencies that a compactor needs to apply retention rules and to delay changes to them.
 package struct RetentionSupport: Sendable {
     let store: any RetentionStore
     let parse: RetentionPolicy.Parse
-    /// Must return at once.
+    /// The event handler, which must return at once.
     let onEvent: @Sendable (TenantID, RetentionEvent) -> Void
 
     package init(
@@ -19,7 +19,7 @@ package struct RetentionSupport: Sendable {
     }
 }
 
-/// What a compactor reports about the retention of a tenant.
+/// An event that a compactor reports about the retention of a tenant.
 package enum RetentionEvent: Sendable, Equatable {
     /// A new policy removes more than an earlier one, from this time on; milliseconds since the Unix epoch.
     case pending(until: Int64)

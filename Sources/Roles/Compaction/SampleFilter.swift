@@ -1,6 +1,6 @@
 public import MetricsModel
 
-/// Decides which samples a merge leaves out.
+/// Decides which samples a merge drops.
 public struct SampleFilter: Sendable {
     /// Leaves nothing out.
     public static let keepAll = SampleFilter { _, _ in [] }
@@ -19,7 +19,7 @@ public struct SampleFilter: Sendable {
         self.onDrop = onDrop
     }
 
-    /// Removes the samples that the filter leaves out, and the exemplars of the same times.
+    /// Removes the samples that the filter drops, and the exemplars of the same times.
     func apply(
         to columns: inout SampleColumns,
         and exemplars: inout [Exemplar],

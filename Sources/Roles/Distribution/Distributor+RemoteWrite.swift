@@ -9,7 +9,7 @@ extension Distributor {
     ///   - body: A snappy block with a remote-write request.
     /// - version: Version of the message in the block.
     ///   - now: Wall clock, in milliseconds since the Unix epoch.
-    /// - Returns: What was written and refused; what counts as written is on a quorum of ingesters.
+    /// - Returns: The counts of written and refused data; written data is on a quorum of ingesters.
     public func push(
         tenant: TenantID,
         body: [UInt8],

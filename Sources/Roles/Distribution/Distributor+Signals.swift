@@ -3,7 +3,7 @@ public import HashRing
 package import MetricsModel
 package import RemoteWrite
 
-/// What operators want to know of a distributor.
+/// The operational signals of a distributor.
 extension Distributor {
     /// How much of their ingestion rates the tenants use here, for those that have a limit.
     ///

@@ -111,7 +111,7 @@ public final class Distributor: Sendable {
     /// Counts a new request against the in-flight limit, before anything of it is read; call ``leave(_:)`` when it has
     /// ended.
     ///
-    /// - Parameter weight: That of the tenant.
+    /// - Parameter weight: The weight of the tenant.
     public func enter(_ tenant: TenantID, weight: Int = 1) throws(PushError) {
         let limit = settings.maximumInFlightRequests
         let (refusal, total) = requests.withLock { requests in
@@ -149,7 +149,7 @@ public final class Distributor: Sendable {
     /// Stores decoded series.
     ///
     /// - Parameter now: Wall clock, in milliseconds since the Unix epoch.
-    /// - Returns: What was written and what was refused. Samples count as written once a quorum of ingesters has them.
+    /// - Returns: The counts of written and refused data. Samples count as written once a quorum of ingesters has them.
     public func push(
         _ series: consuming DecodedSeries,
         tenant: TenantID,

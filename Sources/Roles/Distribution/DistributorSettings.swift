@@ -17,7 +17,7 @@ public struct DistributorSettings: Sendable, Equatable {
     public var maximumInFlightRequests = 2000
     /// For some tenants, the label whose value is the tenant of each series that they send.
     package var tenantLabels: [TenantID: String] = [:]
-    /// The most tenants that the series of one of them go to.
+    /// The maximum number of tenants that the series of one tenant in ``tenantLabels`` are routed to.
     package var maximumLabelTenants = 1000
     /// Replica writes that may continue after their request was answered.
     ///
@@ -33,7 +33,7 @@ public struct DistributorSettings: Sendable, Equatable {
     /// When clients are told to try again after a temporary error.
     public var retryAfterSeconds = 5
 
-    /// What a series of a request counts at least towards ``maximumInFlightBytes``.
+    /// The minimum number of bytes that a series in a request counts towards ``maximumInFlightBytes``.
     package static let bytesPerSeries = 128
 
     public init() {}

@@ -8,7 +8,7 @@ public struct PushOutcome: Sendable, Equatable {
     public internal(set) var exemplarsWritten = 0
     /// Metadata entries that a quorum has stored, now or before.
     public internal(set) var metadataWritten = 0
-    /// What was not stored because the tenant's settings want it so.
+    /// The data that was dropped on purpose, by the tenant's settings.
     public internal(set) var dropped = IntendedDrops()
     /// Samples and native histograms that were refused for good, by reason.
     public internal(set) var refused: [DiscardReason: Int] = [:]
@@ -20,7 +20,7 @@ public struct PushOutcome: Sendable, Equatable {
     ///
     /// Less than 1024 bytes.
     public internal(set) var message: String?
-    /// The same for exemplars and metadata.
+    /// The refusal message for exemplars and metadata.
     public internal(set) var note: String?
 
     /// Whether the request comes from an HA replica that is not elected, so that nothing of it had to be stored.
@@ -63,9 +63,9 @@ public struct PushOutcome: Sendable, Equatable {
 
 /// Why a request counts as not stored.
 public enum PushError: Error, Equatable, CustomStringConvertible {
-    /// It cannot be decoded; trying again does not help.
+    /// The request cannot be decoded; trying again does not help.
     case malformed(String)
-    /// It is larger than any request may be; trying again does not help.
+    /// The request exceeds the maximum size; trying again does not help.
     case tooLarge(String)
     /// A limit of this process is reached; a later try succeeds.
     case overloaded(what: String, limit: Int, retryAfterSeconds: Int)
@@ -80,7 +80,7 @@ public enum PushError: Error, Equatable, CustomStringConvertible {
     /// The store does not answer, so that no HA replica can be elected; a later try may succeed.
     case electionFailed(cause: String, retryAfterSeconds: Int)
 
-    /// Less than 1024 bytes.
+    /// A message of less than 1024 bytes.
     public var description: String {
         let text =
             switch self {

@@ -3,7 +3,7 @@ internal import HeadStorage
 internal import MetricsModel
 internal import Synchronization
 
-/// What operators want to know before it hurts; computed when asked.
+/// Early warning signals for operators, computed on demand.
 extension Ingester {
     /// How much of their limits on series in memory the tenants use.
     public var limitUsage: [LimitUsage] {

@@ -104,7 +104,7 @@ public final class Ingester: IngesterClient {
         flusher.publisher.deletionsSeen.withLock { $0 = number }
     }
 
-    /// What earlier runs have stored.
+    /// Information about the samples that earlier runs have stored.
     var past: StoredPast { storedBefore.withLock { $0 } }
 
     /// Sets what earlier runs have stored.
@@ -124,7 +124,7 @@ public final class Ingester: IngesterClient {
         seenRing.withLock { $0 = (Set(instances.map { ByteString($0) }), departure) }
     }
 
-    /// Sets who answers ``logStamp(lastSeen:)``; only the owner of the disk knows the stamp.
+    /// Sets the function that answers ``logStamp(lastSeen:)``; only the owner of the disk knows the stamp.
     package func compareStamps(with compare: @escaping @Sendable (Int64) -> Int64) {
         compareStamp.withLock { $0 = compare }
     }

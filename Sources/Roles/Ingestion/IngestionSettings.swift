@@ -39,7 +39,7 @@ public struct IngestionSettings: Sendable {
     public var pieceSize = PackedSeries.pieceSize
     /// The ledger of the process; nil for one of the ingester alone.
     package var ledger: MemoryLedger?
-    /// Sets a flush aside that has ended the process twice.
+    /// Suspends a flush that has crashed the process twice.
     package var crashGuard = CrashGuard.none
     /// Milliseconds of a clock that does not go back.
     package var uptime: @Sendable () -> Int64 = { [start = ContinuousClock.now] in

@@ -1,13 +1,13 @@
 /// The state of an ingester, which decides what it accepts.
 public enum MemberLife: Sendable, Equatable {
-    /// It replays its log, and accepts nothing.
+    /// The ingester replays its log, and accepts nothing.
     case starting
-    /// It replays its log, and accepts writes.
+    /// The ingester replays its log, and accepts writes.
     case replaying
     case active
-    /// It accepts reads only.
+    /// The ingester accepts reads only.
     case readOnly
-    /// It flushes and leaves; it accepts reads only.
+    /// The ingester flushes and leaves; it accepts reads only.
     case leaving
 
     init() { self = .starting }

@@ -50,7 +50,7 @@ final class TenantHead: Sendable {
         var isRemovingSeries = false
         var backoff = FlushBackoff()
         var recent = RecentSamples()
-        /// Changes during a replay are not in it, because nobody reads meanwhile.
+        /// The changes to the samples, except those during a replay, when nothing reads the head.
         var changes = SampleChanges()
         /// All samples that were received before this time are in blocks; milliseconds since the Unix epoch.
         var storedThrough: Int64

@@ -6,10 +6,10 @@ internal import MetricsModel
 /// Any number of movers may share a store, and each may die at any step: bytes leave the database in the transaction that
 /// names their verified object, and an upload that is never named is removed by a sweep. A mover holds one block in memory.
 package struct BlockMover: Sendable {
-    /// What happens during a pass.
+    /// An event during a pass.
     package enum Event: Sendable {
         case moved(BlockRecord)
-        /// The block stays where it is; others go on.
+        /// The block stays where it is; the pass continues with other blocks.
         case failed(BlockRecord, cause: String)
     }
 

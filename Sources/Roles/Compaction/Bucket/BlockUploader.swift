@@ -8,7 +8,7 @@ package final class BlockUploader: Sendable {
     package enum Source {
         /// Blocks in the database, which has room for the new one too if the bucket fails.
         case database
-        /// At least one block in the bucket.
+        /// Blocks of which at least one is in the bucket.
         case bucket
         case `import`
     }
@@ -25,7 +25,7 @@ package final class BlockUploader: Sendable {
     private let waitsForRight: Bool
     private let state = Mutex(State())
 
-    /// For so many milliseconds after a failure, work that can do without the bucket does not wait for it.
+    /// For this many milliseconds after a failure, work that can do without the bucket does not wait for it.
     private static let pause: Int64 = 60_000
 
     /// - Parameter waitsForRight: Whether work on blocks in the bucket fails while the database waits to become the

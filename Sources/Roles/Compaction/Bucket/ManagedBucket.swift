@@ -87,7 +87,7 @@ extension BlockRecord {
 }
 
 extension Error {
-    /// Whether a block is lost or damaged, so that work on other blocks can go on.
+    /// Whether a block is lost or damaged, so that work on other blocks can continue.
     var concernsOneBlock: Bool {
         switch self as any Error {
         case StoreError.missing, StoreError.corrupt, is CompactionError, is DamagedDocument: true

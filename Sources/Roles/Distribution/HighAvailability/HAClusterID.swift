@@ -56,6 +56,6 @@ public struct HALabels: Sendable, Equatable {
 struct HAClaim: Sendable, Equatable {
     var cluster: HAClusterID
     var replica: String
-    /// Milliseconds; nil if the request has no samples.
+    /// The newest timestamp in milliseconds; nil if the request has no samples.
     var newestSample: Int64?
 }

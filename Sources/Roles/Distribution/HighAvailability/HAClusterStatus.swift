@@ -14,7 +14,7 @@ public struct HAClusterStatus: Sendable, Equatable {
     public var electedAt: Int64
     /// When any distributor last received a request of the elected replica, as far as this one knows.
     public var receivedAt: Int64
-    /// Its newest sample; nil if it has sent none.
+    /// The time of the elected replica's newest sample; nil if it has sent none.
     public var newestSample: Int64?
     /// Samples up to this time come from the replica that was elected before; nil if there was none.
     public var startTime: Int64?

@@ -21,13 +21,13 @@ internal import MetricsModel
 /// failover timeout ends. Times are milliseconds by the caller's clock, which may jump; ages in rows are by the store's
 /// clock.
 struct HAElection: Sendable, Equatable {
-    /// What happens to a request.
+    /// The decision on how to handle a request.
     enum Decision: Sendable, Equatable {
-        /// It comes from the elected replica. Samples up to a time are left out; nil stores all.
+        /// The request comes from the elected replica. Samples up to a time are dropped; nil stores all.
         case accept(after: Int64?)
-        /// It comes from another replica.
+        /// The request comes from another replica.
         case deduplicate
-        /// Its replica has to be elected first; see ``change(electing:)``.
+        /// The request's replica has to be elected first; see ``change(electing:)``.
         case elect
     }
 

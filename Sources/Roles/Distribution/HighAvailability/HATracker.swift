@@ -7,20 +7,20 @@ internal import Synchronization
 /// No method waits for the store; ``Distributor`` calls it and replays the buffer. Only one task at a time does so for
 /// an HA cluster, and others wait for it.
 public final class HATracker: Sendable {
-    /// What happens to a request.
+    /// The decision on how to handle a request.
     enum Decision: Equatable {
-        /// It is stored, without samples up to a time.
+        /// The request is stored, except for samples up to the time `after`.
         case accept(after: Int64?)
         case deduplicate
-        /// It has to wait until an election is decided and the failover buffer replayed.
+        /// The request has to wait until an election is decided and the failover buffer replayed.
         case settle
         /// The tenant already has the maximum number of HA clusters.
         case tooManyClusters(limit: Int)
     }
 
-    /// What a task has to do before its request can be decided.
+    /// The work that a task has to do before its request can be decided.
     enum Duty {
-        /// Nothing.
+        /// The task has nothing to do.
         case none
         /// Wait for another task.
         case wait
@@ -124,7 +124,7 @@ public final class HATracker: Sendable {
 
     // MARK: Elections
 
-    /// What the task of a request has to do.
+    /// Returns the work that the task of a request has to do.
     ///
     /// If there is an election to be made, the task is now responsible for it.
     func beginSettling(_ claim: HAClaim, at now: Int64) -> Duty {
@@ -150,7 +150,7 @@ public final class HATracker: Sendable {
         }
     }
 
-    /// What has to be done to elect a replica for an operator.
+    /// Returns the work needed to elect a replica for an operator.
     ///
     /// If there is a change, the caller is now responsible for it.
     ///
@@ -256,7 +256,7 @@ public final class HATracker: Sendable {
 
     // MARK: Replay
 
-    /// The next request to be replayed, and the time up to which its samples are left out; nil if there is none.
+    /// The next request to be replayed, and the time up to which its samples are dropped; nil if there is none.
     func nextReplay(of id: HAClusterID) -> (request: FailoverBuffer.Request, after: Int64)? {
         state.withLock { state in
             guard let elected = state.clusters[id]?.election.elected else { return nil }

@@ -32,7 +32,7 @@ public enum DiscardReason: String, Sendable, CaseIterable {
     case invalidSeriesKey = "invalid-series-key"
     /// The tenant has sent more than its rate; counts everything in the request.
     case rateLimited = "rate_limited"
-    // Of new series
+    // Reasons to refuse new series
     case perTenantSeriesLimit = "per_user_series_limit"
     case perMetricSeriesLimit = "per_metric_series_limit"
     case perLabelSetSeriesLimit = "per_labelset_series_limit"
@@ -40,7 +40,7 @@ public enum DiscardReason: String, Sendable, CaseIterable {
     case relabelConfiguration = "relabel_configuration"
     /// An ingester of a later version gave a reason that this process does not know.
     case refusedByIngester = "refused_by_ingester"
-    // Of exemplars
+    // Reasons to refuse exemplars
     case exemplarLabelsMissing = "exemplar_labels_missing"
     case exemplarLabelsTooLong = "exemplar_labels_too_long"
     case exemplarLabelsInvalid = "exemplar_labels_invalid"
@@ -52,7 +52,7 @@ public enum DiscardReason: String, Sendable, CaseIterable {
     case tooManyExemplars = "exemplars_per_request_exceeded"
     /// The tenant keeps no exemplars, so the client did nothing wrong.
     case exemplarsDisabled = "exemplars_disabled"
-    // Of metadata; ``missingMetricName`` is another one
+    // Reasons to refuse metadata, in addition to ``missingMetricName``
     case metadataNameTooLong = "metric_name_too_long"
     case metadataHelpTooLong = "help_too_long"
     case metadataUnitTooLong = "unit_too_long"

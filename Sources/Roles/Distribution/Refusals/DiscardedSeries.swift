@@ -4,7 +4,7 @@ internal import Synchronization
 
 /// A series that had samples, exemplars or metadata refused; tenants can look these up.
 public struct DiscardedSeries: Sendable, Equatable {
-    /// What was refused.
+    /// The kind of data that was refused.
     public enum Kind: String, Sendable, CaseIterable {
         /// Samples and native histograms.
         case sample
@@ -17,7 +17,7 @@ public struct DiscardedSeries: Sendable, Equatable {
     /// The labels as Prometheus writes them, shortened if they are long; empty if the refusal is about no single
     /// series.
     public var series: String
-    /// What is wrong, with the values that show it; shortened if it is long.
+    /// A description of the error, with the offending values; truncated if it is long.
     public var fault: String
     /// The limit that was reached; nil if the reason is about no limit.
     public var limit: MetLimit?
@@ -84,7 +84,7 @@ extension DiscardedSeries {
 /// of all entries are limited. Tenants without recent refusals are forgotten first.
 final class DiscardLog: Sendable {
     fileprivate struct Tenant {
-        /// Oldest refusal first.
+        /// The entries, oldest refusal first.
         var entries: [DiscardedSeries] = []
         var size = 0
         var lastTime: Int64 = 0

@@ -1,4 +1,4 @@
-/// What is not stored of a request because the tenant's settings want it so.
+/// The data of a request that is dropped on purpose, by the tenant's settings.
 ///
 /// Another HA replica has delivered it, the tenant's own relabelling rules drop it, or the tenant keeps no exemplars. The
 /// sender has done nothing wrong, and counts it as written.

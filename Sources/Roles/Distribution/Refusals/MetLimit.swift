@@ -2,7 +2,7 @@ internal import ClusterInterface
 
 /// A limit of a tenant that has caused a refusal, as it is in the configuration.
 public struct MetLimit: Sendable, Equatable {
-    /// Such as `limits.maxLabelsSize`.
+    /// The name of the limit, such as `limits.maxLabelsSize`.
     public var name: String
     /// A number, or a duration as text.
     public var value: String

@@ -47,7 +47,7 @@ struct RefusalTally: Sendable {
         keep(Example(reason: reason, fault: fault, series: series, count: count))
     }
 
-    /// The same for refusals without a series.
+    /// Counts refusals without a series.
     mutating func add(_ reason: DiscardReason, count: Int, fault: @autoclosure () -> String) {
         guard count > 0 else { return }
         let isFirst = note(reason, count)
@@ -63,7 +63,7 @@ struct RefusalTally: Sendable {
         counts[reason, default: 0] += count
     }
 
-    /// The same, and keeps an example.
+    /// Counts samples that are dropped through no fault of the client, and keeps an example.
     mutating func add(
         quietly reason: DiscardReason,
         count: Int,

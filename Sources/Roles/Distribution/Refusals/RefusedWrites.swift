@@ -4,12 +4,12 @@ internal import Synchronization
 public struct RefusedWrites: Sendable, Equatable {
     /// Empty if the request was refused before its tenant was known.
     public internal(set) var tenant: String
-    /// As in the labels `reason` and `outcome` of metrics.
+    /// The reason, as in the labels `reason` and `outcome` of metrics.
     public internal(set) var reason: String
     public internal(set) var requests = 0
     /// Samples and native histograms, as far as the requests could be decoded.
     public internal(set) var samples = 0
-    /// What the first client was told.
+    /// The error message that the first client received.
     public internal(set) var error = ""
 }
 

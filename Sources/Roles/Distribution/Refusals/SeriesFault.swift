@@ -1,4 +1,4 @@
-/// What is wrong with a series, with the values that show it.
+/// The reason why a series is invalid, with the offending values.
 public enum SeriesFault: Error, Equatable, CustomStringConvertible {
     case missingMetricName
     /// The metric's name is not UTF-8.

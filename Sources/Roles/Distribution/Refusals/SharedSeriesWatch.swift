@@ -30,7 +30,7 @@ package struct SharedSeries: Sendable {
     }
 }
 
-/// Finds series whose senders take turns, write in the same time, or send one total each.
+/// Finds series whose senders alternate, write at the same time, or send one total each.
 ///
 /// A sender that replaces another does none of these.
 final class SharedSeriesWatch: Sendable {
@@ -57,9 +57,9 @@ final class SharedSeriesWatch: Sendable {
 
     private static let maximumSenders = 32
     private static let maximumFindings = 100
-    /// So many restarts in a row are taken for short jobs.
+    /// The number of consecutive restarts that indicates short-lived jobs.
     private static let jobCount = 3
-    /// A job may send several totals within so many milliseconds.
+    /// A job may send several totals within this many milliseconds.
     private static let jobTime: Int64 = 30_000
     /// How long a finding is shown, in milliseconds.
     private static let shownTime: Int64 = 900_000

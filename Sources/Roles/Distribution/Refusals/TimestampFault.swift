@@ -31,7 +31,7 @@ struct TimestampFault {
         }
     }
 
-    /// What is wrong, and what probably happened.
+    /// Describes the error and its probable cause.
     func description(with limits: TenantLimits) -> String {
         let fault =
             switch reason {

@@ -72,8 +72,9 @@ extension Distributor {
         } else {
             for target in plan.targets.indices {
                 // Not structured: the write to a slow replica may take longer than the request, up to the limit of
-                // background writes. And if a client closes its connection, the writes to the other replicas must go
-                // on. Each begins on this thread, because encoding a batch takes less time than waking another.
+                // background writes. And if a client closes its connection, the writes to the other replicas must
+                // continue. Each begins on this thread, because encoding a batch takes less time than waking
+                // another.
                 Task.immediate(executorPreference: shortWorkExecutors(write.tenant)) {
                     await self.deliver(
                         target,
@@ -242,9 +243,9 @@ extension Distributor {
 
 /// An invalid answer of an ingester, which then counts as not having stored anything.
 enum AnswerError: Error, Equatable, CustomStringConvertible {
-    /// It names a row or sample that was not in the batch.
+    /// The response names a row or sample that was not in the batch.
     case outOfRange
-    /// It calls rows unknown that were sent with their labels.
+    /// The response reports rows as unknown although they were sent with their labels.
     case stillUnknown
 
     var description: String {

@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import MetricsModel
 
 extension Distributor {
-    /// Has the replicas take back refused samples, and returns whether none can have kept one.
+    /// Makes the replicas withdraw refused samples, and returns whether none can have kept one.
     func withdraw(
         _ refused: [QuorumWrite.RefusedSample],
         of write: PreparedWrite,
@@ -15,7 +15,7 @@ extension Distributor {
             groups: plan.groups,
             replies: replies
         )
-        // These tasks go on if the client closes its connection, as those of the write do.
+        // These tasks continue if the client closes its connection, as those of the write do.
         var tasks: [Task<Bool, Never>] = []
         for case (let target, .stored(_, let receipt?)) in replies.enumerated()
         where !withdrawal.samples[target].isEmpty {

@@ -25,7 +25,7 @@ public struct QuorumWrite: Sendable {
 
     /// A sample that one replica refused for good.
     public struct RefusedSample: Sendable, Equatable {
-        /// Its number in the request.
+        /// The sample's number in the request.
         public var sample: Int
         /// The group of its row.
         public var group: Int
@@ -153,7 +153,7 @@ public struct QuorumWrite: Sendable {
     }
 }
 
-/// Some of a group's targets, by their position in the group.
+/// A subset of a group's targets, by their position in the group.
 private struct TargetMask {
     private var bits: UInt8 = 0
 

@@ -46,7 +46,7 @@ public final class TenantTargets: RingView {
         state = Mutex(State(all: all))
     }
 
-    /// For callers that name the size of each shard themselves; see ``targets(of:size:)``.
+    /// An initializer for callers that name the size of each shard themselves; see ``targets(of:size:)``.
     public convenience init(
         _ all: WriteTargets,
         replicationFactor: Int,
@@ -77,7 +77,7 @@ public final class TenantTargets: RingView {
 
     /// The ingesters that a tenant writes to.
     ///
-    /// - Parameter size: Of the tenant's shard; 0 for all ingesters.
+    /// - Parameter size: The size of the tenant's shard; 0 for all ingesters.
     public func targets(of tenant: TenantID, size: Int) -> WriteTargets {
         guard size > 0 else { return all }
         let key = Key(tenant: tenant, size: size)

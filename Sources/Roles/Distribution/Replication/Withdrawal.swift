@@ -4,7 +4,7 @@ internal import HashRing
 ///
 /// A replica keeps a copy on which another request may rely; see `docs/design/merging.md`.
 struct Withdrawal {
-    /// What a replica has done with its batch.
+    /// A replica's outcome for its batch.
     enum Reply {
         case stored(refused: [QuorumWrite.RefusedSample], receipt: UInt64?)
         case turnedAway
@@ -25,7 +25,7 @@ struct Withdrawal {
     }
 
     /// - Parameters:
-    ///   - refused: What the request refuses, ascending.
+    ///   - refused: The refused samples of the request, ascending.
     ///   - replies: One for each target.
     init(
         of refused: [QuorumWrite.RefusedSample],

@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import HashRing
 internal import MetricsModel
 
-/// Which rows of a request go to which ingesters.
+/// The assignment of a request's rows to ingesters.
 struct WritePlan {
     /// The batch for one ingester.
     struct Target {

@@ -12,14 +12,14 @@ public protocol RingView: Sendable {
 }
 
 extension RingView {
-    /// For rings without tenant shards.
+    /// The default implementation, for rings without tenant shards.
     public func current(for tenant: TenantID) -> WriteTargets { current() }
 }
 
 /// The ring at one moment, with a client for each member.
 public struct WriteTargets: Sendable {
     public let ring: HashRing
-    /// By position in the ring's list of members.
+    /// The clients, by position in the ring's list of members.
     let clients: [any IngesterClient]
     /// For each member, the slot in ``KnownSeries`` that its name hashes to.
     let slots: [Int]

@@ -1,7 +1,7 @@
 internal import MetricsModel
 internal import Synchronization
 
-/// Which series this distributor has checked, and to which ingesters it has sent their labels.
+/// Records which series this distributor has checked, and to which ingesters it has sent their labels.
 ///
 /// Only a cache: a forgotten series is checked and sent with labels again, and an ingester that does not know a series
 /// asks for its labels. One table serves all ingesters: each has one of 63 slots, which is a bit in the entry of a

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// What is remembered of a series; ``nothing`` if it is unknown.
+/// The cached value for a series; ``nothing`` if it is unknown.
 protocol RememberedValue: Equatable, Sendable {
     static var nothing: Self { get }
 
@@ -15,7 +15,7 @@ protocol RememberedValue: Equatable, Sendable {
 struct SeriesMemory<Value: RememberedValue> {
     private var young = SeriesTable<Value>()
     private var old = SeriesTable<Value>()
-    /// Of each generation.
+    /// The maximum number of entries in each generation.
     var maximumEntries = Int.max
 
     /// Entries of both generations.

@@ -11,7 +11,7 @@ struct SeriesTable<Value: RememberedValue> {
     /// A slot has the number of an entry plus one in the bits of ``mask``, and bits of its key in the others.
     private var slots = [UInt32](repeating: 0, count: 64)
 
-    /// So many series are looked up in the index together, so that their waits for memory overlap.
+    /// The number of series that are looked up in the index together, so that their memory accesses overlap.
     private static var batchCount: Int { 32 }
 
     var count: Int { entries.count }

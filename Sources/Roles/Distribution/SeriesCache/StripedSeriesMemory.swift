@@ -6,7 +6,7 @@ internal import Synchronization
 /// It grows with the series that are sent. Tenants are spread over stripes, each with a lock. While there is room, a
 /// stripe may take all of it; when the cache is full, each stripe keeps at least its share.
 final class StripedSeriesMemory<Value: RememberedValue>: Sendable {
-    /// So many that large tenants rarely share a lock.
+    /// The number of stripes, high enough that large tenants rarely share a lock.
     private static var stripeCount: Int { 64 }
 
     private let stripes = (0..<stripeCount).map { _ in Stripe() }
@@ -14,7 +14,7 @@ final class StripedSeriesMemory<Value: RememberedValue>: Sendable {
     private let count = Atomic(0)
     private let stripesInUse = Atomic(0)
 
-    /// - Parameter maximumEntries: In two generations together.
+    /// - Parameter maximumEntries: The maximum number of entries in two generations together.
     init(maximumEntries: Int) { self.maximumEntries = max(128, maximumEntries) }
 
     func withMemory<Result>(

@@ -81,7 +81,7 @@ extension Distributor {
         return masks
     }
 
-    /// What a request of a tenant may have, and what of it is read.
+    /// The limits on a tenant's request, and the parts of it that are read.
     func requestLimits(of tenant: TenantID, _ limits: WriteLimits) -> WriteRequestLimits {
         var bounds = settings.requestLimits
         if !limits.keepsExemplars { bounds.maximumExemplars = 0 }

@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import Synchronization
 
-/// What each tenant has sent recently, for the limits on rates; called once for each request.
+/// The recent ingestion of each tenant, for the limits on rates; called once for each request.
 ///
 /// Tenants are spread over stripes, each with a lock. The number of buckets is limited: full buckets are forgotten
 /// first.
@@ -23,7 +23,7 @@ final class IngestionRates: Sendable {
 
     /// Takes the samples of a request from the tenant's rate.
     ///
-    /// - Parameter limits: Their rate must be above 0.
+    /// - Parameter limits: The tenant's limits, whose rate must be above 0.
     /// - Returns: nil if the request may be stored, else why not.
     func take(_ count: Int, of tenant: TenantID, now: Int64, limits: WriteLimits) -> RateLimited? {
         let sharing =
@@ -55,7 +55,7 @@ final class IngestionRates: Sendable {
 
     /// How much of its rate each tenant has used lately, as far as this distributor accepts it.
     ///
-    /// Tenants that use less than a hundredth are left out: there may be any number of them.
+    /// Tenants that use less than a hundredth are omitted: there may be any number of them.
     func usage(now: Int64) -> [LimitUsage] {
         stripes.flatMap { stripe in
             stripe.buckets.withLock { buckets in

@@ -10,13 +10,13 @@ internal import Scheduling
 public final class PreparedWrite: Sendable {
     public let tenant: TenantID
     let isFromClient: Bool
-    /// What HA deduplication decided; the columns are empty unless the request is stored.
+    /// The result of HA deduplication; the columns are empty unless the request is stored.
     let standing: HAStanding
     /// The HA replica that the request comes from, if there is one and the request is stored.
     let claim: HAClaim?
-    /// Samples left out because they are older than the election of their replica.
+    /// Samples dropped because they are older than the election of their replica.
     let supersededCount: Int
-    /// What is not sent to ingesters because the tenant's settings want it so.
+    /// The data that is not sent to ingesters because the tenant's settings drop it.
     let dropped: IntendedDrops
     let seed: TenantSeed
     let salt: UInt64
@@ -43,9 +43,9 @@ public final class PreparedWrite: Sendable {
     let exemplarEnds: [UInt32]
     let exemplars: [Exemplar]
     let metadata: [MetricMetadata]
-    /// What relabelling does to each row of the decoded request; empty without relabelling rules.
+    /// The result of relabelling for each row of the decoded request; empty without relabelling rules.
     private let fates: [WritePreparation.RowFate]
-    /// What was refused before anything was sent to ingesters.
+    /// The data that was refused before anything was sent to ingesters.
     let refusals: RefusalTally
     let exemplarRefusals: RefusalTally
     let metadataRefusals: RefusalTally

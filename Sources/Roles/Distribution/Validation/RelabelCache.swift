@@ -22,8 +22,8 @@ final class RelabelCache: Sendable {
     /// The result for each series; nil if it is not known.
     ///
     /// - Parameters:
-    ///   - fingerprints: Of the series as they were received.
-    ///   - salt: That of the relabelling rules; results of other rules are ignored.
+    ///   - fingerprints: The fingerprints of the series as they were received.
+    ///   - salt: The salt of the relabelling rules; results of other rules are ignored.
     func fates(of fingerprints: [Fingerprint], tenant: TenantSeed, salt: UInt64) -> [Fate?] {
         var fates: [Fate?] = []
         memory.withMemory(of: tenant) { $0.find(fingerprints, salt: salt, into: &fates) }

@@ -1,7 +1,7 @@
 public import ClusterInterface
 internal import MetricsModel
 
-/// What the limits of a tenant mean for its writes.
+/// The write limits that follow from a tenant's limits.
 extension TenantLimits {
     /// The labels that identify HA clusters and replicas; nil if there is no deduplication.
     public var highAvailability: HALabels? {

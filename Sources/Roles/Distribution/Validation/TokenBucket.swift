@@ -9,14 +9,14 @@ struct TokenBucket {
     private var rate: Double
     /// Maximum number of saved tokens, more than 0.
     private var burst: Double
-    /// Negative while there is a debt.
+    /// The available tokens; negative while there is a debt.
     private var tokens: Double
     /// The time for which `tokens` is right, in milliseconds since the Unix epoch.
     private var time: Int64
     /// Tokens taken in a second, averaged over about ``averagingTime``.
     private var speed = 0.0
 
-    /// Milliseconds.
+    /// The averaging period in milliseconds.
     private static let averagingTime = 60_000.0
 
     /// Makes a full bucket.

@@ -4,11 +4,11 @@ internal import RemoteWrite
 
 /// Relabelling: happens before all checks, and once for each series.
 extension WritePreparation {
-    /// What relabelling does to a row.
+    /// The result of relabelling for a row.
     enum RowFate: UInt8, Sendable {
-        /// Its label bytes are stored as they are.
+        /// The row's label bytes are stored as they are.
         case final
-        /// It is stored with other labels, which are known but not written yet.
+        /// The row is stored with other labels, which are known but not written yet.
         case relabeled
         case dropped
         /// Dropped, and the series was not known before.

@@ -25,18 +25,18 @@ struct WritePreparation {
     var nextExemplar = 0
     /// Whether the request has exemplars that are stored; set by ``noteExemplars(of:)``.
     var takesExemplars = false
-    /// What relabelling does to each row; empty without relabelling rules.
+    /// The result of relabelling for each row; empty without relabelling rules.
     var fates: [RowFate] = []
     var isFromClient = true
     /// The HA replica that the request comes from; nil if there is none.
     var claim: HAClaim?
     /// The label that is different for each HA replica and is not stored.
     var droppedLabel: [UInt8] = []
-    /// Samples up to this time are left out because another HA replica has delivered them; nil stores all.
+    /// Samples up to this time are dropped because another HA replica has delivered them; nil stores all.
     var supersededTime: Int64?
-    /// Samples that were left out for this reason.
+    /// The number of samples dropped because of ``supersededTime``.
     var supersededCount = 0
-    /// What is left out because the tenant's settings want it so, with the samples above.
+    /// The data that the tenant's settings drop, including the superseded samples.
     var dropped = IntendedDrops()
 
     init(tenant: TenantID, limits: WriteLimits, now: Int64, maximumLabels: Int) {
@@ -259,7 +259,7 @@ struct WritePreparation {
         }
     }
 
-    /// What is wrong with a timestamp that is not accepted.
+    /// The reason why a timestamp is refused.
     func fault(of timestamp: Int64) -> TimestampFault {
         TimestampFault(timestamp, accepted: acceptedTimestamps)
     }

@@ -75,14 +75,14 @@ enum CheckpointRecord {
     }
 }
 
-/// What a tenant has in memory besides its series.
+/// A tenant's in-memory state other than its series.
 struct CopiedTenant {
     let tenant: TenantID
     /// Records of the log before this position are included.
     let position: LogPosition
     /// No older segment of the log has exemplars or metadata that are needed.
     let oldestSegment: UInt64
-    /// What `Head.restore` reads.
+    /// The outline that `Head.restore` reads.
     let outline: UnsafeRawBufferPointer
     /// Log records with exemplars and metadata.
     let records: [UnsafeRawBufferPointer]

@@ -4,7 +4,7 @@ internal import MetricsModel
 internal import Synchronization
 internal import WriteAheadLog
 
-/// What a checkpoint includes of a log.
+/// The part of a log that a checkpoint covers.
 public struct RestoredLog: Sendable, Equatable {
     /// All records before this position are included.
     public let start: LogPosition
@@ -20,7 +20,7 @@ struct CheckpointRestore {
     private var end = LogPosition(segment: 0, offset: 0)
     private(set) var newestCut: UInt64 = 0
     private var tenant: TenantHead?
-    /// Whether the current tenant is left out, because the log after its trim has all that it needs.
+    /// Whether the current tenant is skipped, because the log after its trim has all that it needs.
     private var isSkipping = false
     private var isComplete = false
 
@@ -111,7 +111,7 @@ extension TenantHead.State {
     }
 }
 
-/// Which series of a tenant a checkpoint has restored, and how much of the log each includes.
+/// Records which series of a tenant a checkpoint has restored, and how much of the log each includes.
 struct RestoredSeries {
     /// All records of the tenant before this position are included.
     let start: LogPosition

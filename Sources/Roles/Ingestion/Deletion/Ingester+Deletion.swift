@@ -36,7 +36,7 @@ extension Ingester {
         try await flusher.trimmer.trim(tenant)
     }
 
-    /// Removes what was deleted while the ingester was away; call it after ``flushAll()``.
+    /// Removes what was deleted while the ingester was unavailable; call it after ``flushAll()``.
     ///
     /// Does nothing unless ``setDeletionsSeen(_:)`` has set a number.
     package func removeMissedDeletions() async throws {

@@ -13,7 +13,7 @@ final class CutPublisher: Sendable {
     let workers: any WorkerPool
     let metrics: IngestionMetrics
     private let ledger: MemoryLedger
-    /// What blocks say about deletions; see ``NewBlock/deletionsSeen``.
+    /// The deletion number that new blocks are marked with; see ``NewBlock/deletionsSeen``.
     let deletionsSeen = Mutex<Int64?>(nil)
 
     init(
@@ -30,7 +30,7 @@ final class CutPublisher: Sendable {
         self.metrics = metrics
     }
 
-    /// Which series of a cut to store.
+    /// The series of a cut to store.
     enum Part {
         case all
         /// The series that this ingester has to store before other replicas.

@@ -6,7 +6,7 @@ struct FlushBackoff: Equatable {
     private(set) var failures = 0
     /// nil after a success.
     private(set) var failing: Failing?
-    /// Milliseconds since the Unix epoch.
+    /// The earliest time of the next attempt, in milliseconds since the Unix epoch.
     private var notBefore: Int64 = .min
 
     /// Wait after the first failure, in milliseconds.

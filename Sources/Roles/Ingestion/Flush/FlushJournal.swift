@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// What an ingester has flushed, and which of it a database is known to have.
+/// A record of an ingester's flushes, and of those that a database is known to have.
 ///
 /// A block is *kept* with its bytes at first. The next mark of the database becomes its *receipt*. When the database
 /// has got far enough beyond that mark, only a *trace* of the block stays: its tenant and times.
@@ -18,13 +18,13 @@ struct FlushJournal {
         var term: String?
     }
 
-    /// Most blocks of which each is remembered.
+    /// The maximum number of blocks that are remembered individually.
     static let maximumBlocks = 1 << 20
-    /// Most traces; neighbours are merged to stay below it.
+    /// The maximum number of traces; neighbours are merged to stay below it.
     static let maximumTraces = 256
     /// A trace of more tenants counts for all tenants.
     static let maximumTenantsPerTrace = 64
-    /// Most deletion requests that are remembered, and most bytes of their selectors.
+    /// The maximum number of remembered deletion requests, and the maximum size in bytes of their selectors.
     static let maximumDeletions = 1000
     static let maximumDeletionsSize = 4 << 20
 
@@ -101,7 +101,7 @@ struct FlushJournal {
         return Set(marks.map(\.term) + [notes.known?.term].compactMap(\.self)).sorted()
     }
 
-    /// What is lost for good in a database whose terms got so far.
+    /// The permanent losses in a database whose terms have the given progress.
     func losses(given terms: [String: Int64]) -> [DataLoss] {
         Self.united(notes.traces.filter { !$0.mark.isReached(by: terms) }.flatMap(\.losses))
     }
@@ -149,7 +149,7 @@ struct FlushJournal {
         if let last = covered.last {
             notes.receipts.append(FlushNotes.Receipt(through: last.number, mark: mark))
         }
-        // By the progress of the database, so that nothing expires while it is away.
+        // Age is measured by the progress of the database, so that nothing expires while it is unavailable.
         let horizon = mark.progress - settings.duration
         notes.deletions.removeAll { $0.requestedAt < horizon }
         return expire(before: horizon, now: mark.progress)
@@ -262,6 +262,6 @@ struct FlushJournal {
 }
 
 extension BlockRecord {
-    /// What is lost if the database loses this block.
+    /// The loss to record if the database loses this block.
     var loss: DataLoss { DataLoss(tenant: tenant, range: range, cause: .databaseWentBack) }
 }

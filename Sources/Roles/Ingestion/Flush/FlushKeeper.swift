@@ -13,7 +13,7 @@ public final class FlushKeeper: BlockStore {
     public struct Settings: Sendable {
         /// How long blocks and deletion requests are kept, in milliseconds.
         public var duration: Int64 = 900_000
-        /// Most bytes of kept blocks; the oldest go first.
+        /// The maximum size in bytes of kept blocks; the oldest go first.
         public var maximumSize = 4 << 30
 
         public init() {}
@@ -25,7 +25,7 @@ public final class FlushKeeper: BlockStore {
         public var wentBack = false
         public var blocksStoredAgain = 0
         public var deletionsOrderedAgain: [SeriesDeletion] = []
-        /// What could not be stored again; it is recorded.
+        /// The recorded losses of data that could not be stored again.
         public var losses: [DataLoss] = []
         /// The latest error of the archive since the last report; nil if there was none.
         public var archiveFailure: String?
@@ -33,7 +33,7 @@ public final class FlushKeeper: BlockStore {
 
     private struct State {
         var journal: FlushJournal
-        /// What the archive has.
+        /// The notes as last saved in the archive.
         var saved: FlushNotes
         /// See ``StoreStatus/deletionsSeen``.
         var deletionsSeen: Int64 = 0
@@ -69,7 +69,7 @@ public final class FlushKeeper: BlockStore {
         help: "Flushed blocks that the database had lost, and that were stored again."
     )
 
-    /// Most blocks in one question to the catalog.
+    /// The maximum number of blocks in one request to the catalog.
     private static let pageSize = 1000
     /// After this many blocks, other processes are told that this ingester is still at work.
     private static let blocksPerNotice = 8
@@ -305,7 +305,7 @@ public final class FlushKeeper: BlockStore {
         }
         guard coarse != saved || !expired.isEmpty else { return }
         let isSaved = await useArchive { archive in
-            // Also if saving fails, because that makes room.
+            // Remove expired blocks even if saving fails, because that frees space.
             defer { for number in expired { archive.remove(number: number) } }
             try archive.save(notes)
         }

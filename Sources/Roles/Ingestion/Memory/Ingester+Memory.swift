@@ -19,7 +19,7 @@ extension Ingester {
     /// If that is not enough, their series without samples leave memory too. From nine tenths on, tenants with more than
     /// their share cannot add series, and at the limit they cannot write.
     ///
-    /// - Returns: What was flushed; nil if there was no need.
+    /// - Returns: The report of the flush; nil if no flush was needed.
     public func watchMemory() async -> FlushReport? {
         metrics.memoryLimit.record(marks.limit)
         let isHigh = measureMemory() > marks.highMark

@@ -1,6 +1,6 @@
 /// The sizes of all heads at which an ingester flushes early and refuses new series.
 struct MemoryMarks: Equatable {
-    /// From this size on, writes of tenants with more than their share are refused.
+    /// The size from which writes of tenants with more than their share are refused.
     let limit: Int
 
     /// Above this size, windows are flushed before they end.
@@ -8,10 +8,10 @@ struct MemoryMarks: Equatable {
     /// Four fifths of the limit, so that a flush can finish in time.
     var highMark: Int { limit / 5 * 4 }
 
-    /// From this size on, new series of tenants with more than their share are refused.
+    /// The size from which new series of tenants with more than their share are refused.
     var seriesMark: Int { limit / 10 * 9 }
 
-    /// The exemplars of a tenant may take so many bytes, and so may its metadata; no flush frees either.
+    /// The maximum size in bytes of a tenant's exemplars, and separately of its metadata; no flush frees either.
     var annotationSize: Int { max(limit / 8, 1 << 20) }
 
     /// A head is measured again when writes have added about so much to it.

@@ -39,7 +39,7 @@ private struct LabelList {
     private(set) var strings: [String] = []
     /// The bytes of the copies while they are sorted.
     private(set) var size = 0
-    /// The position of the next result to copy; nil while the search goes on.
+    /// The position of the next result to copy; nil while the search continues.
     private var position: Int?
 
     init(_ name: String?, _ request: SelectRequest, in head: borrowing Head) {

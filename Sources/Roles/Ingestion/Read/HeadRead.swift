@@ -10,7 +10,7 @@ internal import Telemetry
 /// while the head is not locked. What a slice has found is charged to the ``AnswerMemory`` before the next one begins.
 struct HeadRead: Sendable {
     let head: TenantHead
-    /// Its matchers are quick.
+    /// The request, with only matchers that are cheap to evaluate.
     private(set) var request: SelectRequest
     private let ledger: MemoryLedger
     private let concurrency: Int

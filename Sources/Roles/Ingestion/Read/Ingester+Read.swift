@@ -114,7 +114,7 @@ extension Ingester {
             + (head?.state.withReadLock { $0.changes.changes(in: range) } ?? [])
     }
 
-    /// What the next run has to know if everything in memory is stored when this one ends.
+    /// The state that the next run needs if everything in memory is stored when this one ends.
     public var storedPast: StoredPast {
         StoredPast(
             unknownBefore: past.unknownBefore,
@@ -147,7 +147,7 @@ extension Ingester {
     }
 }
 
-/// What an ingester knows of samples that are only in blocks because earlier runs have stored them.
+/// Information about samples that are only in blocks because earlier runs have stored them.
 public struct StoredPast: Sendable, Equatable {
     /// Nothing is known of samples that were received before this time, in milliseconds since the Unix epoch.
     public var unknownBefore: Int64

@@ -30,7 +30,7 @@ extension Ingester {
         _ take: @escaping @Sendable (PackedSeries) async throws -> Void
     ) async throws {
         guard let read = try await beginRead(request) else { return }
-        // Only the fingerprints are held; the samples of a series are read when its turn comes.
+        // Only the fingerprints are held; the samples of a series are read when it is reached.
         let found = try await read.collect { head, search, limit in
             head.find(&search, limit: limit).map(\.fingerprint)
         } size: { _ in

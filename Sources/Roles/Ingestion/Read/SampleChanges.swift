@@ -7,7 +7,7 @@ internal import MetricsModel
 /// change.
 struct SampleChanges {
     private static let slotDuration: Int64 = 600_000
-    /// The most slots, for two weeks; the older half of more becomes one.
+    /// The maximum number of slots, enough for two weeks; beyond it, the older half is merged into one slot.
     static let maximumCount = 2016
 
     /// The number of the latest change in each slot, by the start of the slot.

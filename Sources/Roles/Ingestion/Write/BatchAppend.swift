@@ -20,7 +20,7 @@ struct BatchAppend {
     private(set) var limitedRows: [UInt32: RefusalReason] = [:]
     /// Why memory allows no new series; nil if it does.
     var memoryRefusal: IngesterError?
-    /// Set if rows were left out for lack of memory; the client has to send the batch again.
+    /// Set if rows were skipped for lack of memory; the client has to send the batch again.
     private(set) var failure: IngesterError?
     var answer = WriteAnswer()
     /// The samples of all slices that were stored, and those that were there already.
@@ -37,7 +37,8 @@ struct BatchAppend {
     /// How much more work the current slice may do, in floats.
     private var budget = 0
 
-    /// So many late samples take some tens of milliseconds; the samples of a scrape of known series do not count.
+    /// The work budget of one slice: this many out-of-order samples take tens of milliseconds, and scrapes of known
+    /// series do not count.
     static let sliceWork = 4096
 
     init(

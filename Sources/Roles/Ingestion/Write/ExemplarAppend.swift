@@ -20,7 +20,7 @@ struct ExemplarAppend {
     private(set) var metadataOfFullMetrics = 0
     /// The exemplars whose series are known, each with its number in the batch.
     private var waiting: [(index: Int, row: Int, labels: Labels)] = []
-    /// What is new, for the log.
+    /// The new exemplars, for the log.
     private var exemplars: [LoggedExemplar] = []
     private var metadata: [SeenMetadata] = []
 

@@ -6,7 +6,7 @@ internal import WriteAheadLog
 
 /// Takes back samples that the other replicas have refused; see `docs/design/merging.md`.
 extension Ingester {
-    /// The most floats, and the most histograms, that are withdrawn while the head is locked.
+    /// The maximum number of floats, and of histograms, that are withdrawn while the head is locked.
     private static let withdrawnPerSlice = 256
 
     private struct Progress {

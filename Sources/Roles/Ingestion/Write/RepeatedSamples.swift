@@ -5,7 +5,7 @@ internal import MetricsModel
 /// These are the request that has made the copy, and each one that has found it since: all count it for their quorums.
 /// Whatever is forgotten here leaves a copy in place.
 struct RepeatedSamples {
-    /// What one withdrawal has read so far, so that it reads each position once.
+    /// The entries that one withdrawal has read so far, so that it reads each position once.
     struct Reading {
         fileprivate var range: Range<UInt64>
         /// The positions of each key.
@@ -17,9 +17,10 @@ struct RepeatedSamples {
 
     /// A ring with the keys of the samples that writes have found, which is allocated with the first one.
     private var keys: [UInt64] = []
-    /// Grows with each key and each receipt; it begins at random, so that no receipt of an earlier process is valid.
+    /// A counter that grows with each key and each receipt; it begins at random, so that no receipt of an earlier
+    /// process is valid.
     private var position = UInt64.random(in: 0...UInt64.max / 2)
-    /// For the keys of copies that had to stay: how often each receipt has given them up.
+    /// For the key of each copy that had to be kept, how often each receipt has released it.
     private var releases: [UInt64: [UInt64: Int]] = [:]
     private var releaseCount = 0
 

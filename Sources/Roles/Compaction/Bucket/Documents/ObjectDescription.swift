@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import JSONCoding
 internal import MetricsModel
 
-/// What the row of a block has and its bytes do not tell.
+/// The fields of a block's catalog row that cannot be derived from its bytes.
 struct ObjectDescription: BucketDocument, Equatable {
     let tenant: TenantID
     let level: Int
@@ -20,7 +20,7 @@ struct ObjectDescription: BucketDocument, Equatable {
         }.map(\.name)
     }
 
-    /// For an object without a description, to which every deletion applies.
+    /// Creates a default for an object without a description; every deletion applies to it.
     init(guessing tenant: TenantID) {
         self.tenant = tenant
         level = CompactionPlan.dayLevel

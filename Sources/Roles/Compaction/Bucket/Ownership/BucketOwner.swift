@@ -4,7 +4,7 @@ package import ClusterInterface
 package struct BucketOwner: Sendable {
     private let bucket: ManagedBucket
 
-    /// Each attempt but the last has met a change by another process of the same database.
+    /// The maximum number of attempts; one is repeated after a change by another process of the same database.
     private static let maximumAttempts = 8
     private static let checkedTogether = 16
 
@@ -18,7 +18,7 @@ package struct BucketOwner: Sendable {
         return try await claim(remembering: &owned)
     }
 
-    /// Does the same for a process that outlives restarts and failovers of its database, which then need no wait.
+    /// Claims the bucket for a process that outlives restarts and failovers of its database, which then need no wait.
     ///
     /// - Parameter owned: The database for which the caller has last owned the bucket.
     package func claim(remembering owned: inout DatabaseIdentity?) async throws -> BucketRight {
@@ -45,7 +45,7 @@ package struct BucketOwner: Sendable {
         guard right == .owner else { throw NotOwner(right) }
     }
 
-    /// What ``claim()`` would find, without a change.
+    /// The result that ``claim()`` would have, without changing anything.
     package func right(in state: BucketState) async throws -> BucketRight {
         var ownership = Ownership(state.ownership)
         do {

@@ -10,7 +10,7 @@ package enum BucketRight: Sendable, Equatable {
     }
 
     case owner
-    /// The database has begun a new term, and watches for so long whether the former one goes on.
+    /// The database has begun a new term, and watches for this long whether the previous term is still active.
     case waiting(milliseconds: Int64)
     case copy(Reason)
 }

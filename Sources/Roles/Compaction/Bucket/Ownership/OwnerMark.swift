@@ -4,9 +4,9 @@ internal import JSONCoding
 /// The object by which a bucket knows the database that may change it; the owner renews it regularly.
 struct OwnerMark: BucketDocument, Equatable, Sendable {
     var database: DatabaseIdentity
-    /// Grows when an operator hands the bucket over.
+    /// A counter that grows when an operator hands the bucket over.
     var generation: Int64 = 0
-    /// Grows with each renewal.
+    /// A counter that grows with each renewal.
     var count: Int64 = 0
     /// Milliseconds between two renewals.
     var interval: Int64
@@ -40,7 +40,7 @@ struct OwnerMark: BucketDocument, Equatable, Sendable {
         ]
     }
 
-    /// After this many milliseconds without a renewal, its owner counts as gone.
+    /// The number of milliseconds without a renewal after which the mark's owner counts as gone.
     var silence: Int64 { max(30_000, 4 * interval) }
 
     /// How many renewals a standby may lack: those of a quarter of an hour.

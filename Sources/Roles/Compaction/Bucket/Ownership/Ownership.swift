@@ -13,11 +13,11 @@ struct Ownership: Equatable, Sendable {
         /// When the watch began, by the clock of the database.
         var began: Int64
         var mark: OwnerMark
-        /// Since when it has been the same, by the clock of the database.
+        /// The time since which the mark has been unchanged, by the clock of the database.
         var since: Int64
     }
 
-    /// What follows from a look at the mark.
+    /// The next step after reading the mark.
     enum Step: Equatable {
         case stay(BucketRight)
         /// The database is the owner, also if the mark cannot be written.

@@ -87,7 +87,7 @@ package struct CatalogRecovery: Sendable {
         guard !options.isDryRun else { return report }
         try await bucket.catalog.noteUnknown(BucketSurvey.unknownObjects(in: bucket, pages: .max))
         guard !bucket.settings.isReadOnly else { return report }
-        // What is entered stays usable if the bucket takes no mark; servers try again.
+        // The recovered blocks stay usable if the owner mark cannot be written; servers try again.
         report.right = try? await BucketOwner(bucket).claim()
         if case .copy = report.right { return report }
         let undone = deletions.broughtBack

@@ -11,7 +11,8 @@ struct FoundBlock: Sendable {
     /// Bytes of the first request, which has the whole directory of most blocks.
     private static let firstReadSize = 64 << 10
 
-    /// - Parameter tenants: Those to try for an object without a description, besides the one in its key; nil to try none.
+    /// - Parameter tenants: The tenants to try for an object without a description, besides the one in its key; nil
+    ///   to try none.
     /// - Returns: nil if the tenant is not known.
     /// - Throws: An error that concerns one block if the object is lost or damaged.
     static func read(

@@ -26,8 +26,8 @@ struct RecoveredDeletions: Sendable {
     private let byTenant: [TenantID: [Found]]
 
     /// - Parameters:
-    ///   - keys: Those of the stores that are recovered.
-    ///   - ownKeys: Those of the database before the recovery.
+    ///   - keys: The object keys of the stores that are recovered.
+    ///   - ownKeys: The object keys of the database before the recovery.
     /// - Throws: ``RecoveryRefusal`` if a request is damaged, or if the operator has to decide about unconfirmed ones.
     init(
         _ survey: BucketSurvey,
@@ -56,7 +56,7 @@ struct RecoveredDeletions: Sendable {
                 unconfirmed.filter { !known.contains(ByteString($0.listed.name)) }.map(\.document)
             )
         }
-        // What an earlier recovery has decided stays so.
+        // The decisions of an earlier recovery are kept.
         let undone = Set(
             stored.filter { $0.number == 0 && $0.phase == .ordered }.map { ByteString($0.name) }
         )

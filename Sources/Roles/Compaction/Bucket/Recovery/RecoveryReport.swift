@@ -1,19 +1,19 @@
 package import ClusterInterface
 package import MetricsModel
 
-/// What an operator asks of a recovery.
+/// The operator's options for a recovery.
 package struct RecoveryOptions: Sendable {
-    /// What becomes of unknown objects without a description, which only an earlier version leaves whole.
+    /// How to treat unknown objects without a description, which only an earlier version leaves whole.
     package enum Undescribed: String, Sendable, CaseIterable {
         case leave, enter, discard
     }
 
-    /// What becomes of the requests of a database that was lost while it waited to become the owner.
+    /// How to treat the deletion requests of a database that was lost while it waited to become the owner.
     package enum Unconfirmed: String, Sendable, CaseIterable {
         case apply, ignore
     }
 
-    /// Which objects of other databases are entered.
+    /// Selects the objects of other databases that are added to the catalog.
     package enum Source: Sendable, Equatable {
         case none
         /// The objects of the only database that is gone, unless this one has lost blocks of its own.
@@ -36,7 +36,7 @@ package struct RecoveryOptions: Sendable {
     package init() {}
 }
 
-/// What a recovery has done, or would do.
+/// A report of what a recovery has done, or would do.
 package struct RecoveryReport: Sendable, Equatable {
     /// The store of another database whose objects this one has taken.
     package var adoptedStore: String?
@@ -71,7 +71,7 @@ package struct RecoveryReport: Sendable, Equatable {
     }
 }
 
-/// A recovery cannot begin or go on; nothing is lost.
+/// A recovery cannot begin or continue; nothing is lost.
 package struct RecoveryRefusal: Error, Equatable, CustomStringConvertible {
     package let description: String
 }

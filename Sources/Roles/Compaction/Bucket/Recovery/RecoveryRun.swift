@@ -265,7 +265,7 @@ struct RecoveryRun {
         if !options.isDryRun { try await bucket.catalog.release(record, for: []) }
     }
 
-    /// Whether the objects that have replaced one are usable, or were replaced in their turn.
+    /// Whether the replacements of an object are usable, or were themselves replaced.
     private func isReplaced(_ key: String) async throws -> Bool {
         guard let successors = try await successors(of: key) else { return false }
         let known = try await bucket.catalog.lookUp(successors)

@@ -14,14 +14,14 @@ struct BucketListing {
         var isDescribed = false
         var isRetired = false
 
-        /// In the order for their removal: no step of it leaves a block that looks live.
+        /// The keys in removal order, so that no step of a removal leaves a block that looks live.
         var keys: [String] {
             (size == nil ? [] : [key]) + (isDescribed ? [ObjectKeys.description(of: key)] : [])
                 + (isRetired ? [ObjectKeys.retirement(of: key)] : [])
         }
     }
 
-    /// A part of the list; keys that Engram does not write are left out.
+    /// A part of the list; keys that Engram does not write are omitted.
     struct Page {
         var blocks: [Block] = []
         var deletions: [(store: String, name: String, key: String)] = []
@@ -40,7 +40,7 @@ struct BucketListing {
 
     init(_ objects: any ObjectStore) { self.objects = objects }
 
-    /// nil after the last page.
+    /// The next page; nil after the last page.
     mutating func next() async throws -> Page? {
         guard let prefix = prefixes.first else { return nil }
         let list = try await objects.list(prefix: prefix, from: token)

@@ -19,7 +19,7 @@ package struct BucketSurvey {
 
     private let bucket: ManagedBucket
     private let state: BucketState
-    /// Of this store, without deletion requests.
+    /// The unknown objects of this store, without deletion requests.
     private(set) var own = UnknownObjects()
     private(set) var others: [OtherStore] = []
     /// The deletion requests of all stores.
@@ -27,7 +27,7 @@ package struct BucketSurvey {
     private(set) var unconfirmed: [(store: String, name: String, key: String)] = []
     private(set) var blockCount = 0
 
-    /// Beyond this many, unknown objects are not compared with the blocks of the catalog.
+    /// The maximum number of unknown objects that are compared with the blocks of the catalog.
     private static let maximumCompared = 100
 
     init(_ bucket: ManagedBucket, _ state: BucketState) {
@@ -98,7 +98,8 @@ package struct BucketSurvey {
         return sorted
     }
 
-    /// All that a recovery could enter: of this store, and of databases that have been silent since this one exists.
+    /// The objects that a recovery could add: those of this store, and of databases that have been silent since
+    /// this one was created.
     mutating func finish() async throws -> UnknownObjects {
         for index in others.indices {
             others[index].mark = try await BucketOwner(bucket).intactMark(

@@ -9,24 +9,24 @@ internal import MetricsModel
 package struct BucketSweep: Sendable {
     /// The result of a sweep, in numbers of objects of blocks.
     package struct Report: Sendable, Equatable {
-        /// Of this store.
+        /// The number of listed objects of this store.
         package var listed = 0
-        /// Among those, the ones that no block names, before any was removed.
+        /// The number of listed objects that no block names, before any was removed.
         package var unnamed = 0
         package var removed = 0
         package var result = SweepResult()
-        /// Only the owner writes or removes anything.
+        /// The database's right to the bucket; only the owner writes or removes anything.
         package var right = BucketRight.owner
         /// Whether the bucket was last swept with another state of the database.
         package var isRestarted = false
 
-        /// What ``isRestarted`` means for an operator.
+        /// The explanation of ``isRestarted`` for operators.
         package static let restartReason =
             "the database was restored, or a copy of it uses the same bucket; "
             + "the keeping time of unnamed objects begins anew"
     }
 
-    /// What the bucket says otherwise than the catalog.
+    /// The differences between the bucket and the catalog that need repair.
     private struct Repairs {
         var undescribed: [BlockRecord] = []
         /// Retirement marks of objects that the catalog names.
