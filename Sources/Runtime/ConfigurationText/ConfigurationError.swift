@@ -37,7 +37,7 @@ package enum ConfigurationError: Error, Equatable, CustomStringConvertible {
     case missingKey(key: String, executable: Executable, expectation: String)
     /// A value that is valid by itself, but contradicts another one.
     case contradiction(key: String, value: String, source: ValueSource, reason: String)
-    /// Several mistakes, by line; `count` includes those that are left out.
+    /// Several mistakes, by line; `count` includes those that are omitted.
     case several([ConfigurationError], count: Int)
 
     /// The exit status of the process.

@@ -3,9 +3,9 @@ package struct ConfigurationWarning: Sendable, Equatable, CustomStringConvertibl
     /// The first place, such as `overrides.team-a.ingestion_rate`.
     package let key: String
     package let source: ValueSource
-    /// Further places of the file with the same.
+    /// The number of other locations in the file with the same warning.
     package internal(set) var furtherPlaces = 0
-    /// What it means here, and the line to write instead.
+    /// The meaning of the setting in Engram, and the line to write instead.
     package let text: String
 
     package init(key: String, source: ValueSource, text: String) {

@@ -1,6 +1,6 @@
 internal import YAMLCoding
 
-/// What is wrong with a file and what needs attention, collected so that people hear of everything at once.
+/// The errors and warnings of a file, collected so that all are reported at once.
 package struct FileFindings {
     /// Further mistakes are only counted.
     static let maximumCount = MessageLimits.maximumCount

@@ -2,7 +2,7 @@
 package struct PropertyText<Settings>: Sendable {
     /// The placeholder for the value in `--help`, such as `DURATION`.
     package let placeholder: String
-    /// What is accepted: type and range.
+    /// A description of the accepted type and range.
     package let expectation: String
     package let form: ValueForm
     /// Reads a text into the property.

@@ -26,13 +26,13 @@ package struct TenantOverrides: Sendable, Equatable {
 
     /// One limit of a tenant.
     package struct ShownLimit: Sendable, Equatable {
-        /// In the spelling of Cortex.
+        /// The name of the limit, in the spelling of Cortex.
         package var name: String
         package var value: Value
         package var source: Source
     }
 
-    /// What one tenant has.
+    /// The limits of one tenant.
     package struct Entry: Sendable, Equatable {
         /// All limits of the tenant, defaults included.
         var limits: TenantLimits
@@ -42,7 +42,7 @@ package struct TenantOverrides: Sendable, Equatable {
         var sources: [String: Source] = [:]
     }
 
-    /// What the store has for one tenant, as far as this version understands it.
+    /// One tenant's overrides from the store, as far as this version understands them.
     struct Stored: Sendable, Equatable {
         var version: Int64
         /// Valid values as text, by name of the limit.
@@ -54,21 +54,21 @@ package struct TenantOverrides: Sendable, Equatable {
     /// The bytes that were read, to notice a change; nil without a file.
     let content: [UInt8]?
     let policy: OverridesPolicy
-    /// What in the file may not do what its author expects.
+    /// Warnings about settings in the file that may not do what its author expects.
     package let warnings: [ConfigurationWarning]
-    /// What is wrong with the limits of single tenants, which therefore keep those that they had; nil if nothing is.
+    /// Errors in the limits of individual tenants, which therefore keep their previous limits; nil if there are none.
     let mistakes: ConfigurationError?
-    /// What the file has.
+    /// The entries from the file, by tenant.
     private let fileEntries: [String: Entry]
-    /// What is in force.
+    /// The entries in force, by tenant.
     private(set) var entries: [String: Entry]
-    /// What the store has, by tenant.
+    /// The overrides from the store, by tenant.
     private(set) var stored: [String: Stored] = [:]
     let executable: Executable
 
     /// - Parameters:
     ///   - content: The bytes that the entries were read from.
-    ///   - entries: What the file has; by default, no tenant has limits of its own.
+    ///   - entries: The entries from the file; by default, no tenant has limits of its own.
     package init(
         defaults: TenantLimits,
         executable: Executable,
@@ -141,12 +141,12 @@ package struct TenantOverrides: Sendable, Equatable {
     /// All limits of a tenant that has some of its own.
     package func limits(of tenant: String) -> TenantLimits? { entries[tenant]?.limits }
 
-    /// What is set for single tenants, in the form of the file; comments name values that are not from the file.
+    /// The overrides of individual tenants, in the form of the file; comments name values that are not from the file.
     ///
     /// It includes limits that other executables use: one file serves every process of a cluster.
     ///
     /// - Parameters:
-    ///   - onlyDifferences: Leaves out values that equal the default of this process.
+    ///   - onlyDifferences: Omits values that equal the default of this process.
     ///   - names: The spelling of the names.
     package func yaml(onlyDifferences: Bool = false, names: LimitNames = .own) -> String {
         var text = ""
@@ -183,10 +183,10 @@ package struct TenantOverrides: Sendable, Equatable {
 
     /// The limits of a tenant, with the names that Cortex gives them.
     ///
-    /// This includes the limits that the executable uses, and all that are set for the tenant. It leaves out the
-    /// others, because the process does not know which defaults other executables have.
+    /// This includes the limits that the executable uses, and all that are set for the tenant. It omits the others,
+    /// because the process does not know which defaults other executables have.
     ///
-    /// - Parameter onlyOverrides: Leaves out what is not set for the tenant.
+    /// - Parameter onlyOverrides: Omits the limits that are not set for the tenant.
     package func values(of tenant: String, onlyOverrides: Bool) -> [ShownLimit] {
         let entry = entries[tenant] ?? Entry(limits: defaults, names: [])
         return LimitKey.all.compactMap { key in

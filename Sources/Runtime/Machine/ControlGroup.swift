@@ -5,7 +5,7 @@ internal import Glibc
 /// Every group from that of the process up to the root may have a limit, and the smallest counts. In a container only
 /// the lowest groups are visible.
 package struct ControlGroup: Equatable {
-    /// Bytes; nil if there is no limit.
+    /// The memory limit in bytes; nil if there is no limit.
     package var memory: Int?
     /// The quota of CPU time, rounded up to whole cores; nil if there is none.
     package var cores: Int?
@@ -38,7 +38,7 @@ package struct ControlGroup: Equatable {
 
     /// The folders of one group and of the groups above it.
     ///
-    /// - Parameter line: Of `/proc/self/cgroup`, such as `4:cpu,cpuacct:/a/b`; version 2 names no controllers.
+    /// - Parameter line: A line of `/proc/self/cgroup`, such as `4:cpu,cpuacct:/a/b`; version 2 names no controllers.
     private static func folders(of line: Substring, _ mounts: [Mount]) -> [String] {
         let fields = line.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)
         guard fields.count == 3 else { return [] }

@@ -16,7 +16,7 @@ package enum ExitCode: Int32, Sendable {
 
     /// Writes what is buffered, and ends the process without the clean-up of libraries.
     ///
-    /// That of OpenSSL frees what other threads may still use, such as one that connects to PostgreSQL.
+    /// OpenSSL's clean-up frees memory that other threads may still use, such as one that connects to PostgreSQL.
     package static func exit(status: Int32) -> Never {
         fflush(nil)
         _exit(status)

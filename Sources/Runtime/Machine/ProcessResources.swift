@@ -2,9 +2,9 @@ internal import Glibc
 
 /// The cores and the memory that a process may use.
 package struct ProcessResources: Sendable, Equatable {
-    /// At least 1.
+    /// The number of cores; at least 1.
     package var cores: Int
-    /// Bytes.
+    /// The memory in bytes.
     package var memory: Int
 
     package init(cores: Int, memory: Int) {

@@ -8,7 +8,7 @@ package enum StandardError {
     @Sendable
     package static func write(_ text: String) { write(text, to: STDERR_FILENO) }
 
-    /// The same for any open file.
+    /// Writes text to any open file.
     package static func write(_ text: String, to descriptor: Int32) {
         var text = text
         text.withUTF8 { bytes in

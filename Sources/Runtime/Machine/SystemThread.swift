@@ -4,7 +4,7 @@ internal import Glibc
 package enum SystemThread {
     /// The system has no room for another thread.
     package struct Failure: Error {
-        /// As `errno`.
+        /// The error code, an `errno` value.
         package let code: Int32
     }
 

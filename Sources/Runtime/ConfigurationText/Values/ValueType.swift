@@ -2,7 +2,7 @@
 package struct ValueType<Value: Sendable>: Sendable {
     /// The placeholder for the value in `--help`, such as `DURATION`.
     package let placeholder: String
-    /// What is accepted, for the documentation and for refusals: `a duration from 0 to 30d`.
+    /// A description of the accepted values, for the documentation and for refusals: `a duration from 0 to 30d`.
     package let expectation: String
     package let form: ValueForm
     /// Reads a text, or says why it is refused.

@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import ConfigurationText
 
-/// Which limits the overrides API may change, and their greatest values: the sections `api_allowed_limits`,
+/// The limits that the overrides API may change, and their greatest values: the sections `api_allowed_limits`,
 /// `hard_limits` and `hard_overrides` of the overrides file.
 package struct OverridesPolicy: Sendable, Equatable {
     /// Names of the limits that may be changed.

@@ -48,8 +48,8 @@ package struct OverridesReader {
     private var sections: Set<Section> = []
 
     /// - Parameters:
-    ///   - path: For messages.
-    ///   - defaults: What a tenant has if the file does not say otherwise.
+    ///   - path: The path of the file, for messages.
+    ///   - defaults: The limits that a tenant has if the file does not say otherwise.
     ///   - isStrategySet: Whether the configuration says what ingestion rates are for.
     ///   - isConverting: Whether values get their meaning in Cortex, see ``LimitsReader``.
     package init(

@@ -8,7 +8,7 @@ internal import Telemetry
 /// Reads the overrides file at a regular interval, and puts changed limits in force.
 package final class OverridesWatch<WaitClock: Clock>: Service where WaitClock.Duration == Duration {
     private let settings: OverridesSettings
-    /// What is in force at the start.
+    /// The overrides in force at the start.
     private let first: TenantOverrides
     private let isStrategySet: Bool
     private let apply: @Sendable (TenantOverrides) -> Void

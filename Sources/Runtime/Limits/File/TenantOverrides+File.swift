@@ -5,7 +5,7 @@ package import YAMLCoding
 extension TenantOverrides {
     /// Largest file that is read, bytes; ten thousand tenants take less than a tenth of it.
     static let maxSize = 16 << 20
-    /// Enough for ten thousand tenants that each merge all limits, with rules for relabelling.
+    /// The YAML limits, enough for ten thousand tenants that each merge all limits, with rules for relabelling.
     package static let yamlLimits = YAMLLimits(
         maximumNodeCount: 5_000_000,
         maximumRepeatedSize: 128 << 20
@@ -37,10 +37,11 @@ extension TenantOverrides {
     /// Limits that other executables use are checked too, so that one file serves every process of a cluster.
     ///
     /// - Parameters:
-    ///   - path: For messages.
-    ///   - defaults: What a tenant has if the file does not say otherwise.
+    ///   - path: The path of the file, for messages.
+    ///   - defaults: The limits that a tenant has if the file does not say otherwise.
     ///   - isStrategySet: Whether the configuration says what ingestion rates are for.
-    ///   - earlier: What the file said before. Tenants whose limits have a mistake now keep those; nil refuses the file.
+    ///   - earlier: The previous contents of the file. Tenants whose limits are now invalid keep their previous
+    ///     limits; if nil, such a file is refused.
     /// - Throws: All mistakes, if the file changes nothing for tenants without one, or has some outside of tenants.
     init(
         path: String,

@@ -3,13 +3,13 @@ internal import ConfigurationText
 
 /// Values that Cortex and Mimir accept, and that mean or allow something else here.
 extension LimitKey {
-    /// What a file says under a name of Cortex or Mimir.
+    /// A value that a file sets under a Cortex or Mimir name.
     struct CortexValue {
-        /// As the configuration writes it.
+        /// The value in the syntax of the configuration.
         var text: String
-        /// What its author may not expect; nil if there is nothing.
+        /// A note about an effect that the file's author may not expect; nil if there is none.
         var note: String?
-        /// What Cortex means by it, if that is another limit or none here.
+        /// The meaning of a value of 0 in Cortex, if that corresponds to another limit or to no limit in Engram.
         var zero: LimitDefinition.CortexZero?
     }
 

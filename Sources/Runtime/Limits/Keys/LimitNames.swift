@@ -2,9 +2,9 @@ internal import ClusterInterface
 
 /// The spelling of limits and sections in an overrides file; both are read.
 package enum LimitNames: Sendable {
-    /// As in the configuration: `ingestionRate`.
+    /// Names as in the configuration: `ingestionRate`.
     case own
-    /// As in Cortex: `ingestion_rate`.
+    /// Names as in Cortex: `ingestion_rate`.
     case cortex
 
     func name(of key: LimitKey) -> String {
@@ -14,7 +14,7 @@ package enum LimitNames: Sendable {
         }
     }
 
-    /// - Parameter name: In our spelling.
+    /// - Parameter name: The name in Engram's spelling.
     func section(_ name: String) -> String {
         switch self {
         case .own: name

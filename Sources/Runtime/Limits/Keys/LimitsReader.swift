@@ -29,7 +29,7 @@ package struct LimitsReader {
         package let source: ValueSource
     }
 
-    /// What Cortex does with old samples, in two keys for one limit.
+    /// The two Cortex keys about old samples, which map to one limit.
     private struct OldSamples {
         var areRejected: Value?
         var maxAge: Value?
@@ -46,13 +46,13 @@ package struct LimitsReader {
 
     private static let ageKey = LimitKey.all.first { $0.name == "maxSampleAge" }
 
-    /// What is above the names, for messages.
+    /// The path of the section that contains the limits, for messages.
     private let section: String
     /// Whether values get their meaning in Cortex, so that they need no warning.
     private let isConverting: Bool
-    /// The error for a name that nobody knows.
+    /// The error for an unknown name.
     private let unknown: (Name, _ place: String) -> ConfigurationError
-    /// Each limit at most once.
+    /// The values that were read, each limit at most once.
     package private(set) var values: [Value] = []
     private var oldSamples = OldSamples()
 
@@ -95,7 +95,7 @@ package struct LimitsReader {
     /// Ends the reading: looks at limits that need each other.
     ///
     /// - Parameters:
-    ///   - defaults: What counts if the file does not have a limit.
+    ///   - defaults: The values that apply if the file does not have a limit.
     ///   - isStrategySet: Whether the operator has chosen what ingestion rates are for.
     package mutating func finish(
         defaults: TenantLimits,

@@ -20,8 +20,8 @@ extension JSON {
         }
     }
 
-    /// The same with every single value as a string, so that YAML does not interpret it; nil if it is nested too deeply or
-    /// has a null.
+    /// The same JSON with every single value as a string, so that YAML does not interpret it; nil if it is nested
+    /// too deeply or has a null.
     func quotingWords(depth: Int = 0) -> JSON? {
         guard depth <= StructuredValue.maximumDepth else { return nil }
         switch self {

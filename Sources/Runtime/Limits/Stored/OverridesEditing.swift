@@ -38,7 +38,7 @@ package struct OverridesVersion: Sendable, Equatable {
     /// The values of a limit before and after.
     package struct Change: Sendable, Equatable {
         package var name: String
-        /// As JSON; nil if it was not set.
+        /// The previous value as JSON; nil if it was not set.
         package var before: String?
         package var after: String?
 
@@ -50,9 +50,9 @@ package struct OverridesVersion: Sendable, Equatable {
     }
 
     package var version: Int64
-    /// Milliseconds since the Unix epoch.
+    /// The time of the change in milliseconds since the Unix epoch.
     package var changedAt: Int64
-    /// Empty if it is unknown.
+    /// The author of the change; empty if unknown.
     package var author: String
     package var comment: String
     /// All limits that are set in this version, as a JSON object.

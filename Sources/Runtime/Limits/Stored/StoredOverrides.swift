@@ -20,7 +20,7 @@ package final class StoredOverrides: Service {
         var isAway = false
         /// The store's term before the last successful poll.
         var term: String?
-        /// What the copy has; nil before the first read.
+        /// The rows in the local copy; nil before the first read.
         var rows: [TenantID: TenantOverridesRow]?
     }
 
@@ -34,8 +34,8 @@ package final class StoredOverrides: Service {
     private let state = Mutex(State())
     private let metrics = Metrics()
 
-    /// One of this many polls reads all rows, not only changed ones: after a restore from a backup, versions may be
-    /// lower than before.
+    /// The number of polls per read of all rows, not only changed ones: after a restore from a backup, versions may
+    /// be lower than before.
     private static let pollsForAll = 60
     /// Largest number of rows of one statement.
     private static let pageSize = 1000

@@ -18,8 +18,7 @@ extension TenantOverrides {
     ///
     /// Limits that this version does not know, as a later one has written them, are ignored.
     ///
-    /// - Returns: What was ignored, one text for each limit. If the whole document is malformed, the limits stay as
-    ///   they were.
+    /// - Returns: One message for each ignored limit. If the whole document is malformed, the limits stay as they were.
     package mutating func setStored(
         _ json: String,
         version: Int64,

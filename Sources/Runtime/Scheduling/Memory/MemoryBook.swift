@@ -5,15 +5,16 @@ struct MemoryBook {
     /// How near the resident memory of the process is to its limit.
     enum Pressure: Comparable {
         case none
-        /// From 80 % on, large requests end.
+        /// At 80 % memory use or more, large requests end.
         case short
-        /// From 90 % on, tenants that hold more than the average, and a 32nd of the process, get nothing more.
+        /// At 90 % memory use or more, tenants that hold more than the average, and a 32nd of the process, get
+        /// nothing more.
         case critical
-        /// From 95 % on, no tenant gets more.
+        /// At 95 % memory use or more, no tenant gets more.
         case exhausted
     }
 
-    /// Who asks for memory.
+    /// The originator of a request for memory.
     struct Asker {
         let tenant: TenantID
         let weight: Int
@@ -107,7 +108,8 @@ struct MemoryBook {
 
     /// Why a tenant has to give way to the whole process; nil if it does not.
     ///
-    /// - Parameter level: From here on, tenants that hold more than the average have to; from the next level on, all.
+    /// - Parameter level: The pressure from which tenants that hold more than the average are refused; from the
+    ///   next level on, all are.
     func shortage(for tenant: TenantID, from level: Pressure) -> MemoryShortage? {
         guard pressure >= level else { return nil }
         let isLarge = whole.shares.isAboveAverage(tenant)

@@ -4,9 +4,9 @@ internal import Synchronization
 
 /// The one account of all memory that tenants make a process hold.
 ///
-/// A feature takes a ``MemoryClaim`` for a tenant and a ``MemoryUse``, and charges it before it allocates. Each use has a
-/// limit, and so has their sum; at each of them, ``TenantShares`` decides who is refused. Charges are estimates, so the
-/// ledger also reacts to the resident memory of the process. See `docs/design/fairness.md`.
+/// A feature takes a ``MemoryClaim`` for a tenant and a ``MemoryUse``, and charges it before it allocates. Each use
+/// has a limit, and so has their sum; at each of them, ``TenantShares`` decides which tenant is refused. Charges
+/// are estimates, so the ledger also reacts to the resident memory of the process. See `docs/design/fairness.md`.
 package final class MemoryLedger: Sendable {
     private let book: Mutex<MemoryBook>
     private let limits: LimitsTable?
@@ -14,7 +14,7 @@ package final class MemoryLedger: Sendable {
     /// - Parameters:
     ///   - processSize: The bytes at which the process is killed.
     ///   - budget: The limit on the sum of all uses.
-    ///   - limits: Has the weights of tenants; nil if all are the same.
+    ///   - limits: The table with the weights of tenants; nil if all are the same.
     package init(processSize: Int = .max, budget: Int = .max, limits: LimitsTable? = nil) {
         book = Mutex(MemoryBook(processSize: processSize, budget: budget))
         self.limits = limits
@@ -74,7 +74,7 @@ package final class MemoryLedger: Sendable {
     }
 
     /// Why large work of a tenant that is not charged has to end, because the process is short of memory; nil if it
-    /// may go on.
+    /// may continue.
     package func shortage(forLargeWorkOf tenant: TenantID) -> MemoryShortage? {
         book.withLock { $0.shortage(for: tenant, from: .short) }
     }

@@ -4,12 +4,12 @@ package struct MemoryShortage: Error, Equatable, Sendable, CustomStringConvertib
     package let use: MemoryUse?
     /// The key that sets the limit.
     package let key: String
-    /// In bytes, as all sizes here.
+    /// The limit, in bytes like all sizes in this type.
     package let limit: Int
-    /// What all tenants together would have held.
+    /// The memory that all tenants together would have held.
     package let needed: Int
     package let refusal: TenantShares.Refusal
-    /// What the tenant holds for each use.
+    /// The memory that the tenant holds for each use.
     package let sizes: [MemoryUse: Int]
     /// Whether other requests of the tenant hold so much that this one might succeed after them.
     package var mayFitAlone = false

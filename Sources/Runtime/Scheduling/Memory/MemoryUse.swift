@@ -1,4 +1,4 @@
-/// What a tenant makes a process hold; each use has a limit of its own in the ``MemoryLedger``.
+/// A purpose for which a process holds memory for a tenant; each use has a limit of its own in the ``MemoryLedger``.
 package enum MemoryUse: Int, CaseIterable, Sendable {
     /// The heads of an ingester, with exemplars and metadata.
     case samples

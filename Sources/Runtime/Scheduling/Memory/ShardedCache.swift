@@ -26,7 +26,7 @@ package final class ShardedCache<Key: Hashable & Sendable, Value: Sendable>: Sen
     private let metrics: CacheMetrics?
 
     /// - Parameters:
-    ///   - limit: Most bytes of all values together; 0 disables the cache.
+    ///   - limit: The maximum size in bytes of all values together; 0 disables the cache.
     ///   - shardCount: Each shard may hold an equal part.
     package init(
         limit: Int,

@@ -1,6 +1,6 @@
 package import MetricsModel
 
-/// Decides who may have more of a limited amount that tenants share, such as memory.
+/// Decides which tenant may have more of a limited amount that tenants share, such as memory.
 ///
 /// Below the limit, each tenant may have as much as it likes. At the limit, the amount is divided by the weights of the
 /// tenants, and what one does not use goes to the others (max-min fairness). Tenants that would exceed their share are
@@ -24,7 +24,7 @@ package struct TenantShares {
     package private(set) var total = 0
     /// The greatest total so far.
     private(set) var peak = 0
-    /// Has no entry for a tenant that holds nothing.
+    /// The amount that each tenant holds; a tenant that holds nothing has no entry.
     private var holdings: [TenantID: Holding] = [:]
 
     package init() {}
@@ -56,7 +56,7 @@ package struct TenantShares {
         return amount - (limit - total) <= max(1, limit / 4) ? nil : .crowded
     }
 
-    /// What a tenant may hold while the others want no more than they hold now.
+    /// The amount that a tenant may hold while the others want no more than they hold now.
     package func share(of tenant: TenantID, weight: Int, limit: Int) -> Int {
         var (level, satisfiedCount) = (0, -1)
         // Each round raises the share of a unit of weight by what the tenants below it leave.

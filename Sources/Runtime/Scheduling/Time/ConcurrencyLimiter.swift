@@ -20,7 +20,7 @@ package final class ConcurrencyLimiter: Sendable {
         var aloneCounts: [TenantID: Int] = [:]
     }
 
-    /// Most queries of one tenant that wait, whatever its own limit is.
+    /// The maximum number of queries of one tenant that wait, whatever its own limit is.
     private let maximumWaiting: Int
     /// The tenants' own limits; nil if they do not apply.
     private let limits: LimitsTable?
@@ -28,7 +28,7 @@ package final class ConcurrencyLimiter: Sendable {
     private let waiting: Meter?
     private let state: Mutex<State>
 
-    /// - Parameter count: Most queries that run at the same time while a tenant has more than one.
+    /// - Parameter count: The limit on running queries, beyond which only tenants with no running query may start one.
     package init(
         count: Int,
         maximumWaiting: Int = .max,

@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// Compares how long the rules and the clients of each tenant have computed, so that both get the same time.
 struct RuleBalance {
-    /// The lead of the rules in nanoseconds; of tenants that are not here, the clients have the greatest lead.
+    /// The lead of the rules in nanoseconds; for tenants without an entry, the clients have the greatest lead.
     private var leads: [TenantID: Int64] = [:]
 
     /// Neither side can save up more than this while the other one computes alone.

@@ -12,7 +12,7 @@ package final class ScheduledQuery: EvaluationWorkers {
     private struct State {
         /// Threads that compute.
         var running = 0
-        /// Up to this time, what they computed is counted; nanoseconds.
+        /// The time in nanoseconds up to which computation has been counted.
         var counted: Int64 = 0
         /// Nanoseconds of all threads.
         var computed: Int64 = 0
@@ -90,7 +90,8 @@ package final class ScheduledQuery: EvaluationWorkers {
         }
     }
 
-    /// Lets others compute first if it is their turn; call it often, from threads that compute and hold no lock.
+    /// Lets other queries compute first if the scheduler prefers them; call it often, from threads that compute and
+    /// hold no lock.
     package func giveWay() {
         let now = Self.now
         guard now >= nextLook.load(ordering: .relaxed) else { return }

@@ -21,7 +21,7 @@ package final class Scheduler: Sendable {
     private struct State {
         /// Cores on which no query computes; then nobody waits.
         var idle: Int
-        /// In the order of their arrival.
+        /// The waiting work, in order of arrival.
         var waiting: [Waiting] = []
         var balance = RuleBalance()
 
@@ -32,7 +32,7 @@ package final class Scheduler: Sendable {
     static let slice: Int64 = 2_000_000
 
     package let cores: Int
-    /// Most threads that wait in the middle of their work; beyond, nobody gives way.
+    /// The maximum number of threads that wait in the middle of their work; at this limit, no more threads yield.
     private let maximumParked: Int
     private let use: TenantUse
     private let state: Mutex<State>
@@ -106,7 +106,7 @@ package final class Scheduler: Sendable {
         next?.wake(true)
     }
 
-    /// Lets another thread compute first if it comes before the query, and blocks until this one may go on.
+    /// Lets another thread compute first if it comes before the query, and blocks until this one may continue.
     func giveWay(_ query: ScheduledQuery) {
         let own = Semaphore()
         let next = state.withLock { state -> Waiting? in

@@ -4,14 +4,14 @@ package import MetricsModel
 ///
 /// Work of one tenant keeps its order. A tenant of which nothing runs does not wait for those of others.
 package struct TenantQueue<Work> {
-    /// Most work that runs while a tenant has more than one piece of it.
+    /// The limit on all running work, beyond which only tenants with nothing running may start more.
     private let softLimit: Int
-    /// Most work that runs at all.
+    /// The absolute limit on running work.
     private let hardLimit: Int
     private var running = 0
-    /// What runs, by tenant; none are left out.
+    /// The number of running work items by tenant; tenants with none have no entry.
     private var runningOfTenant: [TenantID: Int] = [:]
-    /// What waits, by tenant; none are left out.
+    /// The waiting work by tenant; tenants with none have no entry.
     private var waiting: [TenantID: [Work]] = [:]
 
     package init(softLimit: Int, hardLimit: Int) {
@@ -25,7 +25,7 @@ package struct TenantQueue<Work> {
 
     /// Counts work as running, if the tenant may run more and none of its work waits.
     ///
-    /// - Parameter limit: Most running work of the tenant.
+    /// - Parameter limit: The maximum number of running work items of the tenant.
     package mutating func begin(_ tenant: TenantID, atMost limit: Int = .max) -> Bool {
         guard waiting[tenant] == nil, mayRun(tenant, atMost: limit) else { return false }
         take(tenant)
@@ -47,7 +47,7 @@ package struct TenantQueue<Work> {
     /// Starts work of the tenant that has computed the least, if the limits allow it.
     ///
     /// - Parameters:
-    ///   - limit: Most running work of a tenant.
+    ///   - limit: Returns the maximum number of running work items of a tenant.
     ///   - time: How long a tenant has computed.
     package mutating func next(
         limit: (TenantID) -> Int = { _ in .max },

@@ -5,7 +5,7 @@ internal import Synchronization
 /// How long each tenant has computed lately, to choose whose work is next.
 ///
 /// Only differences between tenants count. A tenant that returns after a pause starts level with the others: it did
-/// not save up time, and does not have to make up for what it used when nobody else wanted it.
+/// not save up time, and does not have to pay back what it used when nobody else wanted it.
 package final class TenantUse: Sendable {
     private struct State {
         /// Nanoseconds, divided by the weight; by tenant.

@@ -5,14 +5,14 @@ internal import MetricsModel
 enum ReadableLog {
     typealias Field = (key: String, value: Logger.MetadataValue)
 
-    /// Who and what a line is about.
+    /// The keys that identify the subject of a line, and so come first.
     private static let first = ["tenant", "namespace", "group", "rule", "caller", "peer", "path"]
     /// Texts that may be long.
     private static let last = ["query", "warning", "error"]
     /// Fields whose values users choose.
     private static let verbatim = Set(first + ["query", "user_agent", "dashboard", "panel", "url"])
 
-    /// - Parameter sorted: By name.
+    /// - Parameter sorted: The fields, sorted by name.
     static func fields(_ sorted: [Field]) -> [Field] {
         func named(_ names: [String]) -> [Field] {
             names.compactMap { name in sorted.first { $0.key == name } }
@@ -32,7 +32,7 @@ enum ReadableLog {
         if field.key == "seconds", let duration = duration(seconds: text[...]) {
             return ("duration", .string(duration))
         }
-        // So Swift describes a `Duration`.
+        // This is how Swift describes a `Duration`.
         if text.hasSuffix(" seconds"), let duration = duration(seconds: text.dropLast(8)) {
             return (field.key, .string(duration))
         }

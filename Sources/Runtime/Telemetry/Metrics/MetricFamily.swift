@@ -34,10 +34,10 @@ package struct MetricFamily: Sendable, Equatable {
     package struct Series: Sendable, Equatable {
         /// Empty, or `_bucket`, `_sum`, `_count` of a histogram.
         package var suffix: String
-        /// Sorted by name, names distinct.
+        /// The labels, sorted by name, names distinct.
         package var labels: [MetricLabel]
         package var value: Value
-        /// Only for a bucket of a histogram.
+        /// The exemplar, which only a histogram bucket can have.
         package var exemplar: TracedValue?
 
         package init(

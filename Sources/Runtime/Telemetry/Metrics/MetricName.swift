@@ -5,7 +5,7 @@ enum MetricName {
     /// Libraries use names with dots and hyphens.
     static func metric(_ name: String) -> String { cleaned(name, colons: true) }
 
-    /// The same for a label name, which may have no colons.
+    /// Sanitises a label name, which may have no colons.
     static func label(_ name: String) -> String { cleaned(name, colons: false) }
 
     private static func cleaned(_ name: String, colons: Bool) -> String {

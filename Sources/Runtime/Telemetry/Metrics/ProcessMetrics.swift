@@ -4,7 +4,7 @@ import Glibc
 package enum ProcessMetrics {
     /// A collector for ``PrometheusMetricsRegistry/addCollector(_:)``.
     ///
-    /// A metric that the kernel does not provide is left out.
+    /// A metric that the kernel does not provide is omitted.
     @Sendable
     package static func collect() -> [MetricFamily] {
         let (cpu, start) = cpuAndStart()

@@ -1,6 +1,6 @@
 internal import Tracing
 
-/// What the caller of this process says about its trace.
+/// The trace context sent by the caller of this process.
 struct CallerTrace: Sendable, Equatable, ServiceContextKey {
     typealias Value = Self
 

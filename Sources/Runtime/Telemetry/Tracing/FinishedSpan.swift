@@ -27,7 +27,7 @@ package struct FinishedSpan: Sendable {
     /// Nanoseconds since the Unix epoch; the end is not before the start.
     package var start: UInt64
     package var end: UInt64
-    /// Sorted by name.
+    /// The attributes, sorted by name.
     package var attributes: [(name: String, value: Value)] = []
     /// Why the work has failed; nil if it has not.
     package var error: String?

@@ -13,7 +13,7 @@ package final class ProcessTracer: Tracer {
     /// The state of SplitMix64; a system call for each ID would be the main cost of a request without a trace.
     private let random = Atomic(UInt64.random(in: .min ... .max))
 
-    /// - Parameter queueSize: Most bytes of the spans that wait.
+    /// - Parameter queueSize: The maximum size in bytes of the spans that wait.
     package init(_ sampling: TraceSampling, queueSize: Int = 8 << 20) {
         self.sampling = sampling
         queue = Mutex(SpanQueue(maximumSize: queueSize))
@@ -47,7 +47,7 @@ package final class ProcessTracer: Tracer {
         }
     }
 
-    /// Removes about so many bytes of spans from the queue.
+    /// Removes about `size` bytes of spans from the queue.
     package func takeSpans(size: Int) -> [FinishedSpan] { queue.withLock { $0.take(size: size) } }
 
     /// The number of spans in the queue.
@@ -113,7 +113,7 @@ package final class ProcessTracer: Tracer {
         }
     }
 
-    /// Has no effect: whoever sends the spans takes them from the queue at its own pace.
+    /// Has no effect: the sender takes spans from the queue at its own pace.
     package func forceFlush() {}
 
     // MARK: Spans
@@ -165,7 +165,7 @@ package final class ProcessTracer: Tracer {
 
     private func newTraceID() -> TraceID { TraceID(high: newID(), low: newID()) }
 
-    /// Never 0.
+    /// A new ID, which is never 0.
     private func newID() -> UInt64 {
         var bits = random.wrappingAdd(0x9E37_79B9_7F4A_7C15, ordering: .relaxed).newValue
         bits = (bits ^ bits >> 30) &* 0xBF58_476D_1CE4_E5B9

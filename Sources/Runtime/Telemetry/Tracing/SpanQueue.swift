@@ -1,6 +1,6 @@
 /// The spans that wait to be sent.
 ///
-/// When it is full, the lane that holds the most loses spans. Lanes take turns in a batch.
+/// When it is full, the lane that holds the most loses spans. A batch is filled from the lanes round-robin.
 struct SpanQueue {
     private let maximumSize: Int
     private var lanes = [[FinishedSpan]](repeating: [], count: TraceLane.count)
@@ -9,7 +9,7 @@ struct SpanQueue {
     /// The lane whose turn it is.
     private var next = 0
 
-    /// Most spans of a lane in one turn.
+    /// The maximum number of spans taken from one lane before moving to the next.
     private static let turnLength = 128
 
     /// - Parameter maximumSize: In bytes.

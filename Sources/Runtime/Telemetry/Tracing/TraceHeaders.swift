@@ -14,7 +14,7 @@ package struct TraceHeaders: Sendable {
 
     package private(set) var fields: [(name: Name, value: String)] = []
 
-    /// Most bytes of a value, as W3C asks for `tracestate`.
+    /// The maximum size in bytes of a value, as W3C asks for `tracestate`.
     static let maximumSize = 512
     private static let maximumCount = 16
 

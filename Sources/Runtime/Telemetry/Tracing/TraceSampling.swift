@@ -1,10 +1,10 @@
-/// Which traces a process records.
+/// Decides which traces a process records.
 package struct TraceSampling: Sendable, Equatable {
     /// The share of requests and rule evaluations, from 0 to 1.
     package var ratio = 0.01
     /// Whether the decision in the headers of a client counts instead of ``ratio``.
     package var followsClients = true
-    /// Most traces that begin in a second, for each ``TraceLane``.
+    /// The maximum number of traces that begin in a second, for each ``TraceLane``.
     package var maximumRate = 100
 
     package init() {}

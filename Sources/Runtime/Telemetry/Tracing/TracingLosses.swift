@@ -7,7 +7,7 @@ package final class TracingLosses: Sendable {
     package enum Reason: String, Sendable, CaseIterable {
         case queueFull = "queue_full"
         case traceTooLong = "trace_too_long"
-        /// The receiver was away, or has refused them.
+        /// The receiver was unavailable, or has refused them.
         case notDelivered = "not_delivered"
     }
 
