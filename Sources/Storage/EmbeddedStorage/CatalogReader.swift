@@ -54,7 +54,7 @@ final class CatalogReader: Sendable {
         }
     }
 
-    /// By tenant, the deletions that are not processed and the newest one that is, sorted by number.
+    /// For each tenant, the deletions that are not processed and the newest one that is, sorted by number.
     ///
     /// - Parameter read: Reads all of them from the file.
     func latestDeletions(

@@ -3,7 +3,7 @@ import MetricsModel
 
 /// Catalog rows by tenant, all of the same version of the file.
 struct CatalogRows {
-    /// Most rows in memory, each of about 200 bytes.
+    /// The maximum number of cached rows, each of about 200 bytes.
     static let maximumCount = 1 << 16
 
     private var version: Int64?

@@ -2,7 +2,7 @@
 public struct EmbeddedSettings: Sendable {
     /// The longest wait for another process that has locked the file.
     public var busyTimeout: Duration = .seconds(10)
-    /// Most reads that run at the same time, at least 1.
+    /// The maximum number of reads that run at the same time, at least 1.
     ///
     /// Writes run one after the other.
     public var readerCount = 4
@@ -20,7 +20,7 @@ public struct EmbeddedSettings: Sendable {
 
     public init() {}
 
-    /// For the only process that stores samples in a file.
+    /// The settings for the only process that stores samples in a file.
     public static var alone: EmbeddedSettings {
         var settings = EmbeddedSettings()
         settings.isMainWriter = true

@@ -21,7 +21,7 @@ extension EmbeddedStore {
         try SQLiteConnection.reader(of: path, EmbeddedSettings()).execute("vacuum into \(target)")
     }
 
-    /// What SQLite finds wrong with the structure of the file.
+    /// The errors that SQLite finds in the structure of the file.
     package func structuralDamage() async throws -> [String] {
         try await read(.allTenants) {
             try $0.query("pragma integrity_check(10)") { try $0.text(0) }

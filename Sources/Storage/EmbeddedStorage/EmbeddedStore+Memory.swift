@@ -2,7 +2,7 @@ public import ClusterInterface
 public import MetricsModel
 import StorageSchema
 
-/// What every query asks for is answered from memory while the file has not changed.
+/// The reads that every query makes, served from memory while the file is unchanged.
 extension EmbeddedStore {
     public func blocks(
         of tenant: TenantID,
@@ -29,7 +29,7 @@ extension EmbeddedStore {
         try await latestDeletions().filter { $0.value.contains { $0.phase != .done } }.keys.sorted()
     }
 
-    /// Each tenant's deletions that are not done, and its newest one that is.
+    /// Each tenant's deletions that are not processed, and its newest one that is.
     private func latestDeletions() async throws -> [TenantID: [SeriesDeletion]] {
         try await catalog.latestDeletions { connection in
             try self.requireSchema(connection)

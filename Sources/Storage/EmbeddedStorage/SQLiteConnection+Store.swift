@@ -64,7 +64,7 @@ extension SQLiteConnection {
 
     /// Gives a new file its write-ahead log.
     ///
-    /// Of several connections that do this at the same time, SQLite refuses all but one without waiting.
+    /// If several connections do this at the same time, SQLite refuses all but one without waiting.
     ///
     /// - Returns: The journal mode of the file.
     private func startLog(until deadline: ContinuousClock.Instant) throws -> String? {

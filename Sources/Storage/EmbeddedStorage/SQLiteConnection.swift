@@ -12,7 +12,7 @@ public final class SQLiteConnection {
     /// Prepared statements by their text.
     private var statements: [String: SQLiteStatement] = [:]
 
-    /// Most statements that stay prepared.
+    /// The maximum number of statements that stay prepared.
     ///
     /// There are fewer, but lists of values have a text for each length.
     private static let maximumStatementCount = 256
@@ -42,7 +42,7 @@ public final class SQLiteConnection {
     ///
     /// A connection that only reads sees a single state of the file.
     func transaction<Value>(_ work: (SQLiteConnection) throws -> Value) throws -> Value {
-        // A writer waits for its turn here. Later, SQLite could only refuse to let it write.
+        // A writer waits for the write lock here. Later, SQLite could only refuse to let it write.
         try execute(isReadOnly ? "begin" : "begin immediate")
         do {
             let value = try work(self)

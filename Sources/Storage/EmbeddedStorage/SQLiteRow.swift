@@ -45,7 +45,7 @@ struct SQLiteRow: SQLRow {
         }
     }
 
-    /// The bytes of a text or blob, which are there until the statement goes on.
+    /// The bytes of a text or blob, valid until the statement advances.
     private func bytes(_ column: Int, _ type: Int32) throws -> UnsafeRawBufferPointer {
         guard sqlite3_column_type(statement, Int32(column)) == type else {
             throw StoreError.corrupt(

@@ -12,7 +12,7 @@ internal import Telemetry
 /// failed write the cache stops writing for a while. If the disk is full it also deletes its oldest file,
 /// because the log may be on the same disk.
 public final class BlockFileCache: BlockBytesCache {
-    /// The most bytes that may wait to be written.
+    /// The maximum number of bytes that may wait to be written.
     ///
     /// When there are more, new ones are not cached.
     public static let maximumWaitingSize = 64 << 20
@@ -45,11 +45,11 @@ public final class BlockFileCache: BlockBytesCache {
 
     /// Opens a cache directory.
     ///
-    /// What an earlier process left there is read in the background.
+    /// Files left by an earlier process are read in the background.
     ///
     /// - Parameters:
     ///   - directory: Created if it does not exist.
-    ///   - limit: The most bytes of all files together.
+    ///   - limit: The maximum size in bytes of all files together.
     /// - Throws: ``FileLogError``, for example if another process uses the directory.
     public convenience init(directory: String, limit: Int) throws {
         try self.init(directory: directory, limit: limit, calls: .posix)

@@ -20,12 +20,12 @@ struct BlockFileIndex {
         var keys: [BlockFileKey] = []
     }
 
-    /// The most bytes of all files together.
+    /// The maximum size in bytes of all files together.
     let limit: Int
-    /// The most bytes of one file.
+    /// The maximum size in bytes of one file.
     let fileSize: Int
     private var places: [BlockFileKey: Place] = [:]
-    /// Oldest first; the last one is being filled.
+    /// The files, oldest first; the last one is being filled.
     private var files: [File] = []
 
     /// The file size is a compromise: few enough files to keep all of them open, and small enough that deleting

@@ -13,11 +13,11 @@ public import WriteAheadLog
 public final class FileLog: SampleLog {
     /// When records are synced to stable storage.
     public enum Sync: Sendable, Equatable {
-        /// Before the append is answered.
+        /// Records are synced before the append is acknowledged.
         ///
         /// Acknowledged records survive a power failure.
         case batch
-        /// At most this long after the append is answered.
+        /// Records are synced at most this long after the append is acknowledged.
         ///
         /// Until then records survive the end of the process, but not a power failure.
         case interval(Duration)
@@ -27,7 +27,7 @@ public final class FileLog: SampleLog {
 
     /// Size of a segment file.
     public static let defaultSegmentSize = 64 << 20
-    /// The most bytes that may wait to be written; see ``hasRoom``.
+    /// The maximum number of bytes that may wait to be written; see ``hasRoom``.
     public static let defaultQueueSize = 64 << 20
 
     public let earlierTrims: [TenantID: TenantTrim]
@@ -207,7 +207,7 @@ public final class FileLog: SampleLog {
     ///
     /// - Parameter visit: Called with the bytes of each record.
     /// - Returns: Bytes of the checkpoint; nil if there is none.
-    /// - Throws: What `visit` throws, ``FileLogError``, or ``DamagedCheckpoint``.
+    /// - Throws: Any error that `visit` throws, ``FileLogError``, or ``DamagedCheckpoint``.
     public func readCheckpoint(_ visit: (UnsafeRawBufferPointer) throws -> Void) throws -> Int? {
         try CheckpointFile.read(before: firstSegment, in: directory, calls, visit)
     }

@@ -11,7 +11,7 @@ final class LogDirectory: Sendable {
     /// The endings of file names.
     enum Kind: String {
         case segment = ".wal"
-        /// What all records before a position in the segment with the same number amount to.
+        /// The state that results from all records before a position in the segment with the same number.
         case checkpoint = ".checkpoint"
     }
 

@@ -5,15 +5,16 @@ internal import Synchronization
 ///
 /// `docs/reference/formats/write-ahead-log.md` describes its one line.
 public final class LogIdentityFile: Sendable {
-    /// What the file says besides the name.
+    /// The contents of the file besides the name.
     public struct State: Sendable, Equatable {
         /// False if the log may lack samples that its ingester has acknowledged and that are in no block.
         public var isComplete: Bool
-        /// Grows while the log does.
+        /// A stamp that increases as the log grows.
         ///
         /// The store gets it afterwards, so a log with a smaller one is an older copy.
         public var stamp: Int64
-        /// All that was taken before this time is in the store, in milliseconds since the Unix epoch; 0 if not known.
+        /// The time before which all accepted samples are in the store, in milliseconds since the Unix epoch; 0 if
+        /// not known.
         ///
         /// The store gets it first, so a store with an earlier time is an older copy. Only a single `engram` sets it.
         public var storedThrough: Int64
@@ -26,7 +27,7 @@ public final class LogIdentityFile: Sendable {
     }
 
     public let id: String
-    /// What the file said when it was opened.
+    /// The state when the file was opened.
     public let initial: State
     private let directory: String
     private let saved: Mutex<State>
@@ -52,7 +53,7 @@ public final class LogIdentityFile: Sendable {
         if found == nil { try write(initial) }
     }
 
-    /// What is on stable storage.
+    /// The state on stable storage.
     public var state: State { saved.withLock { $0 } }
 
     /// Replaces the file; it is on stable storage when the call returns.

@@ -72,7 +72,7 @@ final class LogQueue: Sendable {
         self.maximumWaitingSize = maximumWaitingSize
     }
 
-    // MARK: Those who append
+    // MARK: Appending
 
     var currentSegment: UInt64 { state.withLock { $0.segment } }
 
@@ -159,7 +159,7 @@ final class LogQueue: Sendable {
 
     /// Accepts no more records.
     ///
-    /// Those already accepted are still written.
+    /// Records already accepted are still written.
     func close() { change { $0.isClosing = true } }
 
     /// Changes the state, and wakes the writing thread if it sleeps.

@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import Glibc
 
-/// The files of a log at one moment, which another process may go on writing and removing.
+/// The files of a log at one moment, which another process may continue writing and removing.
 package struct LogSnapshot: ~Copyable {
     /// An open file and its size; a segment ends with zeros, which later records overwrite.
     package struct File: Sendable {
@@ -12,7 +12,7 @@ package struct LogSnapshot: ~Copyable {
 
     package private(set) var files: [File] = []
 
-    /// Each attempt but the last has met the removal of a file.
+    /// The maximum number of attempts; one is repeated if a file was removed meanwhile.
     private static let maximumAttempts = 20
 
     /// Opens the files; there are none if the directory does not exist.

@@ -11,7 +11,7 @@ public struct ReplayReport: Sendable, Equatable {
     public var damaged: [LogDamage] = []
     /// Positions at which a write was interrupted.
     ///
-    /// What follows was never acknowledged, or is too damaged to tell.
+    /// The data after such a position was never acknowledged, or is too damaged to tell.
     public var tornTails: [LogPosition] = []
     /// Positions at which the disk could not be read.
     ///

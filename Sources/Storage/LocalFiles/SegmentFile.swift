@@ -19,7 +19,7 @@ struct SegmentFile: ~Copyable {
     private let path: String
     private let calls: LogFileCalls
 
-    /// The most bytes that are reserved at a time: a restart has to read the unused ones.
+    /// The maximum number of bytes that are reserved at a time: a restart has to read the unused ones.
     private static let largestStep = 16 << 20
     /// How many zeros are written ahead.
     ///

@@ -4,18 +4,18 @@ import StorageSchema
 
 /// The slabs and slices that hold the wanted bytes of some blocks, and the statements that read them.
 struct BodyReading: Sendable {
-    /// Most slices in one statement; each takes 28 bytes of it.
+    /// The maximum number of slices in one statement; each takes 28 bytes of it.
     static let maximumSliceCount = 16_384
 
     let wanted: [BlockRead]
-    /// In the order of the blocks and their ranges.
+    /// The slices, in the order of the blocks and their ranges.
     let slices: [(read: Int, slice: SlabSlice)]
     /// Ranges of `slices`; one statement reads each.
     let batches: [Range<Int>]
 
     /// - Parameters:
     ///   - slabSize: Bytes of a full slab.
-    ///   - maximumSize: Most bytes that one statement returns, unless a single slice is larger.
+    ///   - maximumSize: The maximum number of bytes that one statement returns, unless a single slice is larger.
     /// - Throws: ``StoreError/missing(_:)`` for a range outside of its block.
     init(_ wanted: [BlockRead], slabSize: Int, maximumSize: Int) throws(StoreError) {
         var slices: [(read: Int, slice: SlabSlice)] = []

@@ -15,7 +15,7 @@ struct DatabaseState {
     private var connectionCount = 0
     /// When any connection last got an answer.
     private var lastAnswer: Instant?
-    /// Since when threads wait for answers that a healthy database gives at once.
+    /// The start times of the current waits for responses that a healthy database gives at once.
     private var waits: [Int: Instant] = [:]
     private var lastWaitID = 0
     private var isRecovering = false
@@ -23,7 +23,7 @@ struct DatabaseState {
     private var mayHaveFormerSessions = true
     /// The number of attempts to connect during this outage.
     private var attempts = 0
-    /// After this time without an answer, an outage begins.
+    /// The time without a response after which an outage begins.
     private let answerTimeout: Duration
 
     static let firstDelay: Duration = .milliseconds(50)

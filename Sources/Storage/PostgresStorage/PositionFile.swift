@@ -7,7 +7,7 @@ package struct PositionFile: Sendable {
     /// - Parameter directory: Where the process has its data.
     package init(directory: String) { path = directory + "/database" }
 
-    /// nil if no run has written it, or if it is damaged.
+    /// Reads the file; nil if no run has written it, or if it is damaged.
     package func read() -> ServerPosition? {
         (try? String(contentsOfFile: path, encoding: .utf8)).flatMap(ServerPosition.init)
     }

@@ -1,7 +1,7 @@
 import ClusterInterface
 internal import StorageSchema
 
-/// What a connection finds out about its server.
+/// Queries about the server of a connection.
 extension PostgresConnection {
     /// Selects the term, and whether the server is closed for writes.
     ///

@@ -1,6 +1,6 @@
 import ClusterInterface
 
-/// What a new session tells the server about this process.
+/// The information about this process that a new session sends to the server.
 extension PostgresConnection {
     /// Settings that make the server notice soon if this process has vanished.
     ///

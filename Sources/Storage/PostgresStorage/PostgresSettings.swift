@@ -14,7 +14,7 @@ public struct PostgresSettings: Sendable {
     public var connectTimeout: Duration = .seconds(3)
     /// If no connection can be opened and no transaction can begin for this long, the database counts as away.
     public var answerTimeout: Duration = .seconds(4)
-    /// Most bytes that one statement returns; longer reads take several.
+    /// The maximum number of bytes that one statement returns; longer reads take several.
     public var maximumReadSize = 32 << 20
     /// The name of this process in the list of sessions, the same after a restart; empty if it has none.
     ///

@@ -101,7 +101,7 @@ extension PostgresStore: StoreHistory {
         let (tenant, range, time) = (deletion.tenant, deletion.range, deletion.requestedAt)
         return try await write(.tenant(tenant)) { connection in
             try connection.lock(Self.historyLock)
-            // As for a new request.
+            // Take the same lock as a new deletion request does.
             try connection.lock("deletions/\(tenant.name)")
             return try connection.execute(
                 """

@@ -13,7 +13,7 @@ extension PostgresStore: ReplicatedStore, PositionExchange {
         if let told = ServerPosition(positionText) { database.learn(told) }
     }
 
-    /// Also turns to a server that has replaced the one in use.
+    /// Surveys the servers, and switches to one that has replaced the server in use.
     public func survey() async -> ServerSurvey {
         guard search.addresses.count > 1 else { return ServerSurvey() }
         let (servers, silent) = await withCheckedContinuation { continuation in

@@ -4,7 +4,7 @@ import ClusterInterface
 struct ServerChoice {
     /// A server that accepts writes.
     struct Server: Sendable, Equatable {
-        /// Its place in the URL.
+        /// The server's index in the URL.
         var index: Int
         var name: String
         /// See ``StoreHistory``.
@@ -20,7 +20,7 @@ struct ServerChoice {
 
     init(position: ServerPosition?) { self.position = position }
 
-    /// The places in the URL, in the order in which to try them.
+    /// The indexes of the servers in the URL, in the order in which to try them.
     func order(of count: Int) -> [Int] {
         let first = current?.index ?? 0
         return [first] + (0..<count).filter { $0 != first }

@@ -79,8 +79,8 @@ struct ServerSearch: Sendable {
         let address = addresses[index]
         let connection = try PostgresConnection(address, settings: settings, database: database)
         connection.endsOutage = false
-        // A pooler accepts a connection while its server is away, and keeps it even if the client gives up. So it is
-        // better to wait than to open the next one, unless there is another server to try.
+        // A pooler accepts a connection while its server is unavailable, and keeps it even if the client gives up.
+        // So it is better to wait than to open the next one, unless there is another server to try.
         let isPatient = addresses.count == 1 && database.outage != nil
         let limit = isPatient ? Self.longestWait : settings.answerTimeout
         let server = ServerChoice.Server(

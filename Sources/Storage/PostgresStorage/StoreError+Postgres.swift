@@ -19,7 +19,7 @@ extension StoreError {
 
     /// The store error for a connection that could not be opened.
     ///
-    /// - Parameter message: Of libpq, which has no code for such errors.
+    /// - Parameter message: The message of libpq, which has no code for such errors.
     init(connecting message: String) {
         let hasAnswered = ["FATAL:", "session is read-only"].contains { message.contains($0) }
         let isStartingOrStopping = message.contains("the database system is")

@@ -45,13 +45,13 @@ public struct BodySlabs: Sendable, Equatable {
     }
 }
 
-/// Some bytes of one slab.
+/// A byte range of one slab.
 public struct SlabSlice: Sendable, Equatable {
     /// The index of the range that the slice belongs to.
     public var rangeIndex: Int
     public var slab: Int
     /// The offset in the slab, in bytes.
     public var offset: Int
-    /// In bytes, never 0.
+    /// The length in bytes, never 0.
     public var length: Int
 }

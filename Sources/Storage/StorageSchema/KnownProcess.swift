@@ -35,7 +35,7 @@ extension SQLStore {
     /// heartbeats as distributors or by their leases as rule workers. A process that was killed stays in the list until
     /// its lease ends, also beside its successor at the same address.
     ///
-    /// - Parameter heartbeatTimeout: Distributors without a heartbeat for longer are left out.
+    /// - Parameter heartbeatTimeout: Distributors without a heartbeat for longer are omitted.
     public func knownProcesses(heartbeatTimeout: Duration) async throws -> [KnownProcess] {
         try await read(.allTenants) { connection in
             func holders(_ prefix: String) throws -> [String] {

@@ -14,7 +14,7 @@ public struct AppliedMigration: Sendable, Equatable {
 
 /// The migrations that a database still needs.
 public struct MigrationPlan: Sendable, Equatable {
-    /// In order; empty if the schema is current.
+    /// The migrations to apply, in order; empty if the schema is current.
     public var pending: [Migration]
 
     /// - Throws: ``StoreError/schemaMismatch(found:needed:)`` if the database is newer, and

@@ -9,9 +9,9 @@ public protocol ReplicatedStore: Sendable {
 
 /// The state of the servers of a URL, each named by host and port.
 public struct ServerSurvey: Sendable, Equatable {
-    /// Those that accept writes.
+    /// The servers that accept writes.
     public var writable: [String]
-    /// Those that do not answer.
+    /// The servers that do not respond.
     public var silent: [String]
 
     public init(writable: [String] = [], silent: [String] = []) {
@@ -20,7 +20,7 @@ public struct ServerSurvey: Sendable, Equatable {
     }
 }
 
-/// What a commit survives.
+/// The settings and standbys that decide which failures a commit survives.
 public struct Durability: Sendable, Equatable {
     /// The setting `fsync`.
     public var syncsToDisk: Bool

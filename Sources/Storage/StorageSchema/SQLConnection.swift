@@ -46,7 +46,7 @@ extension SQLRow {
 
     public func count(_ column: Int) throws -> Int { Int(try integer(column)) }
 
-    /// Milliseconds, at least 0 even if a clock was set back.
+    /// Reads an age in milliseconds, at least 0 even if a clock was set back.
     public func age(_ column: Int) throws -> Int64 { max(0, try integer(column)) }
 
     public func range(_ start: Int, _ end: Int) throws -> TimeRange {

@@ -18,7 +18,7 @@ public protocol SQLStore: BlockMaintenance, BlockCatalog, RingStore, Distributor
     /// The migrations of this database.
     static var migrations: [Migration] { get }
 
-    /// What this process remembers of its database.
+    /// The state that this process caches about its database.
     var memory: StoreMemory { get }
 
     /// Where the bytes of blocks are, unless they have moved into a bucket.
@@ -47,14 +47,14 @@ public enum RowScope: Sendable {
     case cluster
 }
 
-/// What a process remembers of its database.
+/// The state that a process caches about its database.
 public final class StoreMemory: Sendable {
     /// Whether the schema is known to be current.
     let isSchemaCurrent = Atomic(false)
     /// Whether this process migrates an old schema.
     let isMigrationExpected = Atomic(false)
     let knownTokens = Mutex(KnownTokens())
-    /// Has the bytes of moved blocks.
+    /// The bucket that holds the bytes of moved blocks.
     let bucket = Mutex<(any ObjectStore)?>(nil)
 
     /// The identity of a database that is a file; a server tells its own.

@@ -43,7 +43,7 @@ extension SQLStore {
     public func backlog() async throws -> StoreBacklog {
         try await read(.allTenants) { connection in
             var backlog = StoreBacklog()
-            // Days with a merged block are left out, because late samples may wait longer.
+            // Days with a merged block are omitted, because late samples may wait longer.
             try connection.query(
                 """
                 select count(*), min(day) from (

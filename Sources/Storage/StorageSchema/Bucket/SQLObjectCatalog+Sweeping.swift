@@ -31,7 +31,7 @@ extension SQLObjectCatalog {
         }
     }
 
-    /// What `sweep_term` holds while the first sweep of a term runs.
+    /// The value that `sweep_term` holds while the first sweep of a term runs.
     private static func begun(in term: String) -> String { "begun in \(term)" }
 
     func lookUp(_ keys: [String]) async throws -> KnownObjects {

@@ -15,7 +15,7 @@ extension SQLStore {
 struct SQLObjectCatalog<Store: SQLStore>: ObjectCatalog {
     let store: Store
 
-    /// Most blocks in one statement; both databases limit the number of parameters.
+    /// The maximum number of blocks in one statement; both databases limit the number of parameters.
     private static var maximumIDs: Int { 1000 }
 
     func state() async throws -> BucketState {

@@ -6,7 +6,7 @@ extension SQLStore {
         try await total(where: "object_key is not null")
     }
 
-    /// Those of `ObjectCatalog.blocksToMove(endingBy:limit:)` that were stored at least some time ago.
+    /// The total of the blocks of `ObjectCatalog.blocksToMove(endingBy:limit:)` that were stored at least some time ago.
     package func totalToMove(
         endingBy time: Int64,
         storedFor age: Duration = .zero

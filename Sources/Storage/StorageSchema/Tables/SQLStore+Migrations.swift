@@ -77,7 +77,7 @@ extension SQLStore {
         }
     }
 
-    /// Also takes the advisory lock for migrations until the transaction ends.
+    /// The SQL that creates the table of migrations, and takes the advisory lock for migrations until the transaction ends.
     ///
     /// Its number spells "engramig".
     private static var postgresPreparation: String {

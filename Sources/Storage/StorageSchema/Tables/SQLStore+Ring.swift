@@ -97,7 +97,7 @@ extension SQLStore {
 
     /// Removes the row.
     ///
-    /// If it is gone already, that is no error, so the call may be repeated.
+    /// If it is gone already, that is not an error, so the call may be repeated.
     public func unregister(_ member: RingMember) async throws {
         try await write(.allTenants) { connection in
             // No deletion up to this number is pending, for any tenant.

@@ -1,4 +1,4 @@
-/// What operators want to know of the database; no schema is needed.
+/// The operational signals of the database; no schema is needed.
 extension SQLStore {
     /// The time by the database's clock, in milliseconds since the Unix epoch.
     public func wallClock() async throws -> Int64 {

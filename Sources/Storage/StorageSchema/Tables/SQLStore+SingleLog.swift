@@ -1,14 +1,14 @@
 import ClusterInterface
 import MetricsModel
 
-/// What the log of a single `engram` says of itself.
+/// The state that the log of a single `engram` reports.
 ///
 /// Times are milliseconds since the Unix epoch.
 public struct SingleLog: Sendable, Equatable {
     public var id: String
     /// See `RingMember.logStamp`.
     public var stamp: Int64
-    /// All that was taken before this time is in blocks; 0 if that is not known.
+    /// The time before which all accepted samples are in blocks; 0 if that is not known.
     public var storedThrough: Int64
 
     public init(id: String, stamp: Int64 = 0, storedThrough: Int64 = 0) {

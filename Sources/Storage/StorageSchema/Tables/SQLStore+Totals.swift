@@ -7,7 +7,7 @@ extension SQLStore {
 
     /// A check is due after this many times its own duration, so that it is a small part of the database's work.
     private static var checkPause: Int64 { 1000 }
-    /// With more tenants, one loss stands for all.
+    /// The maximum number of tenants with separate losses; beyond it, one loss stands for all.
     private static var maximumLosses: Int { 100 }
 
     /// Compares the catalog with its totals, records a loss for each tenant that lacks rows, and corrects the totals.
@@ -66,7 +66,8 @@ extension SQLStore {
         return losses
     }
 
-    /// By tenant and day; one statement, so that it sees both tables in the same state.
+    /// The differences between the totals and the blocks, by tenant and day; one statement reads both tables in the
+    /// same state.
     private static func differences(_ connection: Connection) throws -> [Difference] {
         try connection.query(
             """

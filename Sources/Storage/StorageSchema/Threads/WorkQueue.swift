@@ -4,8 +4,8 @@ import Synchronization
 
 /// A queue of work for a few threads that block.
 ///
-/// A place is reserved before the work is handed in. So a timeout or a cancelled task can give it up before or after
-/// that.
+/// A slot is reserved before the work is submitted, so that a timeout or a cancelled task can release it before or
+/// after submission.
 public final class WorkQueue<Worker>: Sendable {
     /// A piece of work.
     ///
@@ -26,7 +26,7 @@ public final class WorkQueue<Worker>: Sendable {
 
     private struct State {
         var places: [UInt64: Place] = [:]
-        /// IDs of places in the order in which their work was handed in; those given up are skipped.
+        /// The IDs of slots in the order in which their work was submitted; released slots are skipped.
         var order: [UInt64] = []
         var lastID: UInt64 = 0
         var isClosed = false
@@ -38,7 +38,7 @@ public final class WorkQueue<Worker>: Sendable {
     /// Signalled when the queue is closed.
     private let closing = DispatchSemaphore(value: 0)
 
-    /// Most calls that wait at the same time.
+    /// The maximum number of calls that wait at the same time.
     static var maximumWaiting: Int { 1024 }
 
     /// - Throws: ``StoreError/unavailable(_:)`` if the queue is closed or full.
