@@ -11,7 +11,7 @@ public struct BlockSelector: Sendable, Equatable {
 
     public init() {}
 
-    /// Most tenants in one call to the store.
+    /// The maximum number of tenants in one call to the store.
     private static let tenantsPerPage = 1000
 
     /// The selected catalog rows, by tenant and then by time.

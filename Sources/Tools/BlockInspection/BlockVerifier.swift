@@ -12,7 +12,7 @@ public struct BlockVerifier: Sendable {
         public var size: Int
         public var verifiedSize = 0
 
-        /// From 0 to 1.
+        /// The verified fraction, from 0 to 1.
         public var share: Double { size == 0 ? 1 : min(1, Double(verifiedSize) / Double(size)) }
     }
 
@@ -24,7 +24,7 @@ public struct BlockVerifier: Sendable {
         public var gone = 0
     }
 
-    /// What the verifier reports while it works.
+    /// An event that the verifier reports while it works.
     public enum Event: Sendable {
         case progress(Progress)
         /// One line for each damaged place of a block.

@@ -30,7 +30,7 @@ public struct CapacityModel: Sendable, Equatable {
             * (0.5 + 0.5 * copies) / sizes.utilization
     }
 
-    /// At least two, so that one can fail.
+    /// The number of distributors: at least two, so that one can fail.
     public var distributors: Int { max(2, count(distributorCores / sizes.coresPerProcess)) }
 
     /// Bytes of one distributor for the series it knows, if each client stays with one distributor.
@@ -76,7 +76,7 @@ public struct CapacityModel: Sendable, Equatable {
         return (read * figures.querySecondsPerMillion + merged) / sizes.utilization
     }
 
-    /// At least two, so that one can fail.
+    /// The number of queriers: at least two, so that one can fail.
     public var queriers: Int { max(2, count(querierCores / sizes.coresPerProcess)) }
 
     // MARK: Network, bytes a second

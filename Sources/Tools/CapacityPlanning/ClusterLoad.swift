@@ -26,7 +26,7 @@ public struct ProcessSizes: Sendable, Equatable {
     public var utilization = 0.5
     /// The share of an ingester's memory for series and samples; requests, flushes and reads use the rest.
     public var memoryUtilization = 0.5
-    /// Seconds.
+    /// The interval between reads of the ring, in seconds.
     public var ringPollInterval = 5.0
     public var heartbeatInterval = 5.0
     /// Length of a time window, in seconds.

@@ -5,13 +5,13 @@ package import RemoteReading
 ///
 /// It reads as a query does. So it has what only ingesters hold, and nothing that is deleted or past retention.
 package struct Export {
-    /// What an export has written.
+    /// A summary of the exported data.
     package struct Summary: Sendable, Equatable {
         package var sampleCount = 0
         package var size = 0
-        /// From the first sample to just after the last one.
+        /// The time range from the first sample to just after the last one.
         package var range = TimeRange(start: 0, end: 0)
-        /// What the server could not give, and samples that the format cannot hold.
+        /// Warnings about data that the server could not return, and about samples that the format cannot hold.
         package var warnings: [String] = []
         package var notes: [String] = []
     }

@@ -12,7 +12,7 @@ package protocol ExportOutput: AnyObject {
     var size: Int { get }
     /// Samples that the format cannot hold, not counting stale markers.
     var omittedCount: Int { get }
-    /// What the format cannot hold, and what its readers have to know.
+    /// Notes about data that the format cannot hold, and hints for readers of the output.
     var notes: [String] { get }
 
     /// Adds metadata before the first series that it describes.

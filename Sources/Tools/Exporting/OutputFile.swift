@@ -2,7 +2,7 @@ internal import Glibc
 
 /// A file that an export writes from its beginning to its end.
 final class OutputFile {
-    /// What errors call it.
+    /// The name of the file in error messages.
     private let name: String
     private let descriptor: Int32
     /// Bytes that were written.

@@ -5,7 +5,7 @@ internal import RemoteReading
 /// Turns series of deltas into counters, for stores that know no deltas.
 struct RunningTotals {
     private var totals: [Labels: SampleValue] = [:]
-    /// Deltas that are NaN or infinite; they are left out, because they would spoil all later totals.
+    /// Deltas that are NaN or infinite; they are dropped, because they would spoil all later totals.
     private(set) var omittedCount = 0
 
     /// Converts the next samples of a series; a counter begins with a zero at the start of its first delta.

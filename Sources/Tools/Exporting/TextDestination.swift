@@ -43,7 +43,7 @@ final class TextDestination {
         if let path {
             unlink(path + Self.unfinished)
         } else if file.size > 0 {
-            // What a pipe has taken cannot be removed, but no reader of either format takes this line.
+            // Output written to a pipe cannot be removed, so append a line that readers of both formats reject.
             try? file.append(Array("\n{ the export has failed, and is not complete\n".utf8))
         }
     }

@@ -1,4 +1,4 @@
-/// What became of the samples of a day or of a whole import.
+/// The outcomes of the samples of a day or of a whole import.
 package struct ImportCounts: Sendable, Equatable {
     /// Samples that were stored, or that a dry run would store.
     package var samples = 0
@@ -8,9 +8,9 @@ package struct ImportCounts: Sendable, Equatable {
     package var blocks = 0
     /// Bytes of the blocks.
     package var size = 0
-    /// Of ``samples``, those that an earlier deletion request covers.
+    /// The number of ``samples`` that an earlier deletion request covers.
     package var undeleted = 0
-    /// Of ``samples``, those that are older than the period of their series, but not than the tenant's longest one.
+    /// The number of ``samples`` that are past the retention period of their series, but within the tenant's longest one.
     package var hidden = 0
 
     /// Samples at times for which the store already has a sample of the series.

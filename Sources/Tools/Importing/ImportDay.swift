@@ -33,7 +33,7 @@ struct ImportDay {
 
     var number: Int64 { source.number }
 
-    /// Its share in the progress; greater than 0.
+    /// The day's share in the progress; greater than 0.
     var work: Double { Double(max(1, source.work)) }
 
     /// The times whose samples are stored.

@@ -1,6 +1,6 @@
 package import MetricsModel
 
-/// What happens during an import.
+/// An event during an import.
 package enum ImportEvent: Sendable, Equatable {
     /// The source looks for its days, and has done this part, from 0 to 1.
     case surveyed(Double)
@@ -16,7 +16,7 @@ package enum ImportEvent: Sendable, Equatable {
     /// Whole days that are not read: the tenant may not write samples after the time.
     case future(TenantID, days: Int, after: Int64)
     case note(String)
-    /// Something is left out, and the rest is imported.
+    /// Something is skipped, and the rest is imported.
     case failure(String)
 }
 
@@ -38,7 +38,7 @@ package struct ImportReport: Sendable, Equatable {
     package var isEmpty: Bool { passedDays + counts.samples + counts.known + counts.redundant == 0 }
 }
 
-/// Why an import or one of its days cannot go on.
+/// Why an import or one of its days cannot continue.
 package enum ImportError: Error, Equatable, CustomStringConvertible {
     case noTenant
     case writesBlocked(TenantID)

@@ -5,7 +5,7 @@ struct ImportMessages {
     private var notes: Set<ByteString> = []
     private var failures: Set<ByteString> = []
 
-    /// For each of the two kinds.
+    /// The maximum number of notes, and of failures, that are shown.
     private static let maximumCount = 50
 
     /// The event to show in place of the given one, if any.

@@ -3,9 +3,9 @@ internal import MetricsModel
 
 /// Decides which days of a source are read, and for which tenants.
 struct ImportPlan {
-    /// In order of tenant and time.
+    /// The days to import, in order of tenant and time.
     private(set) var days: [ImportDay] = []
-    /// What is left out, and why.
+    /// Events that report the skipped data and the reasons.
     private(set) var events: [ImportEvent] = []
 
     /// - Parameter now: Milliseconds since the Unix epoch.

@@ -2,7 +2,7 @@ package import ClusterInterface
 package import Compaction
 package import MetricsModel
 
-/// What an import takes from its source, and how it stores it.
+/// The settings for what an import takes from its source, and how it stores it.
 package struct ImportSettings: Sendable {
     /// The tenant of a source without tenants, or the only one to take from a source with tenants.
     package var tenant: TenantID?
@@ -24,7 +24,7 @@ package struct ImportSettings: Sendable {
     package var limits = LimitsTable()
     /// Throws if a tenant with these limits may not write a series; the description of the error is shown.
     package var checkLabels: @Sendable (Labels, TenantLimits) throws -> Void = { _, _ in }
-    /// Has the ingesters store all samples of a tenant as blocks, where the import sees them.
+    /// Makes the ingesters store all samples of a tenant as blocks, where the import sees them.
     ///
     /// Returns the series that stay in the log of a stopped server, with their times.
     package var flushIngesters: @Sendable (TenantID) async throws -> [Fingerprint: TimeRange] = {

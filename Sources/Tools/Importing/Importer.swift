@@ -15,14 +15,14 @@ package final class Importer {
     private var journal: ImportJournal
     private var live: LiveSamples
     private var messages = ImportMessages()
-    /// Of all days, and of the day that is read.
+    /// The metadata of all days, and of the day that is read.
     private var metadata = (all: MetadataList(), day: MetadataList?.none)
     /// The labels to drop that no series has had so far.
     private var unseenLabels: [String]
     /// Takes the progress of the current call of the source.
     private var onProgress: (Double) -> Void = { _ in }
 
-    /// After so many failed days in a row, the source is taken to be gone.
+    /// The number of consecutive failed days after which the source is considered unavailable.
     private static let maximumFailedDays = 32
     /// The share of reading in the time that a day takes, about.
     private static let readingShare = 0.6

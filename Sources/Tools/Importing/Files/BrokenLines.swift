@@ -1,4 +1,4 @@
-/// Names the first lines of a file that are left out, and counts the others.
+/// Names the first lines of a file that are skipped, and counts the others.
 struct BrokenLines {
     private static let namedCount = 10
 

@@ -4,7 +4,7 @@ internal import RemoteWrite
 /// The bytes of a file or a pipe from front to end, decompressed if they are gzip or zstd.
 final class FileContent {
     private let descriptor: Int32
-    /// 0 for a pipe.
+    /// The size of the file; 0 for a pipe.
     private let size: Int
     private var offset = 0
     private let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: 1 << 17, alignment: 16)

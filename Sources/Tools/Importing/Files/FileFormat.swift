@@ -1,6 +1,6 @@
 internal import TextFormats
 
-/// What a file of samples contains.
+/// The format of a file of samples.
 enum FileFormat {
     /// OpenMetrics, or Prometheus' text format with timestamps.
     case text
@@ -40,7 +40,7 @@ enum FileFormat {
         for line in bytes.split(separator: 0x0a, maxSplits: Self.searchedLines).prefix(
             Self.searchedLines
         ) {
-            // Without blanks and the byte-order mark.
+            // Ignore blanks and the byte-order mark.
             let marks = Array(line.prefix(200).filter { $0 > 0x20 && $0 < 0x80 })
             if Self.jsonMembers.contains(where: { marks.starts(with: "{\"\($0)\":".utf8) }) {
                 self = .jsonLines
@@ -71,7 +71,7 @@ enum FileFormat {
         return nil
     }
 
-    /// It begins with two times of eight bytes and the size of a name in four, all with the highest byte first.
+    /// Whether the bytes begin like a native export: two 8-byte times and the 4-byte size of a name, all big-endian.
     private static func isNativeExport(_ bytes: TextBytes) -> Bool {
         bytes.count > 20 && [0, 1, 8, 9, 16, 17].allSatisfy { bytes[$0] == 0 }
             && bytes[10..<16].contains { $0 != 0 } && bytes[18..<20].contains { $0 != 0 }

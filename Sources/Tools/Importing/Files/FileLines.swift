@@ -4,15 +4,15 @@ internal import TextFormats
 /// The lines of a file; one that is larger than the buffer is collected in a temporary file.
 final class FileLines {
     struct Line {
-        /// Without the line feed; valid until the next line is read.
+        /// The line without the line feed; valid until the next line is read.
         let bytes: TextBytes
-        /// From 1.
+        /// The line number, starting at 1.
         let number: Int
-        /// Only the last line may lack its line feed.
+        /// Whether the line ends with a line feed, which only the last line may lack.
         let hasEnd: Bool
     }
 
-    /// Most bytes of a line: some 200 million samples in JSON.
+    /// The maximum size in bytes of a line: some 200 million samples in JSON.
     static let maximumLineSize = 4 << 30
 
     let content: FileContent
@@ -31,7 +31,7 @@ final class FileLines {
     /// The first bytes of the file, until the lines are read.
     var beginning: TextBytes { TextBytes(rebasing: buffer[..<count]) }
 
-    /// Reads all lines; an incomplete last one of compressed data that is cut off is left out.
+    /// Reads all lines; an incomplete last one of compressed data that is cut off is skipped.
     ///
     /// - Parameter use: Also gets a function that gives back the memory of what it has read of a long line.
     @inline(__always)

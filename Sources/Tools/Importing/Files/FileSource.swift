@@ -6,7 +6,7 @@ internal import TextFormats
 ///
 /// It is read once from front to end, so it may be a pipe. Its samples may be in any order.
 package final class FileSource: ImportSource {
-    /// Most labels of a series that are read; the limits of tenants are far lower.
+    /// The maximum number of labels of a series that are read; the limits of tenants are far lower.
     static let maximumLabels = WriteRequestLimits().maximumLabels
 
     /// How metrics of OTLP become series.

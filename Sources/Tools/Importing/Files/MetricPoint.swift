@@ -12,7 +12,7 @@ struct MetricPoint {
         var start: Int64
     }
 
-    /// Most bytes of the keys of held samples; a histogram with 5000 buckets has about as many.
+    /// The maximum size in bytes of the keys of held samples; a histogram with 5000 buckets has about as many.
     private static let maximumKeysSize = 1 << 20
 
     private let spill: SampleSpill
@@ -21,7 +21,7 @@ struct MetricPoint {
     private var timestamp: Int64 = 0
     private var held: [Held] = []
     private var keys: [UInt8] = []
-    /// Of the last sample, once the spill has got it.
+    /// The series of the last sample, once that sample has been added to the spill.
     private var series: SampleSpill.Series?
 
     init(_ spill: SampleSpill) { self.spill = spill }

@@ -5,7 +5,7 @@ internal import TextFormats
 ///
 /// Labels stay as they are written, also `le` and `quantile`, because history has to match the series that it continues.
 struct TextFileReader: ~Copyable {
-    /// Most bytes of a line.
+    /// The maximum size in bytes of a line.
     static let maximumLineSize = 1 << 20
 
     private var parser = MetricsLineParser(

@@ -64,7 +64,7 @@ struct BlockListing {
         raw.filter { $0.path != block.path && $0.meta.sources.contains(block.meta.sources[0]) }
     }
 
-    /// Says what is left out of the wanted range.
+    /// Reports the data in the wanted range that is skipped.
     func report(to context: ImportContext) {
         faults.forEach(context.fail)
         for path in partial {

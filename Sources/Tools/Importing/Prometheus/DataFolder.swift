@@ -29,7 +29,7 @@ final class DataFolder {
 
     /// Reads the log and the indexes.
     ///
-    /// - Parameter progress: Is called with the part of this that is done.
+    /// - Parameter progress: Called with the completed fraction.
     init(
         path: String,
         tenant: TenantID?,
@@ -120,7 +120,7 @@ final class DataFolder {
         }
     }
 
-    /// - Returns: Why the block is left out, if it is.
+    /// - Returns: Why the block is skipped, if it is.
     private func add(
         _ block: SourceBlock,
         of owner: TenantID?,

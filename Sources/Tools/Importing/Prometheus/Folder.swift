@@ -9,7 +9,7 @@ struct Folder {
     }
 
     let path: String
-    /// Sorted.
+    /// The sorted names of the entries.
     let names: [String]
 
     /// Lists a folder; nil if there is none at the path.

@@ -1,7 +1,7 @@
 internal import BlockInspection
 internal import PrometheusBlocks
 
-/// What a folder of Prometheus, Thanos, Cortex or Mimir is.
+/// The kind of a folder of Prometheus, Thanos, Cortex or Mimir.
 enum FolderKind {
     case block(Folder)
     /// Blocks side by side, perhaps with a log.
@@ -9,7 +9,7 @@ enum FolderKind {
     /// A folder for each tenant; it has their names.
     case bucket(Folder, tenants: [String])
 
-    /// Nil if the path is none of these.
+    /// Detects the kind of the folder at a path; nil if it is not of a known kind.
     ///
     /// - Throws: If the folder cannot be read, or has the data of several servers.
     init?(path: String) throws(Folder.Failure) {
@@ -39,7 +39,7 @@ enum FolderKind {
                 if isOfServer(inner) { servers.append(name) } else { tenants.append(name) }
                 isAnyReadable = true
             } catch {
-                // It is named when the tenant is read.
+                // The error is reported when the tenant is read.
                 tenants.append(name)
             }
         }

@@ -8,7 +8,7 @@ internal import RemoteWrite
 struct LogReplay {
     private struct Series {
         let labels: Labels
-        /// Of the samples that came in order.
+        /// The newest timestamp among the samples that arrived in order.
         var newest: Int64?
         var pending = SampleColumns()
     }

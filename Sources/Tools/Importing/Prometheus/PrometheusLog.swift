@@ -20,7 +20,7 @@ struct PrometheusLog {
 
     /// Reads the log of a data directory into a temporary file.
     ///
-    /// - Parameter progress: Is called with the part of this that is done.
+    /// - Parameter progress: Called with the completed fraction.
     init(
         in directory: String,
         from endOfBlocks: Int64,
@@ -102,7 +102,7 @@ struct PrometheusLog {
             var done = 0
             for segment in log.segments {
                 progress(Double(done) / total)
-                // What a vanished segment had is now in a checkpoint or in a block.
+                // The data of a vanished segment is now in a checkpoint or in a block.
                 guard try read(segment, isLate: isLate, into: &replay, context: context) else {
                     continue attempts
                 }

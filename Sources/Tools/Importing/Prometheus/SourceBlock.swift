@@ -7,11 +7,11 @@ struct SourceBlock {
     let path: String
     let meta: BlockMeta
 
-    /// The most days with samples in a block; servers make blocks of a month at most.
+    /// The maximum number of days with samples in a block; servers make blocks of a month at most.
     static let maximumDayCount = 4000
     /// How many faults of a block are named one by one.
     private static let maximumNamedFaults = 3
-    /// After so many series, progress is reported and cancellation is noticed.
+    /// The number of series between progress reports and cancellation checks.
     private static let seriesPerStep = 1024
 
     /// Nil if there is no `meta.json`.
@@ -75,8 +75,8 @@ struct SourceBlock {
 
     /// Hands over the selected series with their samples in a range.
     ///
-    /// - Parameter progress: Is called with the part of the block that is done.
-    /// - Returns: Messages about what is damaged and left out.
+    /// - Parameter progress: Called with the completed fraction of the block.
+    /// - Returns: Messages about damaged data that was skipped.
     func read(
         within range: TimeRange,
         selectors: [[LabelMatcher]],

@@ -11,7 +11,7 @@ struct MetadataList {
         "metadata is left out: a text has more than \(MetricMetadata.maximumTextSize) bytes, "
         + "or there are more than \(maximumCount) metrics"
 
-    /// In order of name.
+    /// The entries, in order of name.
     var entries: [MetricMetadata] { MetricMetadata.merge([Array(byName.values)]) }
 
     /// - Returns: Whether the entry is kept.

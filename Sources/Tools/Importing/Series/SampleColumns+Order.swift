@@ -12,7 +12,7 @@ extension SampleColumns {
 
     /// Sorts by time.
     ///
-    /// Of samples with the same timestamp the first one stays, and a float before a histogram.
+    /// If samples have the same timestamp, the first one is kept, and a float takes precedence over a histogram.
     ///
     /// - Parameter onRemoval: Called with the time of each sample that does not stay.
     mutating func putInOrder(onRemoval: (Int64) -> Void) {

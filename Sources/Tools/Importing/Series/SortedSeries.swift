@@ -2,10 +2,11 @@ internal import MetricsModel
 
 /// Joins the sorted pieces of a day into whole series.
 struct SortedSeries {
-    /// All that a source has of one series on one day.
+    /// All data that a source has of one series on one day.
     struct Series {
         let labels: Labels
-        /// At least one, in order of the labels that were dropped; the samples of each are in order of time.
+        /// The samples of each replica in time order; there is at least one replica, and they are ordered by the
+        /// dropped labels.
         var replicas: [SampleColumns]
         var exemplars: [Exemplar]
     }
@@ -26,7 +27,7 @@ struct SortedSeries {
         piece = try sorter.next()
     }
 
-    /// From 0 to 1.
+    /// The completed fraction, from 0 to 1.
     var progress: Double { Double(passedCount) / Double(max(1, sorter.count)) }
 
     mutating func next() throws -> Series? {

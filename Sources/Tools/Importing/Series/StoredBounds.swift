@@ -8,7 +8,8 @@ struct StoredBounds {
     private static let names = ["le", "quantile"]
 
     private let seed = TenantSeed(.anonymous)
-    /// By the series with its bound in the usual form; empty if the store has several spellings.
+    /// The stored spelling of each bound, by the series with the normalised bound; empty if the store has several
+    /// spellings.
     private var spellings: [Fingerprint: String] = [:]
 
     init(of day: ImportDay, in store: (any ImportStore)?) async throws {

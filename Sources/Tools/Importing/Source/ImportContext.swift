@@ -1,8 +1,8 @@
 package import MetricsModel
 
-/// What a source is asked for, and where it reports what is not a series.
+/// The request to an import source, and the receiver of everything that it reports besides series.
 package final class ImportContext {
-    /// What a source has to say.
+    /// An event that a source reports.
     package enum Event: Sendable, Equatable {
         case progress(Double)
         case note(String)
@@ -22,7 +22,7 @@ package final class ImportContext {
     package let selectors: [[LabelMatcher]]
     /// A folder for temporary files.
     package let temporaryDirectory: String
-    /// What a ``SampleSpill`` has left out of the current day.
+    /// Counts of the data of the current day that a ``SampleSpill`` has skipped.
     var leftOut = ImportCounts()
     private let receive: (Event) -> Void
 
@@ -43,14 +43,14 @@ package final class ImportContext {
     /// Reports how much of the current call of the source is done, from 0 to 1.
     package func progress(_ fraction: Double) { receive(.progress(fraction)) }
 
-    /// Tells the user something that is no failure.
+    /// Tells the user something that is not a failure.
     ///
     /// The same text is shown once.
     package func note(_ text: String) { receive(.note(text)) }
 
-    /// Names something that is damaged and left out, with place and reason.
+    /// Reports damaged data that is skipped, with its location and the reason.
     ///
-    /// The import goes on, and ends with a status other than 0. The same text is shown once, and only the first
+    /// The import continues, and ends with a status other than 0. The same text is shown once, and only the first
     /// ones are shown at all.
     package func fail(_ text: String) { receive(.failure(text)) }
 

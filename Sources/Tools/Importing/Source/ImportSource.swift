@@ -5,7 +5,7 @@ package import MetricsModel
 /// A source only reads. The ``Importer`` selects, relabels, checks, sorts, merges and stores. One task makes all calls,
 /// one after the other.
 package protocol ImportSource: AnyObject {
-    /// What the source is, to follow "SOURCE is": `a data directory of Prometheus with 12 blocks`.
+    /// A description of the source, to follow "SOURCE is": `a data directory of Prometheus with 12 blocks`.
     var description: String { get }
 
     /// The days that may have selected samples, in any order, each of them once.
@@ -20,8 +20,9 @@ package protocol ImportSource: AnyObject {
     /// Series may come in any order and several times, also with the same samples. Samples outside the day are
     /// ignored. Days are read in order of tenant and time, and some are passed over.
     ///
-    /// - Throws: What `receive` throws, or why the day cannot be read. Nothing of the day is stored then, and the
-    ///   import goes on with the next day. To store the rest of the day, call ``ImportContext/fail(_:)`` instead.
+    /// - Throws: Any error that `receive` throws, or why the day cannot be read. Nothing of the day is stored then,
+    ///   and the import continues with the next day. To store the rest of the day, call ``ImportContext/fail(_:)``
+    ///   instead.
     func read(
         _ day: SourceDay,
         for context: ImportContext,
@@ -71,18 +72,18 @@ package struct SourceDay: Sendable, Hashable {
 
 /// Some samples of one series, as a source has them.
 ///
-/// The importer checks all of it, and counts what it leaves out.
+/// The importer checks all of it, and counts what it omits.
 package struct SourceSeries: Sendable {
     package var labels: Labels
     /// The labels of the server that collected the series, as Thanos has them.
     ///
     /// They replace labels of the same name.
     package var externalLabels: Labels
-    /// Best in order of time.
+    /// The samples, preferably in time order.
     ///
-    /// Of samples with the same timestamp, the first one that is received counts.
+    /// If samples have the same timestamp, the first one received is kept.
     package var samples: SampleColumns
-    /// In any order.
+    /// The exemplars, in any order.
     ///
     /// They are stored if the series has a sample on their day, which may come in another call.
     package var exemplars: [Exemplar]

@@ -1,7 +1,7 @@
 /// Puts any number of pieces into the order of a block, in bounded memory.
 ///
-/// What does not fit is written to a temporary file in sorted runs, which are merged. Pieces of the same series and
-/// replica keep their order.
+/// Data that does not fit is written to a temporary file in sorted runs, which are merged. Pieces of the same
+/// series and replica keep their order.
 final class PieceSorter {
     private let directory: String
     private let maximumMemory: Int

@@ -15,7 +15,7 @@ package final class SampleSpill {
         let value: Double
     }
 
-    /// What a series has besides floats.
+    /// The data that a series has besides floats.
     private struct Others {
         var histograms = HistogramColumns()
         var exemplars: [Exemplar] = []
@@ -27,10 +27,10 @@ package final class SampleSpill {
     private var indexes: [Fingerprint: Int] = [:]
     private var labels: [Labels] = []
     private var labelMemory = 0
-    /// In order of arrival; ``owners`` has the index of each one's series.
+    /// The floats in order of arrival; ``owners`` has the index of each one's series.
     private var floats: [FloatSample] = []
     private var owners: [Int32] = []
-    /// Of the first floats; those of the others are unknown.
+    /// The start timestamps of the first floats; those of the others are unknown.
     private var starts: [Int64] = []
     private var others: [Int: Others] = [:]
     private var sampleMemory = 0

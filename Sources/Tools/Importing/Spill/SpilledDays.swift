@@ -117,7 +117,7 @@ struct SpilledDays {
             .append(to: &days[number, default: Day()].pending)
     }
 
-    /// The places of a day's pieces, in the order in which they were written.
+    /// The byte ranges of a day's pieces, in the order in which they were written.
     private func extents(endingWith last: Range<Int>) throws -> [Range<Int>] {
         var extents: [Range<Int>] = []
         var extent = last

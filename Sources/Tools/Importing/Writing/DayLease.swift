@@ -17,7 +17,7 @@ struct DayLease {
 
     /// Waits until the lease is free.
     ///
-    /// That of a process that was killed expires.
+    /// The lease of a killed process expires.
     init(
         of day: ImportDay,
         in store: any ImportStore,
@@ -48,7 +48,7 @@ struct DayLease {
 
     var isDue: Bool { .now - renewed > duration / 3 }
 
-    /// The work calls this itself: with one core, a task beside it would not get its turn.
+    /// Renews the lease; the import calls this itself, because with one core a concurrent task would not be scheduled.
     ///
     /// - Throws: ``StoreError/leaseLost(_:)``.
     mutating func renew() async throws {

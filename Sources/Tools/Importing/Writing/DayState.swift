@@ -4,7 +4,7 @@ internal import MetricsModel
 /// The protocols that the store of an import has to conform to.
 package typealias ImportStore = BlockStore & LeaseStore & DeletionStore
 
-/// What the catalog says about a day of a tenant.
+/// The state of a tenant's day according to the catalog.
 struct DayState {
     var blocks: [BlockRecord] = []
     /// All requests that overlap the day, processed ones included.

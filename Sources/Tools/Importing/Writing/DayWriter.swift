@@ -19,11 +19,11 @@ struct DayWriter {
     var lease: DayLease?
     /// Milliseconds since the Unix epoch.
     let now: Int64
-    /// Of the blocks that are complete, and of what was left out.
+    /// The counts of the completed blocks and of the skipped data.
     private(set) var counts = ImportCounts()
-    /// The first series that is left out because the store has it from another source.
+    /// The first series that is skipped because the store has it from another source.
     private(set) var conflict: Labels?
-    /// The first series that is left out because it cannot be compared with the samples in a log.
+    /// The first series that is skipped because it cannot be compared with the samples in a log.
     private(set) var unchecked: Labels?
     /// The first counter that seems to have had several senders in the source itself.
     private(set) var mixture: Labels?

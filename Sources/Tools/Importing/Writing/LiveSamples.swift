@@ -9,7 +9,7 @@ struct LiveSamples {
     /// The times of the last tenant's series that the log of a stopped server has.
     private(set) var logged: [Fingerprint: TimeRange] = [:]
 
-    /// After so many milliseconds, a flush is repeated for a day that senders may still write to.
+    /// After this many milliseconds, a flush is repeated for a day that senders may still write to.
     private static let freshTime: Int64 = 10_000
 
     init(_ settings: ImportSettings) { self.settings = settings }

@@ -7,7 +7,7 @@ struct StoredSeries {
     private struct Block {
         let record: BlockRecord
         var scan: BlockScan
-        /// Of the current series; nil until they are needed.
+        /// The labels of the current series; nil until they are needed.
         var labels: Labels?
 
         mutating func advance() throws {

@@ -4,7 +4,7 @@ internal import PromQL
 /// One series of a result with its points by time.
 struct ResultPoints {
     var labels: Labels
-    /// By time in milliseconds.
+    /// The values, by time in milliseconds.
     var points: [Int64: SampleValue]
 }
 

@@ -3,7 +3,7 @@ internal import PromQL
 
 /// Formats results like a script.
 enum ResultText {
-    /// The most lines of a list in a report.
+    /// The maximum number of lines of a list in a report.
     static let maximumLines = 20
 
     /// One line for each series, with times if they differ from those of the script.

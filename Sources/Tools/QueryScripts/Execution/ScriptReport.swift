@@ -2,7 +2,7 @@
 public struct ScriptReport: Sendable {
     /// Cases that passed in every storage.
     public internal(set) var passed = 0
-    /// In order of the script.
+    /// The failures, in order of the script.
     public internal(set) var failures: [ScriptFailure] = []
 
     public var failed: Int { failures.count }
@@ -22,11 +22,11 @@ public struct ScriptFailure: Sendable, CustomStringConvertible {
 
     /// The name of the script, as the caller gave it.
     public let script: String
-    /// From 1.
+    /// The line number, starting at 1.
     public let line: Int
     /// nil if the script is invalid.
     public let query: String?
-    /// At least one.
+    /// The faults; at least one.
     public let faults: [Fault]
 
     /// A line in the usual format of compilers, followed by the expected and the actual result, indented.

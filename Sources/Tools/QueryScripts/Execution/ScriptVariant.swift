@@ -4,7 +4,7 @@ internal import PromQL
 ///
 /// All variants must give the same result.
 struct ScriptVariant {
-    /// For reports.
+    /// The name of the variant in reports.
     var name: String
     var query: ScriptQuery
     /// In range mode, the only step whose values are compared, in milliseconds.

@@ -3,7 +3,7 @@ internal import PromQL
 
 /// Expands lists of points such as `1 2+3x4 _ stale {{count:1}}`.
 enum PointParser {
-    /// The most points of one line, so that `1x999999999` does not fill the memory.
+    /// The maximum number of points of one line, so that `1x999999999` does not fill the memory.
     static let maximumCount = 1_000_000
 
     static func points(_ text: some StringProtocol) throws(SyntaxFault) -> [ScriptPoint] {

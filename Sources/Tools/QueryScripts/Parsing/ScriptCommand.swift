@@ -15,7 +15,7 @@ struct ScriptLoad {
         var labels: Labels
         /// Point i has the time i × step.
         var points: [ScriptPoint]
-        /// For each point its start timestamp less its time, in milliseconds; nil if unknown.
+        /// For each point, its start timestamp less its time, in milliseconds; nil if unknown.
         ///
         /// Empty if there is no line with start timestamps before the line with the points.
         var startOffsets: [Int64?] = []
@@ -23,7 +23,7 @@ struct ScriptLoad {
 
     /// Milliseconds between points.
     var step: Int64
-    /// In the order of the script, without duplicate labels.
+    /// The series, in the order of the script, without duplicate labels.
     var series: [Series] = []
     /// Whether classic histograms are also stored as native ones with custom buckets.
     var buildsHistograms = false
@@ -32,7 +32,7 @@ struct ScriptLoad {
 /// One element in a list of points.
 enum ScriptPoint {
     case gap
-    /// Includes staleness markers.
+    /// A float, which may be a staleness marker.
     case float(Double)
     indirect case histogram(ScriptHistogram)
 }

@@ -2,7 +2,7 @@
 struct ScriptError: Error, Equatable, CustomStringConvertible {
     /// The name of the script, as the caller gave it.
     var script: String
-    /// From 1.
+    /// The line number, starting at 1.
     var line: Int
     var reason: String
 
@@ -12,6 +12,6 @@ struct ScriptError: Error, Equatable, CustomStringConvertible {
 /// The error in a line.
 struct SyntaxFault: Error, Equatable {
     var reason: String
-    /// From 1; nil means the current line.
+    /// The line number, starting at 1; nil means the current line.
     var line: Int?
 }

@@ -2,26 +2,26 @@ internal import MetricsModel
 
 /// A query and its expected result.
 struct ScriptEvaluation {
-    /// In milliseconds.
+    /// The time or time range of an evaluation, in milliseconds.
     enum Time {
         case instant(Int64)
         case range(start: Int64, end: Int64, step: Int64)
     }
 
     struct ExpectedSeries {
-        /// From 1.
+        /// The line number, starting at 1.
         var line: Int
         var labels: Labels
         var points: [ScriptPoint]
     }
 
-    /// From 1.
+    /// The line number, starting at 1.
     var line: Int
     var time: Time
     var query: String
     var expectedScalar: Double?
     var expectedString: String?
-    /// In the order of the script, without duplicate labels.
+    /// The expected series, in the order of the script, without duplicate labels.
     var expectedSeries: [ExpectedSeries] = []
     var failure: TextRule?
     var warnings: [TextRule] = []
@@ -41,7 +41,7 @@ struct ScriptEvaluation {
         }
     }
 
-    /// The most points that a series can have.
+    /// The maximum number of points that a series can have.
     var maximumPoints: Int64 {
         let range: (start: Int64, end: Int64, step: Int64)
         if let rangeVectorTimes {

@@ -2,7 +2,7 @@
 struct ScriptParser {
     /// The name of the script, for errors.
     private let name: String
-    /// Without white space at both ends.
+    /// The lines, without white space at both ends.
     ///
     /// Comments are replaced by empty lines.
     private let lines: [String]

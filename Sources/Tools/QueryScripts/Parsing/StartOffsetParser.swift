@@ -1,6 +1,6 @@
 /// Expands a line with start timestamps such as `_ -30s-1mx2 0s`.
 enum StartOffsetParser {
-    /// For each point its start timestamp less its time, in milliseconds; nil if unknown.
+    /// For each point, its start timestamp less its time, in milliseconds; nil if unknown.
     static func offsets(_ text: Substring) throws(SyntaxFault) -> [Int64?] {
         var offsets: [Int64?] = []
         for item in text.split(whereSeparator: \.isWhitespace) {

@@ -6,7 +6,7 @@ internal import Querying
 ///
 /// Both results must be equal bit for bit, because a plan must name everything that a query needs.
 struct MemorySource: ScriptSource {
-    /// Sorted by labels.
+    /// The series, sorted by labels.
     let series: [SeriesSamples]
     let features: QueryFeatures
 
