@@ -10,7 +10,7 @@ public struct Exemplar: Sendable, Hashable {
     public var timestamp: Int64
     public var value: Double
 
-    /// The most UTF-8 characters of the names and values of all labels together (OpenMetrics 1.0, "Exemplars").
+    /// The maximum number of UTF-8 characters in all label names and values together (OpenMetrics 1.0, "Exemplars").
     public static let maximumLabelLength = 128
     /// The largest key of such labels: 512 bytes of text, and less than 8 more for each of at most 64 labels.
     public static let maximumKeySize = 1024
