@@ -221,7 +221,7 @@ struct ProcessChecks {
             "\(name) has seen a shorter retention of \(Words.list(changes.map(\.0).sorted())), "
                 + "and begins to remove samples in \(Words.span(seconds: first - now)).",
             remedy: "If that is not meant, take the change back; engram status retention shows it.",
-            page: "docs/operation/limits.md#retention"
+            page: "docs/operation/retention.md"
         )
     }
 
@@ -259,7 +259,7 @@ struct ProcessChecks {
                 .notice,
                 "Different versions run: \(list.joined(separator: ", ")).",
                 remedy: "Finish the upgrade.",
-                page: "docs/operation/operations.md#upgrade"
+                page: "docs/operation/upgrade.md"
             )
         ]
     }

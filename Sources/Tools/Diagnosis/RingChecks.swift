@@ -101,7 +101,7 @@ struct RingChecks {
                 .notice,
                 "Queriers cannot be examined: those of an earlier version are found only while they evaluate rules.",
                 remedy: "Look at /ready of each querier, or upgrade them.",
-                page: "docs/operation/operations.md#upgrade"
+                page: "docs/operation/upgrade.md"
             )
             : Problem(
                 .critical,

@@ -27,7 +27,7 @@ enum StoreChecks {
                 .warning,
                 "The schema has version \(found), which is newer than version \(needed) of this program.",
                 remedy: "Use the engram of the version that the cluster runs.",
-                page: "docs/operation/operations.md#upgrade"
+                page: "docs/operation/upgrade.md"
             )
         // A missing privilege.
         case .unavailable(let cause) where cause.contains("42501"):

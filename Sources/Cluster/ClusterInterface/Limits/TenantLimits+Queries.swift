@@ -32,7 +32,7 @@ extension TenantLimits {
             usedBy: [.querier],
             """
             Selectors whose series are kept for a shorter or longer period than `retention`; the first one that \
-            matches decides. See [docs/operation/limits.md](../operation/limits.md#retention).
+            matches decides. See [docs/operation/retention.md](../operation/retention.md).
             """
         ),
         LimitDefinition(
