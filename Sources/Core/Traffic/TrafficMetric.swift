@@ -74,7 +74,7 @@ package struct TrafficMetric: Sendable {
         return (series, counts.doubts.sorted().map(\.string))
     }
 
-    private func selection() throws -> TrafficSelection {
+    func selection() throws -> TrafficSelection {
         var kind = MetricKind.istio
         for matcher in matchers
         where !(Flow.labelNames + [Labels.metricName, "le", "__temporality__"]).contains(

@@ -30,6 +30,7 @@ struct Instrument: Sendable {
     /// Groups the series of a metric.
     static func all(
         in source: any SeriesSource,
+        joining replicaLabels: [String] = replicaLabels,
         _ memory: MemoryAccount,
         check: () throws -> Void
     ) throws -> [Instrument] {

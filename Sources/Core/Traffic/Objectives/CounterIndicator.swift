@@ -1,0 +1,117 @@
+internal import MetricsModel
+internal import PromQL
+
+/// Counts events exactly from the samples of two selectors.
+struct CounterIndicator: Sendable {
+    let total: CounterSelector
+    let part: CounterSelector
+    /// Either ``EventKind/good`` or ``EventKind/bad``.
+    let partKind: EventKind
+    /// The labels whose values get budgets of their own, sorted.
+    let grouping: [String]
+
+    func count(in slots: Slots, from storage: any TrafficStorage) async throws -> TrafficCounts {
+        var counts = TrafficCounts(slots, in: storage.memory)
+        try await counts.addInParts(
+            slots.range,
+            from: storage,
+            sources: [total.matchers, part.matchers]
+        ) { slots, memory in
+            let counts = try await count(CountingTimes(slots), storage, memory)
+            // A series that seems to be new may only have paused.
+            guard counts.hasUnexplainedBirths else { return counts }
+            return try await count(CountingTimes(slots, lookback: Slots.day), storage, memory)
+        }
+        return counts
+    }
+
+    private func count(
+        _ times: CountingTimes,
+        _ storage: any TrafficStorage,
+        _ memory: MemoryAccount
+    ) async throws -> TrafficCounts {
+        let use = times.slots.range.length > TrafficCounter.shortRange ? times.summaryUse : nil
+        func series(
+            _ selector: CounterSelector,
+            isEnough: (Int) -> Bool
+        ) async throws -> any SeriesSource {
+            let exact = try await storage.series(
+                selector.exactMatchers,
+                in: times.samples,
+                use: use,
+                memory: memory
+            )
+            guard selector.bound != nil, !isEnough(exact.count) else { return exact }
+            return try await storage.series(
+                selector.matchers,
+                in: times.samples,
+                use: use,
+                memory: memory
+            )
+        }
+        let all = try await series(total) { $0 > 0 }
+        // A histogram without a bucket at the bound needs its other buckets.
+        let some = try await series(part) { $0 == all.count }
+        guard all.count + some.count > 0 else { return TrafficCounts(times.slots, in: memory) }
+        return try await storage.compute { check in
+            var counting = EventCounting(self, times, in: memory)
+            return try counting.run(total: all, part: some, check: check)
+        }
+    }
+}
+
+extension CounterIndicator {
+    /// The parts of `sum by (…) (rate(selector[5m]))`.
+    private struct Sum {
+        let selector: CounterSelector
+        let grouping: [String]
+        let function: Function
+
+        init?(_ expression: Expression) throws {
+            guard case .aggregation(let sum) = expression.bare, sum.operation == .sum,
+                !sum.isWithout, !sum.grouping.contains("le"),
+                case .call(let call) = sum.expression.bare,
+                [.rate, .increase].contains(call.function),
+                case .matrixSelector(let window) = call.arguments[0],
+                window.range == Recording.interval,
+                window.selector.isPlain, TrafficMetric(window.selector.matchers) == nil
+            else { return nil }
+            (selector, grouping, function) = (
+                try CounterSelector(window.selector.matchers), sum.grouping.sorted(), call.function
+            )
+        }
+
+        func fits(_ other: Sum) -> Bool { grouping == other.grouping && function == other.function }
+    }
+
+    /// Recognises queries that only add up counters, also if the bad events are all events minus the good ones.
+    init?(total: Expression, part: Expression, isGood: Bool) throws {
+        guard let all = try Sum(total) else { return nil }
+        var (part, isGood) = (part, isGood)
+        if case .binary(let difference) = part.bare, difference.operation == .subtract,
+            let left = try Sum(difference.left),
+            left.fits(all), left.selector.text.hasSameBytes(as: all.selector.text)
+        {
+            (part, isGood) = (difference.right, !isGood)
+        }
+        guard let some = try Sum(part), some.fits(all) else { return nil }
+        self.init(
+            total: all.selector,
+            part: some.selector,
+            partKind: isGood ? .good : .bad,
+            grouping: all.grouping
+        )
+    }
+}
+
+extension Expression {
+    /// The expression without parentheses and without `or vector(0)`.
+    fileprivate var bare: Expression {
+        switch self {
+        case .parenthesized(let inner): inner.expression.bare
+        case .binary(let union)
+        where union.operation == .or && union.right.description == "vector(0)": union.left.bare
+        default: self
+        }
+    }
+}

@@ -1,0 +1,37 @@
+internal import MetricsModel
+internal import PromQL
+
+/// Selects counters, or the observations of histograms up to a bound.
+struct CounterSelector: Sendable {
+    /// The matchers without one for the bound.
+    let matchers: [LabelMatcher]
+    /// nil for counters.
+    let bound: Double?
+    /// Of classic histograms, these select only the bucket with the bound.
+    let exactMatchers: [LabelMatcher]
+
+    init(_ matchers: [LabelMatcher], bound: Double?) throws {
+        (self.matchers, self.bound) = (matchers, bound)
+        guard let text = bound.map(FloatText.api) else {
+            exactMatchers = matchers
+            return
+        }
+        // Prometheus 3 writes `250.0` for `250`, and native histograms have no such label.
+        let pattern = "|\(text)|\(text).0".replacing(".", with: #"\."#).replacing("+", with: #"\+"#)
+        exactMatchers =
+            matchers + [try LabelMatcher(name: "le", operation: .matches, value: pattern)]
+    }
+
+    /// Takes the bound from a matcher `le="…"`.
+    init(_ matchers: [LabelMatcher]) throws {
+        let bound = matchers.first { $0.name == "le" && $0.operation == .equal }.flatMap {
+            Double($0.value)
+        }.flatMap { $0 >= 0 ? $0 : nil }
+        try self.init(matchers.filter { bound == nil || $0.name != "le" }, bound: bound)
+    }
+
+    /// The same text for any order of the matchers.
+    var text: String {
+        matchers.map { [$0].selectorText }.sorted().joined() + (bound.map(FloatText.api) ?? "")
+    }
+}

@@ -1,0 +1,209 @@
+internal import MetricsModel
+internal import PromQL
+
+/// Counts the events of a ``CounterIndicator`` in its series.
+struct EventCounting {
+    private struct Entry {
+        let instrument: Instrument
+        let target: Labels
+        let life: Lifetime
+        let kind: EventKind
+        let bound: Double
+        /// The first bucket that has all observations up to the bound.
+        let part: Int
+    }
+
+    private let indicator: CounterIndicator
+    private let times: CountingTimes
+    private let memory: MemoryAccount
+    private let grouping: LabelNameSet
+    private var counts: TrafficCounts
+    private var reading: CounterReading
+    private var births = Births()
+    private var row: [Double]
+    /// The times with samples of buckets; nil if the good events are no buckets.
+    private var measured: Coverage?
+
+    /// Applications use the label `replica` for their own things.
+    private static let replicaLabels = Instrument.replicaLabels.filter { $0 != "replica" }
+
+    init(_ indicator: CounterIndicator, _ times: CountingTimes, in memory: MemoryAccount) {
+        (self.indicator, self.times, self.memory) = (indicator, times, memory)
+        grouping = LabelNameSet(indicator.grouping.filter { $0 != Labels.metricName })
+        (counts, reading) = (TrafficCounts(times.slots, in: memory), CounterReading(in: memory))
+        row = Array(repeating: 0, count: times.slots.count)
+    }
+
+    mutating func run(
+        total: any SeriesSource,
+        part: any SeriesSource,
+        check: () throws -> Void
+    ) throws -> TrafficCounts {
+        let isGood = indicator.partKind == .good
+        let parts = try survey(part, indicator.part, as: indicator.partKind, check: check)
+        let entries =
+            try survey(total, indicator.total, as: isGood ? .tested : .all, check: check) + parts
+        births.finish()
+        if isGood, indicator.part.bound != nil {
+            measured = parts.reduce(into: Coverage()) {
+                $0.add($1.life.coverage(interval: Slots.minute))
+            }
+        } else if isGood, parts.isEmpty {
+            counts.doubts.insert(
+                "At times no series of good events exists, so all events count as bad."
+            )
+        }
+        let ends =
+            isGood ? Dictionary(grouping: entries, by: \.target).mapValues(lastWholeScrape) : [:]
+        for entry in entries {
+            try check()
+            try count(entry, until: ends[entry.target] ?? .max)
+        }
+        if reading.hasSkippedValues { counts.doubts.insert(CounterReading.skippedValues) }
+        return counts
+    }
+
+    private mutating func survey(
+        _ source: any SeriesSource,
+        _ selector: CounterSelector,
+        as kind: EventKind,
+        check: () throws -> Void
+    ) throws -> [Entry] {
+        let bound = selector.bound ?? .infinity
+        return try Instrument.all(in: source, joining: Self.replicaLabels, memory, check: check)
+            .compactMap { instrument in
+                try check()
+                let part = min(
+                    instrument.parts.firstIndex(from: { $0.bound >= bound }),
+                    instrument.parts.count - 1
+                )
+                try reading.read(instrument.parts[part].replicas, of: source, within: times.samples)
+                guard let life = Lifetime(reading) else { return nil }
+                try memory.charge(64 * life.runs.count)
+                let target = instrument.target
+                births.add(life, of: target)
+                return Entry(
+                    instrument: instrument,
+                    target: target,
+                    life: life,
+                    kind: kind,
+                    bound: bound,
+                    part: part
+                )
+            }
+    }
+
+    /// The series of a scrape arrive in different requests, and good events that are still on their way must not count as bad.
+    private func lastWholeScrape(of entries: [Entry]) -> Int64 {
+        let ends = entries.filter { !$0.instrument.isOfDeltas }.compactMap {
+            $0.life.runs.last?.upperBound
+        }
+        let delay = max(2 * births.interval(of: entries[0].target), Slots.minute)
+        guard let newest = ends.max(), newest > times.slots.range.upperBound - Recording.interval
+        else { return .max }
+        return ends.filter { $0 >= newest - delay }.min() ?? newest
+    }
+
+    private mutating func count(_ entry: Entry, until end: Int64) throws {
+        let (life, parts, bound) = (entry.life, entry.instrument.parts, entry.bound)
+        let growth = Growth(
+            form: entry.instrument.isOfDeltas ? .delta : .counter,
+            interval: life.interval ?? births.interval(of: entry.target),
+            isBorn: births.isNew(at: life.start, on: entry.target),
+            end: end
+        )
+        let (budget, coverage) = (
+            entry.instrument.labels.keeping(grouping), life.coverage(interval: growth.interval)
+        )
+        guard life.start <= times.slots.range.upperBound,
+            coverage.length(within: times.slots.range) > 0
+        else { return }
+        try fillRow(entry, entry.part, growth) { $0.lower < bound || $0.upper <= bound }
+        try counts.add(
+            row,
+            as: entry.kind,
+            of: budget,
+            covering: entry.kind == .bad || entry.kind == .good ? Coverage() : coverage
+        )
+        try noteBirth(of: entry, growth, budget)
+        guard parts[entry.part].bound > bound else { return }
+        var between = Bucket(
+            lower: entry.part > 0 ? parts[entry.part - 1].bound : 0,
+            upper: parts[entry.part].bound
+        )
+        if !reading.histograms.isEmpty {
+            try fillRow(entry, entry.part, growth) { bucket in
+                guard bucket.lower < bound, bound < bucket.upper else { return false }
+                between = Bucket(lower: bucket.lower, upper: bucket.upper)
+                return true
+            }
+        } else if entry.part > 0 {
+            let upper = row
+            try fillRow(entry, entry.part - 1, growth) { _ in true }
+            for slot in row.indices { row[slot] = upper[slot] - row[slot] }
+        }
+        guard row.sum > 0 else { return }
+        try counts.add(row, as: .uncertain, of: budget)
+        counts.noteBound(bound, in: between)
+    }
+
+    /// Sets ``row`` to the events of a series in each slot.
+    ///
+    /// - Parameter isCounted: Selects the buckets of native histograms.
+    private mutating func fillRow(
+        _ entry: Entry,
+        _ part: Int,
+        _ growth: Growth,
+        isCounted: (HistogramBucket) -> Bool
+    ) throws {
+        try reading.read(
+            entry.instrument.parts[part].replicas,
+            of: entry.instrument.source,
+            within: times.samples
+        )
+        var (row, growth) = (exchange(&self.row, with: []), growth)
+        for slot in row.indices { row[slot] = 0 }
+        if entry.kind == .tested, let measured,
+            entry.life.runs.contains(where: { measured.length(within: $0) < $0.length })
+        {
+            let edges = [.min] + measured.spans.flatMap { [$0.lowerBound, $0.upperBound] } + [.max]
+            growth.shares = (Slots(edges: edges), edges.indices.map { Double($0 % 2) })
+            counts.doubts.insert(
+                "At times the buckets have no samples, and the events of these times are left out."
+            )
+        }
+        let histograms = reading.histograms
+        func value(_ point: Growth.Point) -> Double {
+            guard point.histogram >= 0, entry.bound.isFinite else { return point.value }
+            return histograms[Int(point.histogram)].buckets.reduce(0) {
+                isCounted($1) ? $0 + $1.count : $0
+            }
+        }
+        let isErratic = growth.forEachStep(of: reading, in: times.slots) {
+            row[$0] += $1.weight * (value($1.point) - ($1.base.map(value) ?? 0))
+        }
+        self.row = row
+        if isErratic {
+            counts.doubts.insert(
+                "Some series fall without a restart, as gauges do, so their counts are wrong."
+            )
+        }
+    }
+
+    /// The first value of a target that is scraped for the first time may be old.
+    private mutating func noteBirth(of entry: Entry, _ growth: Growth, _ budget: Labels) throws {
+        let life = entry.life
+        guard growth.form == .counter, !growth.isBorn, life.firstValue > 0,
+            life.start > times.slots.range.lowerBound
+        else { return }
+        counts.hasUnexplainedBirths = true
+        let isWatched = births.isWatched(at: life.start)
+        guard entry.kind == .bad || entry.kind == .tested && isWatched else { return }
+        counts.doubts.insert(
+            "Some targets had events before their first sample. These may be old, so they are not counted."
+        )
+        guard entry.kind == .bad, isWatched else { return }
+        let flow = try counts.flow(EventKind.uncertain.labels(of: budget), covering: Coverage())
+        try counts.add([life.firstValue], to: flow, from: times.slots.slot(of: life.start))
+    }
+}

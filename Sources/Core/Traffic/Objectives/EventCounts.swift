@@ -1,0 +1,146 @@
+internal import MetricsModel
+internal import PromQL
+
+/// Tells the flows of one budget apart.
+enum EventKind: String {
+    case all
+    case bad
+    /// The events that are bad unless they are ``good``; both stay apart, because they may be scraped at different times.
+    case tested
+    case good
+    /// These events are not counted as bad, but may be.
+    case uncertain
+
+    static let label = "engram_events"
+
+    func labels(of budget: Labels) -> Labels { budget.setting(Self.label, to: rawValue) }
+}
+
+/// The events of one budget in some time.
+struct Events: Sendable {
+    var all = 0.0
+    var bad = 0.0
+    var uncertain = 0.0
+
+    /// The share of bad events; nil without events.
+    var errorRatio: Double? { all > TrafficCounts.roundingError ? min(1, max(0, bad / all)) : nil }
+
+    /// The same events if all uncertain ones are bad.
+    var atWorst: Events { Events(all: all, bad: bad + uncertain) }
+
+    func adding(_ other: Events, times weight: Double = 1) -> Events {
+        Events(
+            all: all + weight * other.all,
+            bad: bad + weight * other.bad,
+            uncertain: uncertain + weight * other.uncertain
+        )
+    }
+}
+
+/// The events of an indicator, by budget and time.
+struct EventCounts: Sendable {
+    struct Budget: Sendable {
+        /// The events up to each edge of the slots.
+        var sums: [Events]
+        var coverage = Coverage()
+    }
+
+    static let maximumBudgets = 1000
+
+    let slots: Slots
+    let doubts: Set<ByteString>
+    private(set) var budgets: [Labels: Budget] = [:]
+    /// The bytes that it holds.
+    private(set) var size = 0
+    /// nil if the counts outlive their request.
+    var memory: MemoryAccount?
+
+    init(_ counts: TrafficCounts, in memory: MemoryAccount) throws {
+        try Self.checkSize(of: counts)
+        (slots, doubts, self.memory) = (counts.slots, counts.doubts, memory.part())
+        for flow in counts.flows {
+            guard let kind = EventKind(rawValue: flow.labels.first(of: EventKind.label)) else {
+                continue
+            }
+            let labels = flow.labels.setting(EventKind.label, to: "")
+            if budgets[labels] == nil {
+                let added = MemoryLayout<Events>.stride * slots.edges.count + labels.key.count + 256
+                try self.memory?.charge(added)
+                size += added
+            }
+            var budget =
+                budgets.removeValue(forKey: labels)
+                ?? Budget(sums: slots.edges.map { _ in Events() })
+            let one = Self.weights(of: kind)
+            if one.all > 0 { budget.coverage.add(flow.coverage) }
+            var sum = 0.0
+            for (slot, value) in flow.values.enumerated() {
+                sum += value
+                budget.sums[slot + 1] = budget.sums[slot + 1].adding(one, times: sum)
+            }
+            budgets[labels] = budget
+        }
+        // `or vector(0)` in a query of bad events has no labels.
+        budgets = budgets.filter {
+            !$1.coverage.isEmpty || $1.sums[counts.slots.count].bad > 0
+                || $1.sums[counts.slots.count].all > 0
+        }
+    }
+
+    static func checkSize(of counts: TrafficCounts) throws {
+        guard counts.flows.count > maximumBudgets,
+            Set(counts.flows.map { $0.labels.setting(EventKind.label, to: "") }).count
+                > maximumBudgets
+        else { return }
+        throw TrafficError(
+            "the objective has more than \(maximumBudgets) budgets; group by fewer labels"
+        )
+    }
+
+    /// The events after the start of a span and up to its end; a slot that it cuts is divided by time.
+    func events(of labels: Labels, in span: ClosedRange<Int64>) -> Events {
+        guard let sums = budgets[labels]?.sums else { return Events() }
+        func sum(upTo time: Int64) -> Events {
+            let slot = slots.slot(of: time + 1)
+            guard (0..<slots.count).contains(slot) else { return sums[max(0, slot)] }
+            let share = Double(time - slots.edges[slot]) / Double(slots[slot].length)
+            return sums[slot].adding(sums[slot + 1].adding(sums[slot], times: -1), times: share)
+        }
+        return sum(upTo: span.upperBound).adding(sum(upTo: span.lowerBound), times: -1)
+    }
+
+    private static func weights(of kind: EventKind) -> Events {
+        switch kind {
+        case .all: Events(all: 1)
+        case .bad: Events(bad: 1)
+        case .tested: Events(all: 1, bad: 1)
+        case .good: Events(bad: -1)
+        case .uncertain: Events(uncertain: 1)
+        }
+    }
+}
+
+extension TrafficCounts {
+    mutating func add(
+        _ values: [Double],
+        as kind: EventKind,
+        of budget: Labels = .empty,
+        covering coverage: Coverage = Coverage()
+    ) throws {
+        let flow = try flow(kind.labels(of: budget), covering: coverage)
+        try add(values, to: flow)
+    }
+
+    /// Notes that a bound lies inside a bucket with events.
+    mutating func noteBound(_ bound: Double, in bucket: Bucket) {
+        guard doubts.count < 10 else { return }
+        let texts = [bound, bucket.lower, bucket.upper].map {
+            $0.isFinite ? TrafficText.number($0, digits: 5) : "+Inf"
+        }
+        doubts.insert(
+            ByteString(
+                "The bound \(texts[0]) lies between the buckets \(texts[1]) and \(texts[2]), so the events between these may be good or bad."
+            )
+        )
+    }
+}

@@ -1,0 +1,157 @@
+internal import MetricsModel
+package import PromQL
+
+/// Says which events an objective counts, and which of them are bad.
+package struct Indicator: Sendable {
+    enum Source: Sendable {
+        case workload(WorkloadIndicator)
+        case counters(CounterIndicator)
+        case queries(QueryIndicator)
+    }
+
+    let source: Source
+    /// Its id depends only on the events, so the counts survive any other change of the objective.
+    package let recording: Recording
+
+    /// Queries have this text in place of the length of their window.
+    package static let window = "{{.window}}"
+    /// The milliseconds of the past that are recorded for a new indicator; older events are counted from their series.
+    private static let reach = 400 * Slots.day
+
+    private init(_ source: Source, identity: [String], sources: [[LabelMatcher]]) {
+        let bytes = identity.flatMap { Array($0.utf8) + [0xFF] }
+        let hash = bytes.withUnsafeBytes { Fingerprint(seed: TenantSeed(.anonymous), key: $0) }
+        self.source = source
+        recording = Recording(
+            id: String(hash.low, radix: 16),
+            metric: Recording.prefix + "events",
+            sources: sources,
+            reach: Self.reach
+        ) {
+            try await Self.count(source, in: $0, from: $1, usesMeshRecordings: false)
+        }
+    }
+
+    /// The requests to a workload, of which the failed ones are bad.
+    ///
+    /// - Parameter latency: If given, the requests that take more seconds are bad instead.
+    package init(workload party: Party, kind: MetricKind, latency: Double?) throws {
+        let workload = WorkloadIndicator(party: party, kind: kind, latency: latency)
+        let identity = [
+            kind.id, party.cluster, party.namespace, party.name, latency.map(FloatText.api) ?? "",
+        ]
+        self.init(.workload(workload), identity: identity, sources: try workload.sources())
+    }
+
+    /// The observations of a classic or native histogram, of which those above a bound are bad.
+    package init(histogram text: String, atMost bound: Double, by grouping: [String]) throws {
+        guard case .vectorSelector(let selector) = try Parser.parse(text, features: .standard),
+            selector.isPlain,
+            !selector.matchers.contains(where: { $0.name == "le" }),
+            TrafficMetric(selector.matchers) == nil
+        else {
+            throw TrafficError(
+                "it must be the selector of a stored histogram, without the label le"
+            )
+        }
+        let (total, good) = (
+            try CounterSelector(selector.matchers, bound: .infinity),
+            try CounterSelector(selector.matchers, bound: bound)
+        )
+        self.init(
+            CounterIndicator(total: total, part: good, partKind: .good, grouping: grouping.sorted())
+        )
+    }
+
+    /// All events, and the good or bad part of them; each is an expression of ``query(_:by:features:)``.
+    ///
+    /// - Parameter total: nil if `part` is the share of bad events.
+    package init(total: Expression?, part: Expression, isGood: Bool) throws {
+        if let total, let counters = try CounterIndicator(total: total, part: part, isGood: isGood)
+        {
+            self.init(counters)
+        } else {
+            let queries = QueryIndicator(total: total, part: part, partKind: isGood ? .good : .bad)
+            self.init(
+                .queries(queries),
+                identity: [total?.description ?? "", part.description, "\(isGood)"],
+                sources: try queries.sources()
+            )
+        }
+    }
+
+    private init(_ counters: CounterIndicator) {
+        self.init(
+            .counters(counters),
+            identity: [counters.total.text, counters.part.text, counters.partKind.rawValue]
+                + counters.grouping,
+            sources: [counters.total.exactMatchers, counters.part.exactMatchers]
+        )
+    }
+
+    /// Parses a selector of counters, or a query with ``window``, as a query over five minutes.
+    package static func query(
+        _ text: String,
+        by grouping: [String],
+        features: LanguageFeatures
+    ) throws -> Expression {
+        let filled = text.replacing(/\{\{-? *\.window *-?\}\}/, with: "5m")
+        let expression = try Parser.parse(filled, features: features)
+        guard filled.utf8.count == text.utf8.count else {
+            guard grouping.isEmpty else {
+                throw TrafficError("by is for selectors; a query groups its own result")
+            }
+            guard expression.valueType == .vector else {
+                throw TrafficError("the result must be an instant vector")
+            }
+            try TrafficMetric.checkUses(in: expression)
+            return expression
+        }
+        guard case .vectorSelector(let selector) = expression, selector.isPlain else {
+            throw TrafficError("it must be a selector of counters, or a query with \(window)")
+        }
+        let names = grouping.map { QuotedText.quote($0) }.joined(separator: ", ")
+        return try Parser.parse(
+            "sum by (\(names)) (increase(\(expression)[5m]))",
+            features: features
+        )
+    }
+
+    /// Counts from the recording where it exists, and otherwise from the series as sent.
+    func count(in slots: Slots, from storage: any TrafficStorage) async throws -> EventCounts {
+        try TrafficCounter.check(slots.range)
+        let reader = RecordingReader(recording: recording, storage: storage)
+        let counts = try await reader.count(try await reader.times(within: slots.range), of: slots)
+        {
+            try await Self.count(source, in: $0, from: storage, usesMeshRecordings: true)
+        }
+        return try EventCounts(counts, in: storage.memory)
+    }
+
+    /// Each flow has the labels of its budget, and its ``EventKind``.
+    private static func count(
+        _ source: Source,
+        in slots: Slots,
+        from storage: any TrafficStorage,
+        usesMeshRecordings: Bool
+    ) async throws -> TrafficCounts {
+        let counts =
+            switch source {
+            case .workload(let workload):
+                try await workload.count(
+                    in: slots,
+                    from: storage,
+                    usesRecordings: usesMeshRecordings
+                )
+            case .counters(let counters): try await counters.count(in: slots, from: storage)
+            case .queries(let queries): try await queries.count(in: slots, from: storage)
+            }
+        try EventCounts.checkSize(of: counts)
+        return counts
+    }
+}
+
+extension VectorSelector {
+    /// Whether it has no offset and no `@`.
+    var isPlain: Bool { shift.offset == 0 && shift.offsetExpression == nil && shift.at == nil }
+}

@@ -1,0 +1,86 @@
+internal import MetricsModel
+
+/// Counts the requests to a workload as the report of services does.
+struct WorkloadIndicator: Sendable {
+    let party: Party
+    let kind: MetricKind
+    /// Seconds; nil if failures are bad.
+    let latency: Double?
+
+    private var selection: TrafficSelection {
+        let names = [
+            ("workload", party.name), ("namespace", party.namespace), ("cluster", party.cluster),
+        ]
+        return TrafficSelection(
+            kind: kind,
+            measure: latency == nil ? .requests : .durations,
+            matchers: names.filter { !$1.isEmpty }.map { LabelMatcher(name: $0, equals: $1) }
+        )
+    }
+
+    func sources() throws -> [[LabelMatcher]] {
+        try selection.sources() + (unrouted(to: [])?.sources() ?? [])
+    }
+
+    func count(
+        in slots: Slots,
+        from storage: any TrafficStorage,
+        usesRecordings: Bool
+    ) async throws -> TrafficCounts {
+        let counter = TrafficCounter(storage: storage)
+        let count = usesRecordings ? counter.count(_:in:) : counter.countSent(_:in:)
+        let traffic = try await count(selection, slots)
+        var (flows, events) = (traffic.flows, TrafficCounts(slots, in: storage.memory))
+        events.doubts = traffic.doubts.union(kind.remark.map { [ByteString($0)] } ?? [])
+        if let unrouted = try unrouted(to: flows.map { $0.labels.first(of: "host") }) {
+            let lost = try await count(unrouted, slots)
+            flows += lost.flows.filter { ResponseCode($0.labels.first(of: "code")).neverArrived }
+            events.doubts.formUnion(lost.doubts)
+        }
+        for flow in flows {
+            try events.add([], as: .all, covering: flow.coverage)
+            let isFailure = flow.labels.first(of: "outcome") == Flow.Outcome.failure.rawValue
+            for (bucket, values) in flow.rows {
+                try events.add(values, as: .all)
+                if latency.map({ bucket.lower >= $0 }) ?? isFailure {
+                    try events.add(values, as: .bad)
+                } else if let latency, bucket.upper > latency {
+                    try events.add(values, as: .uncertain)
+                    events.noteBound(latency, in: bucket)
+                }
+            }
+        }
+        return events
+    }
+
+    /// Selects the requests that found no pod behind some hosts, or behind the service with the name of the workload.
+    ///
+    /// Istio reports these without a workload, so a total outage would otherwise cost no budget.
+    private func unrouted(to hosts: [String]) throws -> TrafficSelection? {
+        guard kind.isOfIstio, latency == nil else { return nil }
+        func literal(_ text: String) -> String {
+            #"\Q"# + text.replacing(#"\E"#, with: #"\E\\E\Q"#) + #"\E"#
+        }
+        let own =
+            literal(party.name + (party.namespace.isEmpty ? "" : "." + party.namespace))
+            + #"(\..*)?"#
+        let pattern = (hosts.filter { !$0.isEmpty }.distinctByBytes().map(literal) + [own]).joined(
+            separator: "|"
+        )
+        return TrafficSelection(
+            kind: kind,
+            measure: .requests,
+            matchers: [
+                LabelMatcher(name: "workload", equals: ""),
+                try LabelMatcher(name: "host", operation: .matches, value: pattern),
+            ],
+            seriesMatchers: [
+                try LabelMatcher(
+                    name: "destination_service",
+                    operation: .matches,
+                    value: pattern + "|"
+                )
+            ]
+        )
+    }
+}
