@@ -1,0 +1,82 @@
+internal import JSONCoding
+internal import MetricsModel
+
+/// The course of one budget over its period, the incidents that used it, and the periods before.
+struct BudgetHistory {
+    let report: ObjectiveReport
+    let objective: Objective
+    let budget: Labels
+    /// The counts of the period so far, with the edges of ``slots(of:)``.
+    let counts: EventCounts
+
+    private static let earlierCount = 6
+    private static let maximumIncidents = 20
+
+    /// Blocks have summaries for whole hours, so longer spans are not divided more finely.
+    static func slots(of span: ClosedRange<Int64>) -> Slots {
+        Slots(
+            span,
+            length: span.length <= 3 * Slots.day
+                ? Recording.interval : span.length <= 100 * Slots.day ? Slots.hour : 6 * Slots.hour
+        )
+    }
+
+    func json(from storage: any TrafficStorage) async throws -> JSON {
+        let (span, calendar, isMonthly) = (
+            counts.slots.range, objective.calendar, report.isMonthly(objective)
+        )
+        let earlier = sequence(first: span) {
+            isMonthly
+                ? calendar.span(of: calendar.month(at: $0.lowerBound))
+                : $0.lowerBound - span.length...$0.lowerBound
+        }.prefix(Self.earlierCount + 1).dropFirst().map(\.self)
+        let slots = Self.slots(of: span)
+        // A rolling budget at any time of this period also has events of the one before.
+        let edges =
+            earlier.map(\.lowerBound)
+            + (isMonthly ? [span.lowerBound] : slots.edges.map { $0 - span.length })
+        let before = try await objective.indicator.count(
+            in: Slots(edges: Set(edges).sorted()),
+            from: storage
+        )
+        let points = slots.edges.map { time -> JSON in
+            let window = (isMonthly ? span.lowerBound : time - span.length)...time
+            let events = before.events(of: budget, in: window).adding(
+                counts.events(of: budget, in: window)
+            )
+            return .array([
+                JSON(time: time), objective.budgetLeft(after: events).map(JSON.number) ?? .null,
+            ])
+        }
+        let incidents = incidents(in: slots)
+        return [
+            "history": points, "incidents": Array(incidents.prefix(Self.maximumIncidents)),
+            "incident_count": incidents.count,
+            "periods": earlier.map {
+                report.period($0, of: objective).appending(
+                    before.json(of: budget, in: $0, objective)
+                )
+            },
+            "earlier_warnings": before.doubts.subtracting(counts.doubts).sorted().map(\.string),
+        ]
+    }
+
+    /// The times in which the target was missed, the one with the most bad events first.
+    private func incidents(in slots: Slots) -> [JSON] {
+        var missed = Coverage()
+        for slot in 0..<slots.count
+        where objective.burnRate(of: counts.events(of: budget, in: slots[slot])) ?? 0 > 1 {
+            missed.add(slots[slot])
+        }
+        let allowed = objective.allowedRatio * counts.events(of: budget, in: slots.range).all
+        return missed.spans.map { ($0, counts.events(of: budget, in: $0)) }.sorted {
+            $0.1.bad > $1.1.bad
+        }.map { span, events in
+            [
+                "start": JSON(time: span.lowerBound), "end": JSON(time: span.upperBound),
+                "events": JSON(events.all), "bad": JSON(events.bad),
+                "used": JSON(events.bad / allowed, digits: 6),
+            ]
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package import MetricsModel
+
+/// The share of events that has to be good within a period.
+package struct Objective: Sendable {
+    package let name: String
+    package var description = ""
+    /// Percent; above 0 and below 100.
+    package let target: Double
+    /// The milliseconds of a rolling period; nil for calendar months.
+    package var period: Int64? = 30 * Slots.day
+    package var calendar = MonthCalendar.utc
+    package let indicator: Indicator
+    /// The labels that its series and alerts get.
+    package var labels = Labels.empty
+    /// The lengths in milliseconds for which the burn rate is a series.
+    package var windows: Set<Int64> = [Slots.hour]
+
+    package static let burnRateName = "engram:objective:burn_rate"
+    package static let budgetName = "engram:objective:budget_left"
+    /// The labels that tell its series from each other and from those of other objectives.
+    package static let ownLabels = (name: "objective", indicator: "indicator", window: "window")
+    /// The milliseconds that a period or a window may have.
+    package static let lengths = Slots.minute...366 * Slots.day
+
+    package init(name: String, target: Double, indicator: Indicator) {
+        (self.name, self.target, self.indicator) = (name, target, indicator)
+    }
+
+    /// The share of events that may be bad.
+    package var allowedRatio: Double { (100 - target) / 100 }
+
+    /// The rolling period that ends at a time, or the whole month around it.
+    func span(at time: Int64) -> ClosedRange<Int64> {
+        period.map { time - $0...time } ?? calendar.span(of: calendar.month(at: time))
+    }
+
+    /// Nine decimals hide that a target such as 99.9 is no binary fraction; nil without events.
+    func burnRate(of events: Events) -> Double? {
+        events.errorRatio.map { ($0 / allowedRatio * 1e9).rounded() / 1e9 }
+    }
+
+    /// The share of the budget that is left, which may be negative; nil without events.
+    func budgetLeft(after events: Events) -> Double? {
+        burnRate(of: events).map { ((1 - $0) * 1e9).rounded() / 1e9 }
+    }
+}

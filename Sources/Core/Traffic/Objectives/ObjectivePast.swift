@@ -1,0 +1,68 @@
+internal import MetricsModel
+
+/// The older counts that the evaluations of an objective need for up to an hour.
+///
+/// It has only the few slots through which the starts of the windows will move, so its size does not depend on the period.
+package struct ObjectivePast: Sendable, Equatable {
+    /// Everything that decides which counts are needed.
+    struct Plan: Equatable {
+        let indicator: String
+        let windows: Set<Int64>
+        let period: Int64?
+        let zone: String
+        /// The evaluation times for which it holds.
+        let times: ClosedRange<Int64>
+
+        /// Later events are counted again by each evaluation.
+        var end: Int64 {
+            times.lowerBound.roundedDown(to: Recording.interval) - Slots.hour - Recording.interval
+        }
+
+        init(of objective: Objective, at time: Int64) {
+            (indicator, windows) = (objective.indicator.recording.id, objective.windows)
+            (period, zone) = (objective.period, objective.calendar.zone)
+            // Objectives read their past at different minutes of the hour.
+            let offset = Int64((UInt64(indicator, radix: 16) ?? 0) % UInt64(Slots.hour))
+            let start = (time - offset).roundedDown(to: Slots.hour) + offset
+            times = start...start + Slots.hour
+        }
+    }
+
+    let plan: Plan
+    /// Whether samples existed just after its end; if they appear later, a sender has caught up or imported its past.
+    let wasContinued: Bool
+    private(set) var counts: EventCounts
+
+    /// The bytes that it holds.
+    package var size: Int { counts.size + 8 * counts.slots.edges.count }
+
+    init(
+        of objective: Objective,
+        _ plan: Plan,
+        isContinued: Bool,
+        from storage: any TrafficStorage
+    ) async throws {
+        let (first, step) = (plan.times.lowerBound, Recording.interval)
+        var edges: Set<Int64> = [plan.end - step, plan.end]
+        if plan.period == nil { edges.insert(objective.span(at: first).lowerBound) }
+        for length in plan.windows.union(plan.period.map { [$0] } ?? []) {
+            edges.formUnion(
+                stride(
+                    from: (first - length).roundedDown(to: step),
+                    to: plan.times.upperBound - length + step,
+                    by: Int(step)
+                )
+            )
+        }
+        (self.plan, wasContinued) = (plan, isContinued)
+        counts = try await objective.indicator.count(
+            in: Slots(edges: edges.filter { $0 <= plan.end }.sorted()),
+            from: storage
+        )
+        counts.memory = nil
+    }
+
+    package static func == (left: ObjectivePast, right: ObjectivePast) -> Bool {
+        left.plan == right.plan && left.wasContinued == right.wasContinued
+    }
+}
