@@ -168,7 +168,7 @@ let roles = layer("Roles") {
         "Ruling",
         [
             "BackgroundWork", "CHashing", "ClusterInterface", "Machine", "MetricsModel", "PromQL",
-            "Scheduling", "Telemetry", "YAMLCoding", lifecycle, logging, metrics,
+            "Scheduling", "Telemetry", "Traffic", "YAMLCoding", lifecycle, logging, metrics,
         ]
     )
     tests(

@@ -20,7 +20,7 @@ public struct RuleServer: Sendable {
 
     /// All groups by namespace, as YAML, but those of the folder of the server.
     public func groups(environment: [String: String]) async throws -> String {
-        try await send(.GET, "?source=api", nil, environment)
+        try await send(.GET, "?source=api&objectives=true", nil, environment)
     }
 
     /// Creates or replaces a group.

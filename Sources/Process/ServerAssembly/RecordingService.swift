@@ -11,7 +11,7 @@ package import StorageSchema
 internal import Synchronization
 internal import Traffic
 
-/// Gives the tenants with `limits.recordServices` their alerts, and records their traffic.
+/// Records the events of objectives and the traffic of tenants with `limits.recordServices`, which also get its alerts.
 package final class RecordingService: Service {
     private let builder: RoleBuilder
     private let store: any SQLStore
@@ -63,9 +63,13 @@ package final class RecordingService: Service {
                         limits.limits(for: $0).recordServices
                     }
                 )
-                recordings.withLock {
-                    $0 = Dictionary(uniqueKeysWithValues: wanted.map { ($0, Recording.ofMesh) })
+                var all: [TenantID: [Recording]] = wanted.reduce(into: [:]) {
+                    $0[$1] = Recording.ofMesh
                 }
+                for (key, objective) in rules.objectives {
+                    all[key.tenant, default: []].append(objective.indicator.recording)
+                }
+                recordings.withLock { $0 = all }
                 rules.provide(alerts, in: MeshAlerts.namespace, to: wanted)
             }
         }

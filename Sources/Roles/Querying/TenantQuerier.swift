@@ -1,6 +1,7 @@
 public import ClusterInterface
 public import MetricsModel
 package import PromQL
+package import Traffic
 
 /// Evaluates expressions of rules with a querier, by the features of their tenant.
 public struct TenantQuerier: ExpressionEvaluator {
@@ -89,6 +90,23 @@ public struct TenantQuerier: ExpressionEvaluator {
         )
         request.isForRule = true
         return request
+    }
+}
+
+extension TenantQuerier: TrafficReader {
+    package func readTraffic<Value: Sendable>(
+        of tenant: TenantID,
+        at time: Int64,
+        for purpose: String,
+        _ body: @escaping @Sendable (any TrafficStorage) async throws -> Value
+    ) async throws -> Value {
+        try await querier.readTraffic(
+            of: TenantSet(tenant),
+            in: TimeRange(start: time, end: time),
+            for: purpose,
+            isForRule: true,
+            body
+        ).value
     }
 }
 

@@ -3,6 +3,15 @@ package import MetricsModel
 package import PromQL
 package import Traffic
 
+extension MemoryTenant: TrafficReader {
+    package func readTraffic<Value: Sendable>(
+        of tenant: TenantID,
+        at time: Int64,
+        for purpose: String,
+        _ body: @escaping @Sendable (any TrafficStorage) async throws -> Value
+    ) async throws -> Value { try await body(self) }
+}
+
 extension MemoryTenant: TrafficStorage {
     package var memory: MemoryAccount { .unbounded() }
 

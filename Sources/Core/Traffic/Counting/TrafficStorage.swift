@@ -43,7 +43,7 @@ package protocol TrafficStorage: Sendable {
 package struct TrafficError: Error, CustomStringConvertible {
     package let description: String
 
-    init(_ description: String) { self.description = description }
+    package init(_ description: String) { self.description = description }
 }
 
 extension LabelMatcher {

@@ -12,6 +12,8 @@ package struct Indicator: Sendable {
     let source: Source
     /// Its id depends only on the events, so the counts survive any other change of the objective.
     package let recording: Recording
+    /// The bytes of its names, selectors or queries.
+    let textSize: Int
 
     /// Queries have this text in place of the length of their window.
     package static let window = "{{.window}}"
@@ -19,9 +21,9 @@ package struct Indicator: Sendable {
     private static let reach = 400 * Slots.day
 
     private init(_ source: Source, identity: [String], sources: [[LabelMatcher]]) {
-        let bytes = identity.flatMap { Array($0.utf8) + [0xFF] }
+        let bytes = Array(identity.map { Array($0.utf8) }.joined(separator: [0xFF]))
         let hash = bytes.withUnsafeBytes { Fingerprint(seed: TenantSeed(.anonymous), key: $0) }
-        self.source = source
+        (self.source, textSize) = (source, bytes.count)
         recording = Recording(
             id: String(hash.low, radix: 16),
             metric: Recording.prefix + "events",

@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// The months of a time zone; a month is numbered as twelve times its year, plus the months before it.
 package struct MonthCalendar: Sendable {
-    let zone: String
+    package let zone: String
     /// The first millisecond of a month, since the Unix epoch.
     private let start: @Sendable (_ month: Int64) -> Int64
 

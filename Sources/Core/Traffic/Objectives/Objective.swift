@@ -14,6 +14,8 @@ package struct Objective: Sendable {
     package var labels = Labels.empty
     /// The lengths in milliseconds for which the burn rate is a series.
     package var windows: Set<Int64> = [Slots.hour]
+    /// The expressions of its recordings and of its alerts with windows, which read only its newest samples.
+    package var expressions: [String] = []
 
     package static let burnRateName = "engram:objective:burn_rate"
     package static let budgetName = "engram:objective:budget_left"
@@ -25,6 +27,9 @@ package struct Objective: Sendable {
     package init(name: String, target: Double, indicator: Indicator) {
         (self.name, self.target, self.indicator) = (name, target, indicator)
     }
+
+    /// About the bytes that it takes, with its parsed queries.
+    package var memorySize: Int { 4096 + 2 * description.utf8.count + 16 * indicator.textSize }
 
     /// The share of events that may be bad.
     package var allowedRatio: Double { (100 - target) / 100 }

@@ -44,6 +44,7 @@ public struct RuleConfigurationAPI: Sendable {
         "the namespace, in the path",
         example: "node"
     )
+    private static let objectives = Route.Parameter("objectives", "`true` lists objectives too")
     private static let group = Route.Parameter("group", "the group, in the path", example: "disks")
 
     /// - Parameter states: Answers requests that want the JSON of Prometheus.
@@ -61,8 +62,10 @@ public struct RuleConfigurationAPI: Sendable {
             route(
                 [.get],
                 "",
-                "Lists the rule groups of the tenant as YAML, by namespace; the parameters after the first are for the JSON of Prometheus.",
-                parameters: [.init("source", "`api` leaves out the groups of the folder")]
+                "Lists the rule groups of the tenant as YAML, by namespace; the parameters after the first two are for the JSON of Prometheus.",
+                parameters: [
+                    .init("source", "`api` leaves out the groups of the folder"), Self.objectives,
+                ]
                     + RuleFilter.parameters
             ) {
                 call in
@@ -81,7 +84,7 @@ public struct RuleConfigurationAPI: Sendable {
                 [.get],
                 "/{namespace}",
                 "Lists the rule groups of one namespace.",
-                parameters: [Self.namespace]
+                parameters: [Self.namespace, Self.objectives]
             ) { try await list($0, in: try $0.name("namespace")) },
             route(
                 [.get],
@@ -103,7 +106,7 @@ public struct RuleConfigurationAPI: Sendable {
             route(
                 [.post],
                 "/{namespace}",
-                "Creates or replaces a rule group; the body is the group as YAML.",
+                "Creates or replaces a rule group; the body is the group as YAML, or an [objective](../guides/objectives.md), or a file with objectives.",
                 parameters: [Self.namespace],
                 write
             ),
@@ -218,7 +221,11 @@ public struct RuleConfigurationAPI: Sendable {
         in namespace: String?,
         hasFolder: Bool = true
     ) async throws -> Response {
+        // A client that knows only groups would refuse an objective, or delete it as a leftover.
+        let hasObjectives =
+            FormParameters(urlOf: call.request, call.context).first("objectives") == "true"
         let found = try await documents(of: call.tenant, hasFolder: hasFolder)
+            .filter { hasObjectives || !RuleGroupDocument.isObjective($0.value) }
             .filter { namespace?.hasSameBytes(as: $0.key.namespace) ?? true }
         let namespaces = Dictionary(grouping: found) { ByteString($0.key.namespace) }
             .sorted { $0.key < $1.key }.map { namespace, groups in
@@ -239,20 +246,43 @@ public struct RuleConfigurationAPI: Sendable {
 
     @Sendable private func write(_ call: Call) async throws -> Response {
         let namespace = try call.name("namespace")
-        return try await put(
-            try Self.document(try await Self.body(of: call)),
-            in: namespace,
-            call
-        )
+        return try await put(try await Self.body(of: call), in: namespace, call)
     }
 
-    /// Stores a group if the tenant may have it.
-    private func put(
-        _ document: RuleGroupDocument,
-        in namespace: String,
-        _ call: Call
-    ) async throws -> Response {
-        let limits = limits.limits(for: call.tenant)
+    /// Stores all groups of a text if the tenant may have them, and otherwise none.
+    private func put(_ yaml: String, in namespace: String, _ call: Call) async throws -> Response {
+        let (documents, warnings) = try Self.parse(yaml)
+        let (limits, inFolder) = (limits.limits(for: call.tenant), folderGroups(call.tenant))
+        var texts: [RuleGroupKey: String] = [:]
+        for document in documents {
+            try Self.checkLimits(of: document, limits)
+            try Self.checkSources(of: document.group, call, limits)
+            let key = RuleGroupKey(
+                tenant: call.tenant,
+                namespace: namespace,
+                name: document.group.name
+            )
+            guard inFolder[key] == nil else { throw Self.folderRefusal }
+            try await charge(document.group, as: key, call)
+            texts[key] = document.yaml
+        }
+        do {
+            try await store.writeRuleGroups(
+                texts,
+                of: call.tenant,
+                author: call.context.caller?.name ?? "",
+                maximumCount: limits.maxRuleGroups
+            )
+        } catch let error as RuleGroupLimitReached {
+            throw APIError(
+                .badData,
+                "per-user rule groups limit (limit: \(error.limit) actual: \(error.count)) exceeded"
+            )
+        }
+        return await accepted(warnings: warnings)
+    }
+
+    private static func checkLimits(of document: RuleGroupDocument, _ limits: TenantLimits) throws {
         let (count, limit) = (document.group.rules.count, limits.maxRulesPerRuleGroup)
         guard limit == 0 || count <= limit else {
             throw APIError(
@@ -268,35 +298,15 @@ public struct RuleConfigurationAPI: Sendable {
                 "per-user minimum evaluation interval (limit: \(texts[1]) actual: \(texts[0])) not reached"
             )
         }
-        try Self.checkSources(of: document.group, call, limits)
-        let key = RuleGroupKey(
-            tenant: call.tenant,
-            namespace: namespace,
-            name: document.group.name
-        )
-        guard folderGroups(call.tenant)[key] == nil else { throw Self.folderRefusal }
-        try await charge(document.group, as: key, call)
-        do {
-            try await store.writeRuleGroups(
-                [key: document.yaml],
-                of: call.tenant,
-                author: call.context.caller?.name ?? "",
-                maximumCount: limits.maxRuleGroups
-            )
-        } catch let error as RuleGroupLimitReached {
-            throw APIError(
-                .badData,
-                "per-user rule groups limit (limit: \(error.limit) actual: \(error.count)) exceeded"
-            )
-        }
-        return await accepted(warnings: document.warnings)
     }
 
     /// Takes the memory of a group until the process has read it; a group that is no larger than before is never refused.
     private func charge(_ group: RuleGroup, as key: RuleGroupKey, _ call: Call) async throws {
         let memory = call.context.memory
         guard (try? memory.take(group.memorySize, for: .definitions)) == nil else { return }
-        let former = try await documents(of: call.tenant)[key].flatMap { try? Self.document($0) }
+        let former = try await documents(of: call.tenant)[key].flatMap {
+            try? Self.parse($0).documents.first
+        }
         try memory.take(group.memorySize - (former?.group.memorySize ?? 0), for: .definitions)
     }
 
@@ -367,7 +377,7 @@ public struct RuleConfigurationAPI: Sendable {
         guard !row.document.isEmpty else {
             return try await delete(call, "group does not exist") { $0 == key }
         }
-        return try await put(try Self.document(row.document), in: key.namespace, call)
+        return try await put(row.document, in: key.namespace, call)
     }
 
     private func accepted(warnings: [RuleProblem] = []) async -> Response {
@@ -403,9 +413,11 @@ public struct RuleConfigurationAPI: Sendable {
         return text
     }
 
-    private static func document(_ yaml: String) throws -> RuleGroupDocument {
+    static func parse(
+        _ yaml: String
+    ) throws -> (documents: [RuleGroupDocument], warnings: [RuleProblem]) {
         do throws(RuleFileError) {
-            return try RuleGroupDocument(yaml: yaml, features: .all)
+            return try RuleGroupDocument.posted(yaml)
         } catch {
             throw APIError(.badData, error.problems.map(\.description).joined(separator: ", "))
         }

@@ -95,9 +95,12 @@ extension Querier {
         of tenants: TenantSet,
         in range: TimeRange,
         for purpose: String,
+        isForRule: Bool = false,
         _ body: @escaping @Sendable (any TrafficStorage) async throws -> Value
     ) async throws -> ReadAnswer<Value> {
-        try await gate.run(QuerySubject(.services, tenants, purpose, in: range)) { read in
+        var subject = QuerySubject(.services, tenants, purpose, in: range)
+        subject.isForRule = isForRule
+        return try await gate.run(subject) { read in
             try await body(TrafficRead(read: read, admission: self.admission, memory: read.memory))
         }
     }

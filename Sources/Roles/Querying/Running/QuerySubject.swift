@@ -17,7 +17,7 @@ public struct QuerySubject: Sendable {
     public let step: Int64
     public let origin: QueryOrigin
     /// Whether a rule needs the answer, and no client.
-    let isForRule: Bool
+    var isForRule: Bool
 
     /// What rules of ``QueryRejection`` call it; nil if they do not apply.
     let ruleKind: QueryRule.Kind?

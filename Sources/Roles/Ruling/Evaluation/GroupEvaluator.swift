@@ -3,6 +3,7 @@ public import MetricsModel
 internal import PromQL
 package import Scheduling
 internal import Telemetry
+internal import Traffic
 
 /// Evaluates rule groups: queries, writes the results, and says which alerts are to be sent.
 public struct GroupEvaluator: Sendable {
@@ -69,6 +70,14 @@ public struct GroupEvaluator: Sendable {
             $0 + LargeTexts.excess(of: $1.0, $1.1)
         }
         var size = RuleMemory.size(of: group, state)
+        let objective = group.objective.map {
+            ObjectiveEvaluation(
+                $0,
+                of: tenant,
+                reader: evaluator as? any TrafficReader,
+                after: state.past
+            )
+        }
         for (index, rule) in group.rules.enumerated() {
             if Task.isCancelled { throw EvaluationPostponed(CancellationError()) }
             excess -= LargeTexts.excess(of: rule, state.rules[index])
@@ -77,6 +86,7 @@ public struct GroupEvaluator: Sendable {
                 context: self,
                 options: options,
                 rule: rule,
+                objective: objective,
                 limit: Self.smaller(group.limit, limits.maxRuleEvaluationResults),
                 room: LargeTexts.Room(
                     besides: excess,
@@ -106,6 +116,10 @@ public struct GroupEvaluator: Sendable {
         }
         if notifications.contains(where: \.isResolved) { keepFiring(&state, &notifications) }
         await endAbandoned(&state, of: tenant, at: slot - offset)
+        let past = objective?.past(at: slot - offset)
+        // Without the memory for it, the past is counted again by each evaluation.
+        let room = RuleMemory(options.memory, besides: size - (state.past?.size ?? 0))
+        state.past = past.flatMap { (try? room.cover($0.size)) == nil ? nil : $0 }
         state.lastSlot = slot
         if options.isMadeUp { state.madeUpCount += 1 }
         state.evaluatedAt = Int64(start * 1000)

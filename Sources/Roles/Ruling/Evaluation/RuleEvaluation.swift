@@ -6,6 +6,8 @@ struct RuleEvaluation {
     let context: GroupEvaluator
     var options: EvaluationOptions
     let rule: Rule
+    /// nil unless the group was made from an objective.
+    let objective: ObjectiveEvaluation?
     /// The most series or alerts; 0 for no limit.
     let limit: Int
     let room: LargeTexts.Room
@@ -61,7 +63,13 @@ struct RuleEvaluation {
     }
 
     func result(of expression: String, at time: Int64) async throws -> ExpressionResult {
-        try await context.evaluator.result(of: expression, of: tenant, reading: sources, at: time)
+        if let counted = try await objective?.result(of: expression, at: time) { return counted }
+        return try await context.evaluator.result(
+            of: expression,
+            of: tenant,
+            reading: sources,
+            at: time
+        )
     }
 
     /// Writes the results, and ends the series that have no result any more.

@@ -1,5 +1,6 @@
 internal import MetricsModel
 internal import Scheduling
+internal import Traffic
 
 /// Charges the claim of a group for what one of its rules remembers: alerts, and the series that it has written.
 struct RuleMemory: Sendable {
@@ -41,14 +42,14 @@ struct RuleMemory: Sendable {
     }
 
     static func size(of group: RuleGroup, _ state: GroupState) -> Int {
-        zip(group.rules, state.rules).reduce(0) { $0 + size(of: $1.0, $1.1) }
+        zip(group.rules, state.rules).reduce(state.past?.size ?? 0) { $0 + size(of: $1.0, $1.1) }
     }
 }
 
 extension RuleGroup {
     /// About the bytes of the group in a ruler, with its text, its templates and an empty state.
     package var memorySize: Int {
-        rules.reduce(4096) { size, rule in
+        rules.reduce(4096 + (objective?.memorySize ?? 0)) { size, rule in
             let fields = (rule.labels + rule.annotations).reduce(0) {
                 $0 + 256 + 8 * ($1.name.utf8.count + $1.text.utf8.count)
             }

@@ -128,7 +128,7 @@ enum GroupForm {
     }
 
     /// In quotes, so that a number stays a text, or as a block if it has several lines.
-    private static func text(_ node: YAMLNode) -> YAMLNode {
+    static func text(_ node: YAMLNode) -> YAMLNode {
         let text = node.text ?? ""
         return YAMLNode(.scalar(text, text.utf8.contains(UInt8(ascii: "\n")) ? .block : .quoted))
     }

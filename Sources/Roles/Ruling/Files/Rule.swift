@@ -1,4 +1,5 @@
 public import MetricsModel
+package import Traffic
 
 /// A recording or alerting rule.
 public struct Rule: Sendable {
@@ -77,6 +78,8 @@ public struct RuleGroup: Sendable {
     /// The tenants whose data the rules read; empty for that of the group's own tenant.
     public var sourceTenants: [TenantID] = []
     public var rules: [Rule]
+    /// The objective from which the rules were made; nil for an ordinary group.
+    package var objective: Objective?
 
     public init(
         name: String,

@@ -7,6 +7,7 @@ extension RuleFileReader {
     private struct Source {
         var namespace: String?
         var groups: YAMLNode?
+        var objectives: [YAMLNode] = []
     }
 
     mutating func parts(in roots: [YAMLNode]) -> [RuleFile.Part] {
@@ -17,8 +18,8 @@ extension RuleFileReader {
         var names: [ByteString?: Set<ByteString>] = [:]
         return sources.map { source in
             let nodes = source.groups.map { elements(of: $0, "groups") } ?? []
-            let documents = nodes.map { node in
-                let group = self.group(node)
+            let documents = (nodes + source.objectives).enumerated().map { index, node in
+                let group = index < nodes.count ? self.group(node) : self.group(ofObjective: node)
                 let namespace = source.namespace.map { ByteString($0) }
                 let isNew = names[namespace, default: []].insert(ByteString(group.name)).inserted
                 if !isNew, !group.name.isEmpty {
@@ -31,14 +32,23 @@ extension RuleFileReader {
         }
     }
 
+    /// Whether a document is a file with objectives, and not a single group or objective.
+    static func hasObjectives(_ node: YAMLNode) -> Bool { node["objectives"] != nil }
+
     private mutating func sources(in node: YAMLNode) -> [Source] {
         if let list = node.sequence, !list.isEmpty, list.allSatisfy({ $0["kind"] != nil }) {
             return list.flatMap { sources(in: $0) }
         }
         if let kind = node["kind"]?.text { return sources(inResource: node, of: kind) }
-        _ = entries(of: node, "the file", ["namespace", "groups"])
+        _ = entries(of: node, "the file", ["namespace", "groups", "objectives"])
         let namespace = node["namespace"].map { text($0, "namespace") } ?? ""
-        return [Source(namespace: namespace.isEmpty ? nil : namespace, groups: node["groups"])]
+        return [
+            Source(
+                namespace: namespace.isEmpty ? nil : namespace,
+                groups: node["groups"],
+                objectives: elements(of: node.section("objectives"), "objectives")
+            )
+        ]
     }
 
     /// The namespace of a `PrometheusRule` is `NAMESPACE/NAME`, or its name alone.

@@ -27,6 +27,8 @@ struct RuleFileReader {
     /// The group and the rule that are being read.
     var place = ""
     var entryCount = 0
+    /// The bytes of the objectives that were read, whose rules are far larger than their text.
+    var objectivesSize = 0
     private var inheritedSize = 0
 
     init(features: LanguageFeatures) { self.features = features }
@@ -51,6 +53,7 @@ struct RuleFileReader {
     // MARK: Groups
 
     mutating func group(_ node: YAMLNode) -> RuleGroup {
+        guard !ObjectiveForm.describes(node) else { return self.group(ofObjective: node) }
         var group = RuleGroup(name: "")
         var labels: [Rule.Field] = []
         var rules: [YAMLNode] = []
@@ -241,7 +244,7 @@ struct RuleFileReader {
         }
     }
 
-    private mutating func checkLabels(_ labels: [Rule.Field], at node: YAMLNode) {
+    mutating func checkLabels(_ labels: [Rule.Field], at node: YAMLNode) {
         for label in labels where label.name.isEmpty || label.name == Labels.metricName {
             report("invalid label name: \(label.name)", at: node)
         }

@@ -26,7 +26,8 @@ public struct RuleGroupDocument: Sendable {
     public var yaml: String { YAMLWriter.text(of: normalized) }
 
     private var normalized: YAMLNode {
-        GroupForm.normalized(GroupForm.adapted(source), limit: group.limit)
+        guard group.objective == nil else { return ObjectiveForm.normalized(source) }
+        return GroupForm.normalized(GroupForm.adapted(source), limit: group.limit)
     }
 
     /// Reads and checks a group.
@@ -53,6 +54,39 @@ public struct RuleGroupDocument: Sendable {
     init(_ group: RuleGroup, from source: YAMLNode) {
         self.group = group
         self.source = source
+    }
+
+    /// Reads the body of a request: one group or objective, or a file with objectives.
+    package static func posted(
+        _ yaml: String
+    ) throws(RuleFileError) -> (documents: [RuleGroupDocument], warnings: [RuleProblem]) {
+        let roots = (try? YAMLReader.documents(in: yaml, limits: limits)) ?? []
+        guard roots.contains(where: RuleFileReader.hasObjectives) else {
+            let document =
+                roots.count == 1
+                ? try RuleGroupDocument(roots[0], .all)
+                : try RuleGroupDocument(yaml: yaml, features: .all)
+            return ([document], document.warnings)
+        }
+        var reader = RuleFileReader(features: .all)
+        let documents = reader.parts(in: roots).flatMap(\.documents).filter {
+            !$0.group.rules.isEmpty
+        }
+        let warnings = try reader.finish()
+        guard !documents.isEmpty,
+            Set(documents.map { ByteString($0.group.name) }).count == documents.count
+        else {
+            throw RuleFileError(
+                "the file must have objectives, each with another name",
+                at: roots[0].position
+            )
+        }
+        return (documents, warnings)
+    }
+
+    /// Whether a stored document is an objective; in their form, only the fields of the document itself begin a line.
+    package static func isObjective(_ document: String) -> Bool {
+        document.utf8.contains("\ntarget:".utf8)
     }
 
     /// Reads what ``yaml(_:hasGroupLabels:)`` writes.
@@ -94,13 +128,20 @@ public struct RuleGroupDocument: Sendable {
     /// - Parameter namespace: nil for a file that Prometheus can read too.
     public static func file(_ groups: [RuleGroupDocument], namespace: String?) -> String {
         let name = namespace.map { [YAMLNode.Entry("namespace", YAMLNode(.scalar($0, .quoted)))] }
-        let list = YAMLNode.Entry("groups", YAMLNode(.sequence(groups.map(\.normalized))))
-        return YAMLWriter.text(of: YAMLNode(.mapping((name ?? []) + [list])))
+        let lists = [("groups", false), ("objectives", true)].compactMap { key, isObjective in
+            let nodes = groups.filter { ($0.group.objective != nil) == isObjective }.map(
+                \.normalized
+            )
+            return nodes.isEmpty && isObjective
+                ? nil : YAMLNode.Entry(key, YAMLNode(.sequence(nodes)))
+        }
+        return YAMLWriter.text(of: YAMLNode(.mapping((name ?? []) + lists)))
     }
 
     private static func node(of document: String, hasGroupLabels: Bool) throws -> YAMLNode {
         let node = GroupForm.adapted(try root(of: document, listLimits))
-        return hasGroupLabels ? node : GroupForm.withoutGroupLabels(node)
+        return hasGroupLabels || ObjectiveForm.describes(node)
+            ? node : GroupForm.withoutGroupLabels(node)
     }
 
     /// The only document of a text; an empty mapping if there is none.

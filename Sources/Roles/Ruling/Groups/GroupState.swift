@@ -1,4 +1,5 @@
 public import MetricsModel
+internal import Traffic
 
 /// A rule with alerts that has left its group.
 public struct DepartedRule: Sendable, Equatable, Codable {
@@ -30,6 +31,13 @@ public struct GroupState: Sendable, Equatable, Codable {
     var arrival: SampleArrival?
     /// Why alerts of the tenant do not reach a receiver; nil if they do, or if the group has none.
     public internal(set) var deliveryError: String?
+    /// The older counts of the group's objective; they are not stored, but counted again.
+    var past: ObjectivePast?
+
+    private enum CodingKeys: CodingKey {
+        case lastSlot, evaluatedAt, evaluationSeconds, madeUpCount, missedCount, rules, abandoned,
+            departed, standing, arrival, deliveryError
+    }
 
     public init() {}
 

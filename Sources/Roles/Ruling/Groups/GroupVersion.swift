@@ -1,5 +1,6 @@
 internal import CHashing
 internal import MetricsModel
+internal import Traffic
 
 /// Tells whether a group has changed, also after a restart and in another process.
 struct GroupVersion: Sendable, Equatable, Codable {
@@ -15,6 +16,12 @@ struct GroupVersion: Sendable, Equatable, Codable {
             parts += [rule.kind.rawValue, rule.name, rule.expression]
             parts += ["\(rule.pendingTime)", "\(rule.keepFiringTime)", "\(rule.labels.count)"]
             parts += (rule.labels + rule.annotations).flatMap { [$0.name, $0.text] }
+        }
+        if let objective = group.objective {
+            parts += [
+                "\(objective.target)", "\(objective.period ?? 0)", objective.calendar.zone,
+                objective.labels.description,
+            ]
         }
         digest = Self.digest(of: parts)
         self.storedAt = storedAt

@@ -3,6 +3,7 @@ package import Logging
 package import MetricsModel
 package import Scheduling
 internal import Synchronization
+package import Traffic
 
 /// The rule groups in force: built-in ones, those of the store, and those of a folder; later ones count more.
 package final class RuleSources: Sendable {
@@ -34,6 +35,28 @@ package final class RuleSources: Sendable {
         let (groups, storedAt) = stored.snapshot
         let all = builtIn.withLock(\.groups).merging(groups) { $1 }.merging(files) { $1 }
         return (all, storedAt.filter { files[$0.key] == nil })
+    }
+
+    /// The objectives in force.
+    package var objectives: [RuleGroupKey: Objective] {
+        snapshot.groups.compactMapValues(\.objective)
+    }
+
+    /// The objectives of a tenant as they are stored now, by namespace and name.
+    package func objectives(
+        of tenant: TenantID
+    ) async throws -> [(namespace: String, objective: Objective)] {
+        try await pollForRequest()
+        return objectives.filter { $0.key.tenant == tenant }.sorted { $0.key.names < $1.key.names }
+            .map { ($0.key.namespace, $0.value) }
+    }
+
+    /// Reads changes, and throws if the groups of the store are not known at all.
+    func pollForRequest() async throws {
+        await poll()
+        guard stored.isRead else {
+            throw StoreError.unavailable("the rules could not be read since the process started")
+        }
     }
 
     /// Whether all sources have been read once; before that, a missing group would be taken for a removed one.

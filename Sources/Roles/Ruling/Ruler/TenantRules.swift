@@ -27,10 +27,7 @@ package struct TenantRules: Sendable {
 
     /// The groups of a tenant, by namespace and name.
     package func groups(of tenant: TenantID) async throws -> [EvaluatedGroup] {
-        await sources.poll()
-        guard sources.stored.isRead else {
-            throw StoreError.unavailable("the rules could not be read since the process started")
-        }
+        try await sources.pollForRequest()
         var groups = ruler?.groups(of: tenant) ?? [:]
         let others = sources.snapshot.groups.filter {
             $0.key.tenant == tenant && groups[$0.key] == nil

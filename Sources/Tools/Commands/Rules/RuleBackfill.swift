@@ -40,7 +40,10 @@ struct RuleBackfill {
     init(_ parts: [RuleFile.Part], fileName: String, known: [SeriesServer.RuleGroup]) throws {
         let stem = URL(fileURLWithPath: fileName).deletingPathExtension().lastPathComponent
         let groups = parts.flatMap { part in part.documents.map { (part.namespace, $0.group) } }
-        let recordings = groups.flatMap { namespace, group in
+        if groups.contains(where: { $1.objective != nil }) {
+            RulesCommand.warn("objectives are skipped, because the server counts their past itself")
+        }
+        let recordings = groups.filter { $1.objective == nil }.flatMap { namespace, group in
             let names = namespace.map { [$0] } ?? [fileName, stem]
             let twin = known.first {
                 $0.name.hasSameBytes(as: group.name) && names.contains(bytesOf: $0.file)

@@ -34,7 +34,11 @@ struct RulesCommand: ParsableCommand {
                 do {
                     let groups = try RulesCommand.groups(in: path)
                     let count = groups.reduce(0) { $0 + $1.rules.count }
-                    print("\(path): groups: \(groups.count), rules: \(count)")
+                    let objectives = groups.count { $0.objective != nil }
+                    print(
+                        "\(path): groups: \(groups.count), rules: \(count)"
+                            + (objectives > 0 ? ", objectives: \(objectives)" : "")
+                    )
                     fflush(nil)
                 } catch {
                     printError("\(error)\n")

@@ -1,0 +1,156 @@
+internal import MetricsModel
+internal import PromQL
+internal import Traffic
+internal import YAMLCoding
+
+/// Reads an objective in Engram's own form, into which those of Sloth and Pyrra are translated.
+extension RuleFileReader {
+    /// The group that evaluates an objective.
+    mutating func group(ofObjective node: YAMLNode) -> RuleGroup {
+        let (name, before) = (text(node.section("name"), "name"), problemCount)
+        guard objectivesSize <= Self.maximumInheritedSize else { return RuleGroup(name: name) }
+        place = "objective \(Self.quote(name))"
+        defer { place = "" }
+        _ = entries(of: node, "an objective", Set(ObjectiveForm.fields))
+        if !(1...500).contains(name.utf8.count) {
+            report("name must have 1 to 500 bytes", at: node)
+        }
+        let (target, indicator) = (target(node.section("target")), indicator(of: node))
+        guard let indicator else { return RuleGroup(name: name) }
+        var objective = Objective(name: name, target: target, indicator: indicator)
+        objective.description = text(node.section("description"), "description")
+        if let period = node.value("period") {
+            objective.period =
+                period.text?.lowercased() == "month"
+                ? nil : length(period, "period, unless it is month,")
+        }
+        if let zone = node.value("time_zone") {
+            if let calendar = MonthCalendar(zone: text(zone, "time_zone")) {
+                objective.calendar = calendar
+            } else {
+                report(
+                    "time_zone must be UTC, or the name of a zone such as Europe/Berlin",
+                    at: zone
+                )
+            }
+        }
+        let labels = fields(node.section("labels"), "labels")
+        checkLabels(labels, at: node)
+        if labels.count > 100
+            || labels.contains(where: { $0.name.utf8.count + $0.text.utf8.count > 4096 })
+        {
+            report("an objective may have 100 labels of up to 4096 bytes", at: node)
+        }
+        guard problemCount == before else { return RuleGroup(name: name) }
+        objective.labels = Labels(labels.map { ($0.name, $0.text) })
+        let rules = rules(of: &objective, node)
+        guard problemCount == before else { return RuleGroup(name: name) }
+        let times = ["name", "interval", "query_offset"].map { ($0, node.value(ByteString($0))) }
+        var group = group(YAMLNode(times + [("rules", node.list(rules.map(\.yaml)))], at: node))
+        objective.expressions = zip(group.rules, rules).filter(\.1.isGenerated).map(\.0.expression)
+        group.objective = objective
+        objectivesSize += group.memorySize
+        if objectivesSize > Self.maximumInheritedSize {
+            report("the objectives up to here take more than 64 MiB; divide the file", at: node)
+        }
+        return group
+    }
+
+    /// The milliseconds of a period or a window.
+    mutating func length(_ node: YAMLNode, _ name: String) -> Int64 {
+        guard let length = try? RuleDuration.milliseconds(node.text ?? ""),
+            Objective.lengths.contains(length)
+        else {
+            report("\(name) must be a duration from 1m to 366d", at: node)
+            return Objective.lengths.lowerBound
+        }
+        return length
+    }
+
+    private mutating func target(_ node: YAMLNode) -> Double {
+        // A target of at most 1 is nearly always meant as a fraction.
+        guard let target = Double(text(node, "target").filter { $0 != "%" && $0 != " " }),
+            target > 1, target <= 99.999_999_9
+        else {
+            report("target must be a percentage above 1 and below 100, such as 99.9", at: node)
+            return 50
+        }
+        return target
+    }
+
+    private mutating func indicator(of node: YAMLNode) -> Indicator? {
+        let given = Set(ObjectiveForm.indicatorFields.filter { node.value($0) != nil })
+        let grouping = elements(of: node.section("by"), "by").map { text($0, "by") }
+        var field: ByteString = "workload"
+        func value(_ name: ByteString) -> String {
+            field = name
+            return text(node.section(name), name.string)
+        }
+        func query(_ name: ByteString) throws -> Expression {
+            try Indicator.query(value(name), by: grouping, features: features)
+        }
+        do {
+            switch given.subtracting(given.contains("workload") ? ["kind", "latency"] : ["by"]) {
+            case ["workload"]: return try workload(node)
+            case ["total", "bad"]:
+                return try Indicator(total: query("total"), part: query("bad"), isGood: false)
+            case ["total", "good"]:
+                return try Indicator(total: query("total"), part: query("good"), isGood: true)
+            case ["error_ratio"]:
+                guard value("error_ratio").contains(".window") else {
+                    throw TrafficError("it must be a query with \(Indicator.window)")
+                }
+                return try Indicator(total: nil, part: query("error_ratio"), isGood: false)
+            case ["histogram", "at_most"]:
+                guard let bound = Double(value("at_most")), bound >= 0, bound.isFinite else {
+                    throw TrafficError("it must be a number in the unit of the histogram")
+                }
+                return try Indicator(histogram: value("histogram"), atMost: bound, by: grouping)
+            default:
+                report(
+                    "the indicator must be one of these: workload, perhaps with latency; total with good or bad; histogram with at_most; error_ratio",
+                    at: node
+                )
+            }
+        } catch {
+            report("\(field.string): \(error)", at: node.section(field))
+        }
+        return nil
+    }
+
+    private mutating func workload(_ node: YAMLNode) throws -> Indicator {
+        let names =
+            text(node.section("workload"), "workload").split(
+                separator: "/",
+                maxSplits: 2,
+                omittingEmptySubsequences: false
+            )
+            .reversed().map(String.init) + ["", ""]
+        guard !names[0].isEmpty else {
+            throw TrafficError("it must be namespace/name, or cluster/namespace/name")
+        }
+        guard let kind = MetricKind(id: node.value("kind").map { text($0, "kind") } ?? "istio")
+        else { throw TrafficError.unknownKind }
+        let party = Party(.workload, name: names[0], namespace: names[1], cluster: names[2])
+        return try Indicator(
+            workload: party,
+            kind: kind,
+            latency: node.value("latency").map { seconds($0, "latency") }
+        )
+    }
+
+    /// A duration above 0, which may have a fraction.
+    mutating func seconds(_ node: YAMLNode, _ name: String) -> Double {
+        let text = text(node, name).filter { $0 != " " }
+        let seconds =
+            (try? RuleDuration.milliseconds(text)).map { Double($0) / 1000 }
+            ?? (text.hasSuffix("ms")
+                ? Double(text.dropLast(2)).map { $0 / 1000 }
+                : text.hasSuffix("s") ? Double(text.dropLast()) : nil)
+        guard let seconds, seconds > 0, seconds.isFinite else {
+            report("\(name) must be a duration with its unit, such as 250ms", at: node)
+            return 1
+        }
+        return seconds
+    }
+}

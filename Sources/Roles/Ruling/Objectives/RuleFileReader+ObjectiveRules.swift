@@ -1,0 +1,163 @@
+internal import MetricsModel
+internal import PromQL
+internal import Traffic
+internal import YAMLCoding
+
+/// An alert fires if the burn rate is above a factor in both of two windows.
+struct BurnWindows {
+    let long: String
+    let short: String
+    let factor: Double
+
+    /// The windows that Google's SRE workbook recommends, and Sloth uses for 30 days.
+    static let page = [
+        Self(long: "1h", short: "5m", factor: 14.4), Self(long: "6h", short: "30m", factor: 6),
+    ]
+    static let ticket = [
+        Self(long: "1d", short: "2h", factor: 3), Self(long: "3d", short: "6h", factor: 1),
+    ]
+
+    func yaml(at node: YAMLNode) -> YAMLNode {
+        YAMLNode(
+            [
+                ("long", node.scalar(long)), ("short", node.scalar(short)),
+                ("factor", node.scalar(FloatText.api(factor))),
+            ],
+            at: node
+        )
+    }
+}
+
+/// Writes the rules of an objective as YAML, which is then read as that of any group.
+extension RuleFileReader {
+    private static let maximumAlerts = 16
+    private static let maximumWindows = 16
+
+    /// Also gives the objective the windows of its alerts.
+    mutating func rules(
+        of objective: inout Objective,
+        _ node: YAMLNode
+    ) -> [(yaml: YAMLNode, isGenerated: Bool)] {
+        let recordings = [Objective.burnRateName, Objective.budgetName].map {
+            YAMLNode(
+                [
+                    ("record", node.scalar($0)),
+                    ("expr", node.scalar(Self.selector($0, of: objective))),
+                ],
+                at: node
+            )
+        }
+        let alerts =
+            node.value("alerts").map { elements(of: $0, "alerts") }
+            ?? Self.standardAlerts(of: objective, at: node)
+        let rules = alerts.prefix(Self.maximumAlerts).map {
+            (alert($0, of: &objective), $0.value("expr") == nil)
+        }
+        if alerts.count > Self.maximumAlerts || objective.windows.count > Self.maximumWindows {
+            report(
+                "an objective may have \(Self.maximumAlerts) alerts, and \(Self.maximumWindows) different windows",
+                at: node
+            )
+        }
+        return recordings.map { ($0, true) } + rules
+    }
+
+    /// The template that gives a text as it is.
+    static func template(of text: String) -> String {
+        text.contains("{{") ? "{{ \(QuotedText.quote(text)) }}" : text
+    }
+
+    static func burnSummary(of name: String) -> String {
+        "The error budget of \(template(of: name)) is used up {{ $value | printf \"%.1f\" }} times as fast as its target allows"
+    }
+
+    private static func standardAlerts(of objective: Objective, at node: YAMLNode) -> [YAMLNode] {
+        [("critical", BurnWindows.page), ("warning", BurnWindows.ticket)].map { severity, windows in
+            let labels = [
+                ("severity", node.scalar(severity)),
+                (Objective.ownLabels.name, node.scalar(template(of: objective.name))),
+            ]
+            return YAMLNode(
+                [
+                    ("alert", node.scalar("ErrorBudgetBurn")),
+                    ("windows", node.list(windows.map { $0.yaml(at: node) })),
+                    ("labels", YAMLNode(labels, at: node)),
+                    (
+                        "annotations",
+                        YAMLNode(
+                            [("summary", node.scalar(burnSummary(of: objective.name)))],
+                            at: node
+                        )
+                    ),
+                ],
+                at: node
+            )
+        }
+    }
+
+    private mutating func alert(_ node: YAMLNode, of objective: inout Objective) -> YAMLNode {
+        var fields: YAMLNode.Pairs = entries(
+            of: node,
+            "an alert",
+            ["alert", "windows", "expr", "for", "keep_firing_for", "labels", "annotations"]
+        )
+        .filter { $0.name != "windows" }.map { ($0.name, $0.value) }
+        let windows = elements(of: node.section("windows"), "windows")
+        if windows.isEmpty == (node.value("expr") == nil) || windows.count > 8 {
+            report("an alert needs either expr, or up to 8 pairs of windows", at: node)
+        } else if !windows.isEmpty {
+            fields.append(
+                (
+                    "expr",
+                    node.scalar(
+                        windows.map { condition($0, of: &objective) }.joined(separator: " or ")
+                    )
+                )
+            )
+        }
+        let common: YAMLNode.Pairs = objective.labels.pairs.map {
+            ($0.name, node.scalar(Self.template(of: $0.value)))
+        }
+        return YAMLNode(
+            fields + [("labels", YAMLNode(common + pairs("labels", of: node), at: node))],
+            at: node
+        )
+    }
+
+    private mutating func condition(_ node: YAMLNode, of objective: inout Objective) -> String {
+        _ = entries(of: node, "a pair of windows", ["long", "short", "factor"])
+        let factor = Double(text(node.section("factor"), "factor")) ?? 0
+        if !(factor > 0 && factor.isFinite) {
+            report("factor must be a number above 0", at: node)
+        } else if factor * objective.allowedRatio >= 1 {
+            warn(
+                "\(place): with this target, the burn rate never exceeds the factor \(FloatText.api(factor)) of an alert",
+                at: node
+            )
+        }
+        let lengths = [
+            length(node.section("short"), "short"), length(node.section("long"), "long"),
+        ]
+        objective.windows.formUnion(lengths)
+        let own = Objective.ownLabels
+        let both = lengths.map {
+            Self.selector(Objective.burnRateName, of: objective, window: $0)
+                + " > \(FloatText.api(factor))"
+        }
+        .joined(separator: " and ignoring (\(own.window)) ")
+        return "max without (\(own.name), \(own.indicator), \(own.window)) (\(both))"
+    }
+
+    private static func selector(
+        _ metric: String,
+        of objective: Objective,
+        window: Int64? = nil
+    ) -> String {
+        let own = Objective.ownLabels
+        let pairs =
+            [(own.name, objective.name), (own.indicator, objective.indicator.recording.id)]
+            + (window.map { [(own.window, DurationText.text(milliseconds: $0))] } ?? [])
+        return metric + "{" + pairs.map { "\($0)=\(QuotedText.quote($1))" }.joined(separator: ", ")
+            + "}"
+    }
+}
