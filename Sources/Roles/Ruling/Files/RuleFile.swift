@@ -4,7 +4,7 @@ package import YAMLCoding
 /// A file with groups of rules.
 ///
 /// Each of its YAML documents is a rule file of Prometheus, one of `mimirtool` with a `namespace`, a `PrometheusRule` of
-/// Kubernetes, or a list of such resources.
+/// Kubernetes, a file of Sloth or Pyrra, or a list of such resources.
 public struct RuleFile: Sendable {
     /// The groups of one document or resource.
     public struct Part: Sendable {

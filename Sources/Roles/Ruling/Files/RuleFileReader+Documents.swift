@@ -33,12 +33,19 @@ extension RuleFileReader {
     }
 
     /// Whether a document is a file with objectives, and not a single group or objective.
-    static func hasObjectives(_ node: YAMLNode) -> Bool { node["objectives"] != nil }
+    static func hasObjectives(_ node: YAMLNode) -> Bool {
+        let version = node["apiVersion"]?.text ?? ""
+        return node["objectives"] != nil || node["slos"] != nil
+            || ["sloth.", "pyrra.", "openslo"].contains(where: version.hasPrefix)
+            || node["items"]?.sequence?.contains(where: hasObjectives) == true
+    }
 
     private mutating func sources(in node: YAMLNode) -> [Source] {
         if let list = node.sequence, !list.isEmpty, list.allSatisfy({ $0["kind"] != nil }) {
             return list.flatMap { sources(in: $0) }
         }
+        if node["slos"] != nil { return [Source(objectives: objectives(ofSloth: node))] }
+        if ObjectiveForm.describes(node) { return [Source(objectives: [node])] }
         if let kind = node["kind"]?.text { return sources(inResource: node, of: kind) }
         _ = entries(of: node, "the file", ["namespace", "groups", "objectives"])
         let namespace = node["namespace"].map { text($0, "namespace") } ?? ""
@@ -51,15 +58,47 @@ extension RuleFileReader {
         ]
     }
 
-    /// The namespace of a `PrometheusRule` is `NAMESPACE/NAME`, or its name alone.
+    /// The namespace of a resource is `NAMESPACE/NAME`, or its name alone.
     private mutating func sources(inResource node: YAMLNode, of kind: String) -> [Source] {
+        let names = [node["metadata"]?["namespace"], node["metadata"]?["name"]].compactMap {
+            $0?.text
+        }.filter { !$0.isEmpty }
+        let namespace = names.isEmpty ? nil : names.joined(separator: "/")
         switch kind {
-        case "List", "PrometheusRuleList":
+        case _ where node["apiVersion"]?.text?.hasPrefix("openslo") == true:
+            report(
+                "OpenSLO is not supported; write the objective in the form of Engram, Sloth or Pyrra",
+                at: node
+            )
+            return []
+        case "AlertWindows":
+            report(
+                "Sloth's AlertWindows are not supported; an objective in Engram's form has period and alerts",
+                at: node
+            )
+            return []
+        case "PrometheusServiceLevel":
+            return [
+                Source(namespace: namespace, objectives: objectives(ofSloth: node.section("spec")))
+            ]
+        case "ServiceLevelObjective":
+            return [
+                Source(
+                    namespace: namespace,
+                    objectives: objective(ofPyrra: node).map { [$0] } ?? []
+                )
+            ]
+        case "List", "PrometheusRuleList", "PrometheusServiceLevelList",
+            "ServiceLevelObjectiveList":
             _ = entries(of: node, "a list", ["apiVersion", "kind", "metadata", "items"])
             let items = node["items"].map { elements(of: $0, "items") } ?? []
             // Items of a list of one kind need not name it.
             return items.flatMap {
-                sources(inResource: $0, of: $0["kind"]?.text ?? "PrometheusRule")
+                sources(
+                    inResource: $0,
+                    of: $0["kind"]?.text
+                        ?? (kind == "List" ? "PrometheusRule" : String(kind.dropLast(4)))
+                )
             }
         case "PrometheusRule":
             _ = entries(
@@ -68,9 +107,6 @@ extension RuleFileReader {
                 ["apiVersion", "kind", "metadata", "spec", "status"]
             )
             if let spec = node["spec"] { _ = entries(of: spec, "spec", ["groups"]) }
-            let names = [node["metadata"]?["namespace"], node["metadata"]?["name"]]
-                .compactMap { $0?.text }.filter { !$0.isEmpty }
-            let namespace = names.isEmpty ? nil : names.joined(separator: "/")
             return [Source(namespace: namespace, groups: node["spec"]?["groups"])]
         default:
             warn(

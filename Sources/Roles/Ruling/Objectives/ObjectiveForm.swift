@@ -67,4 +67,11 @@ extension RuleFileReader {
     mutating func pairs(_ key: ByteString, of node: YAMLNode) -> YAMLNode.Pairs {
         entries(of: node.section(key), key.string, nil).map { ($0.name, $0.value) }
     }
+
+    /// The truth value under a key; nil if there is none.
+    mutating func flag(_ key: ByteString, of node: YAMLNode) -> Bool? {
+        guard let value = node.value(key) else { return nil }
+        if value.boolean == nil { report("\(key.string) must be true or false", at: value) }
+        return value.boolean
+    }
 }
