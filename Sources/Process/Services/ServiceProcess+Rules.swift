@@ -67,6 +67,7 @@ extension ServiceProcess {
             onChange: sources.poll
         )
         parts.query?.canEditRules = true
+        parts.query?.objectives = sources.objectives(of:)
         parts.deletions?.willDeleteTenant = { [store] tenant in
             try await store.kind.deleteRuleGroups(of: tenant)
             await sources.poll()

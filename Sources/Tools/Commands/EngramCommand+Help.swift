@@ -15,7 +15,10 @@ extension EngramCommand {
 
     /// One screen of 80 columns and 24 lines.
     private static var commandList: String {
-        let lines = configuration.subcommands.filter { $0 != VersionCommand.self }.map { command in
+        let withoutOwnLine = ["version", "test-promql", "parse"]
+        let lines = configuration.subcommands.filter {
+            !withoutOwnLine.contains($0.configuration.commandName ?? "")
+        }.map { command in
             let name = command.configuration.commandName ?? ""
             let gap = String(repeating: " ", count: 13 - name.count)
             return "  " + name + gap + command.configuration.abstract
@@ -23,6 +26,7 @@ extension EngramCommand {
         return """
             Usage: engram [COMMAND] [OPTIONS] | version | help COMMAND | help configuration
             \(lines.joined(separator: "\n"))
+              test-promql, parse   Run scripts of PromQL tests, or parse expressions.
             """
     }
 

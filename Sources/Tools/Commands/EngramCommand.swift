@@ -9,6 +9,7 @@ public struct EngramCommand: AsyncParsableCommand {
         commandName: "engram",
         subcommands: [
             ServeCommand.self, DemoCommand.self, QueryCommand.self, ServicesCommand.self,
+            ObjectivesCommand.self,
             StatusCommand.self,
             CompareCommand.self, ImportCommand.self, ExportCommand.self,
             BlocksCommand.self,

@@ -179,7 +179,7 @@ import Testing
     @Test(arguments: [
         (
             ["frobnicate"],
-            "\"frobnicate\" is not a command; commands are serve, demo, query, services, status, "
+            "\"frobnicate\" is not a command; commands are serve, demo, query, services, objectives, status, "
         ),
         (["--config", "f", "frobnicate"], "\"frobnicate\" is not a command; commands are serve, "),
         (["help", "x"], "\"x\" is not a command; commands are serve, "),

@@ -1,11 +1,12 @@
 public import ClusterInterface
 internal import HTTPTypes
 internal import Hummingbird
-internal import MetricsModel
+package import MetricsModel
 internal import NIOCore
 internal import PromQL
 public import Querying
 internal import Scheduling
+package import Traffic
 
 /// The query part of Prometheus' HTTP API, under the prefixes of Prometheus, Cortex and Mimir.
 public struct QueryAPI: Sendable {
@@ -25,6 +26,10 @@ public struct QueryAPI: Sendable {
     /// See the key `ui.traceService`.
     package var traceService = "{app}.{namespace}"
     package var traceServers = TraceServers()
+    /// Lists the objectives of a tenant.
+    package var objectives:
+        @Sendable (TenantID) async throws -> [(namespace: String, objective: Objective)] = { _ in []
+        }
 
     static let prefixes = Route.prefixes.map { "\($0)/api/v1" }
 

@@ -76,7 +76,13 @@ extension HTTPServer.Parts {
                 note: "Each querier knows only its own.",
                 query?.runningRoutes
             ),
-            RouteSection("Services", on: [.querier], query?.serviceRoutes, query?.traceRoutes),
+            RouteSection(
+                "Services",
+                on: [.querier],
+                query?.serviceRoutes,
+                query?.traceRoutes,
+                query?.objectiveRoutes
+            ),
             RouteSection("Search", on: [.querier], query?.searchRoutes),
             RouteSection(
                 "Cardinality",

@@ -1,7 +1,7 @@
 internal import MetricsModel
 
 /// A result as CSV: a line for each sample, with its time, its value, and a column for each label.
-enum AnswerCSV {
+package enum AnswerCSV {
     static func text(_ result: QueryAnswer.Result) -> String {
         let rows = AnswerRow.rows(of: result)
         let names = Set(rows.flatMap { $0.labels.pairs.map { ByteString($0.name) } }).sorted().map(
@@ -19,7 +19,7 @@ enum AnswerCSV {
     }
 
     /// A text that a spreadsheet neither splits nor runs as a formula.
-    private static func cell(_ text: String) -> String {
+    package static func cell(_ text: String) -> String {
         let isFormula = text.utf8.first.map("=+-@\t\r".utf8.contains) == true && Double(text) == nil
         let safe = isFormula ? "'" + text : text
         guard safe.utf8.contains(where: ",;\"\t\r\n".utf8.contains) else { return safe }

@@ -3,6 +3,20 @@
 /// Its alert on failures fires at once, while those of `limits.recordServices` would make a visitor wait five minutes.
 enum DemoRules {
     static let text = """
+        objectives:
+          - name: payments-availability
+            description: Customers can pay for their orders.
+            workload: orders/payments
+            target: 99.5
+            period: 3d
+            alerts: []
+          - name: ratings-latency
+            description: Ratings appear without a noticeable delay.
+            workload: shop/ratings-v2
+            latency: 250ms
+            target: 99.5
+            period: month
+            alerts: []
         groups:
           - name: made-up-recordings
             interval: 15s

@@ -65,11 +65,7 @@ struct ServicesCommand: ServerCommand {
         }
         let parameters =
             Array(zip(["workload", "namespace", "cluster"], names)) + times + [("kind", kind ?? "")]
-        let text = try await options.api.text("services", parameters)
-        guard let answer = try? JSONReader.read(Array(text.utf8)), let data = answer["data"] else {
-            throw CommandFailure("the server does not answer as Engram does: \(text.prefix(200))")
-        }
-        for warning in answer["warnings"]?.strings ?? [] { printError("Warning: \(warning)\n") }
+        let (text, data) = try await options.report("services", parameters)
         guard let counted = data["kind"]?.string else {
             throw CommandFailure(
                 "the tenant has no metrics of Istio or OpenTelemetry about requests in this range"

@@ -75,7 +75,7 @@ struct ServicesText {
             + (more > 0 ? "There are \(TrafficText.number(more)) smaller incidents.\n" : "")
     }
 
-    private static func time(_ seconds: JSON?) -> String {
+    static func time(_ seconds: JSON?) -> String {
         seconds?.number.flatMap { Int64(exactly: $0.rounded() * 1000) }.map(UTCTime.text) ?? ""
     }
 }

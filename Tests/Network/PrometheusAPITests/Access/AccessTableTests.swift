@@ -61,6 +61,7 @@ import Testing
         read   GET    /prometheus/api/v1/services
         read   GET    /prometheus/api/v1/services/kinds
         read   GET    /prometheus/api/v1/services/traces
+        read   GET    /prometheus/api/v1/objectives
         read   GET    /prometheus/api/v1/retention
         read   GET    /prometheus/api/v1/retention/dry_run
         read   GET    /prometheus/api/v1/status/active_queries
