@@ -1,12 +1,12 @@
 public import MetricsModel
 
-/// Why a request is refused, in words that say nothing secret.
+/// Why a request is refused; the description contains no secrets.
 public enum AccessRefusal: Error, Equatable, CustomStringConvertible {
     /// The request has no credentials.
     case missing
     /// The credentials are not an access token that is in force.
     case invalid
-    /// The token is right, but too old.
+    /// The token is authentic but has expired.
     case expired
     case webToken(JWTRefusal)
     /// There is no token, and the mesh identity is forwarded by an untrusted address.
@@ -15,16 +15,16 @@ public enum AccessRefusal: Error, Equatable, CustomStringConvertible {
     case sidecarWithTLS
     /// The proxy of the mesh does not identify the client.
     case noIdentity
-    /// No rule is about the mesh identity.
+    /// No rule matches the mesh identity.
     case foreignIdentity(String)
     case missingScope(Scope)
     /// The request names a tenant that is not the caller's.
     case foreignTenant(TenantID)
     /// The request must name a tenant, because the caller has several.
     case unnamedTenant
-    /// The caller has only some tenants, and the route is about all of them.
+    /// The route requires access to all tenants, but the caller has access to only some.
     case someTenants
-    /// The caller may see only a part of the series, and the route cannot show a part.
+    /// The caller may see only some series, and the route cannot filter by series.
     case partialView
     /// The access tokens, or the keys for them, are not known yet; a later retry can succeed.
     case notReady

@@ -22,7 +22,7 @@ public struct AccessToken: Sendable {
 public struct AccessTokens: Sendable {
     private let tokens: [ByteString: AccessToken]
 
-    /// Compared with the hash of unknown tokens, so that they take as long as wrong secrets.
+    /// A dummy hash for unknown token IDs, so that rejecting them takes as long as rejecting a wrong secret.
     private static let noHash = String(repeating: "-", count: 64)
 
     public init(_ tokens: [AccessToken]) {

@@ -11,7 +11,7 @@ struct Digest: Hashable {
         bytes = digest
     }
 
-    /// 64 digits.
+    /// The digest as 64 hexadecimal digits.
     var hexadecimal: String {
         stride(from: 0, to: bytes.count, by: 8).map { start in
             String(hexadecimal: bytes[start..<start + 8].reduce(0) { $0 << 8 | UInt64($1) })

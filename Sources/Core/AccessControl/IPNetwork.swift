@@ -5,7 +5,7 @@ public struct IPNetwork: Sendable, Equatable, CustomStringConvertible {
     public let description: String
     /// 4 or 16 bytes.
     private let address: [UInt8]
-    /// The number of bits that count.
+    /// The prefix length in bits.
     private let length: Int
 
     /// - Returns: nil if the text is not a network; host names are not.
@@ -40,7 +40,7 @@ public struct IPNetwork: Sendable, Equatable, CustomStringConvertible {
         var bytes = [UInt8](repeating: 0, count: 16)
         if inet_pton(AF_INET, text, &bytes) == 1 { return Array(bytes.prefix(4)) }
         guard inet_pton(AF_INET6, text, &bytes) == 1 else { return nil }
-        // A server for both versions sees clients by IPv4 as ::ffff:127.0.0.1.
+        // A dual-stack server sees IPv4 clients as mapped addresses, such as ::ffff:127.0.0.1.
         let isMapped = bytes.starts(with: [UInt8](repeating: 0, count: 10) + [0xFF, 0xFF])
         return isMapped ? Array(bytes.suffix(4)) : bytes
     }

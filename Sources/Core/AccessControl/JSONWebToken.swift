@@ -42,7 +42,7 @@ struct JSONWebToken {
         message = Array(text.utf8.prefix(parts[0].count + 1 + parts[1].count))
     }
 
-    /// The claims of the issuer.
+    /// Verifies the signature and returns the claims.
     ///
     /// - Throws: ``JWTRefusal/unknownKey`` or ``JWTRefusal/wrongSignature``.
     func verify(_ keys: JWTKeySet) throws(JWTRefusal) -> JSON {

@@ -7,9 +7,9 @@ public struct JWTPolicy: Sendable, Equatable {
     public var issuer = ""
     /// `aud` must have one of these, unless one is ``wildcard``; while there are none, every token is refused.
     public var audiences: [String] = []
-    /// A path of names with dots between them, as all names of claims here.
+    /// The claim that lists the tenants; like all claim names here, it is a dot-separated path.
     public var tenantClaim = "tenants"
-    /// A token has the scopes of all of these.
+    /// The claims that list scopes; a token gets the union of their scopes.
     public var scopeClaims = ["scope"]
     /// The text before and after the name of a scope in those claims.
     public var scopePrefix = ""
@@ -44,7 +44,7 @@ public struct JWTPolicy: Sendable, Equatable {
     ///   - claims: The claims of a token whose signature was verified.
     ///   - now: Milliseconds since the Unix epoch.
     ///   - selector: Parses a selector.
-    /// - Returns: The caller, and the time at which the token becomes too old.
+    /// - Returns: The caller, and the time at which the token expires.
     func caller(
         with claims: JSON,
         at now: Int64,
@@ -94,7 +94,7 @@ public struct JWTPolicy: Sendable, Equatable {
             throw .claim(tenantClaim)
         }
         guard !names.contains(Caller.Tenants.allName) else { return .all }
-        // Lists of groups may have others, which cannot be tenants.
+        // A list of groups may contain names that are not valid tenant IDs; these are skipped.
         let tenants = names.compactMap { try? TenantID($0) }
         guard !tenants.isEmpty else { throw .claim(tenantClaim) }
         return .only(tenants)

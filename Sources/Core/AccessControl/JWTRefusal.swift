@@ -1,9 +1,9 @@
-/// Why a JSON Web Token is not valid, in words that repeat nothing of it.
+/// Why a JSON Web Token is not valid; the description never quotes the token.
 public enum JWTRefusal: Error, Equatable, CustomStringConvertible {
     case tooLong
     /// The part is not Base64, not JSON or not an object.
     case malformed(Part)
-    /// The algorithm is not one that public keys are for.
+    /// The algorithm is not a supported public-key algorithm.
     case algorithm
     /// The header has `crit`: it needs something that this version does not know.
     case criticalHeader

@@ -2,10 +2,10 @@
 public struct MeshAccess: Sendable, Equatable {
     /// The networks of trusted proxies.
     public var proxies: [IPNetwork] = []
-    /// The first one that is about an identity counts.
+    /// The access rules; the first rule that matches an identity applies.
     public var rules: [MeshRule] = []
 
-    /// Where sidecars connect from: loopback, and the address of Istio's for IPv6.
+    /// The source addresses of sidecars: loopback, and the address that Istio uses for IPv6.
     private static let sidecars = ["127.0.0.0/8", "::1", "::6"].compactMap(IPNetwork.init)
 
     public init() {}

@@ -2,8 +2,9 @@ internal import MetricsModel
 
 /// The permissions of workloads in a service mesh: `spiffe://cluster.local/ns/team-a/* team-a read write`.
 ///
-/// The parts are an identity, the tenants with `|` between them, and scopes. The identity may end with `/*`, which stands
-/// for anything. If a part of it is `{tenant}`, so are the tenants, and the part names the tenant.
+/// A rule consists of an identity, tenants separated by `|`, and scopes. The identity may end with the wildcard
+/// `/*`. If one of its segments is `{tenant}`, the tenants must be `{tenant}` too, and that segment names the
+/// tenant.
 public struct MeshRule: Sendable, Equatable, CustomStringConvertible {
     public let description: String
     /// The slash-separated segments of the identity.
@@ -48,7 +49,7 @@ public struct MeshRule: Sendable, Equatable, CustomStringConvertible {
         description = words.joined(separator: " ")
     }
 
-    /// - Returns: nil if the rule is not about this identity.
+    /// - Returns: nil if the rule does not match this identity.
     func caller(_ identity: String) -> Caller? {
         let own = Self.parts(of: identity)
         let isOpen = parts.last == "*"

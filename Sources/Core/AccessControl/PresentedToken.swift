@@ -16,7 +16,7 @@ public struct PresentedToken: Sendable {
 
     /// Makes a new token.
     ///
-    /// - Parameter generator: Must be fit for secrets.
+    /// - Parameter generator: Must be cryptographically secure.
     public init(using generator: inout some RandomNumberGenerator) {
         let words = (0..<4).map { _ in String(hexadecimal: generator.next()) }
         id = words[0]

@@ -1,6 +1,6 @@
 /// How a JSON Web Token is signed (RFC 7518, section 3, and RFC 8037).
 ///
-/// There is no `none`, and nothing with a shared secret: a public key can never pass for one.
+/// `none` and shared-secret algorithms are not supported, so a public key can never be misused as a shared secret.
 enum SignatureAlgorithm: String {
     case rs256 = "RS256"
     case rs384 = "RS384"

@@ -60,7 +60,7 @@ final class VerificationKey: @unchecked Sendable {
                 DER.integer(signature.suffix(size))
             )
         }
-        // Failures stay in a list of the thread, where other users of libcrypto would find them.
+        // Errors stay in a thread-local queue, where other users of libcrypto would find them.
         defer { ERR_clear_error() }
         guard let context = EVP_MD_CTX_new() else { return false }
         defer { EVP_MD_CTX_free(context) }

@@ -70,7 +70,7 @@ public struct BlockSeries: Sendable {
 
 /// The columns with the floats of a series, by number in the block.
 ///
-/// Unlike ``BlockSeries`` it has no references, so that threads that read it do not wait for each other.
+/// Unlike ``BlockSeries`` it holds no references, so concurrent readers do not contend on reference counts.
 public struct FloatPosition: Sendable {
     package let count: Int
     let firstTimestamps: Int

@@ -1,7 +1,7 @@
 internal import MetricsModel
 
 extension ChunkView {
-    /// Appends the values, and for the timestamps bytes that only chunks with the same timestamps have in common.
+    /// Appends the values, and a byte key that is equal only for chunks with the same timestamps.
     ///
     /// - Returns: false, with nothing appended, if the chunk does not consist of plain floats.
     public func decodeValues(

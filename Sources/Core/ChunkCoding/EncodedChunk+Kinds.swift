@@ -12,7 +12,7 @@ extension EncodedChunk {
         case stream = 4
     }
 
-    /// The most bucket counts and custom bounds that all histograms of one chunk have together.
+    /// The maximum total number of bucket counts and custom bounds in the histograms of one chunk.
     ///
     /// This limits what decoding allocates: a few bytes can say that many counts are equal.
     public static let maximumElementCount = 1 << 15

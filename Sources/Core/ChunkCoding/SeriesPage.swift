@@ -17,7 +17,7 @@ public struct SeriesPage: Sendable {
     /// First and last time, number of samples, number of bytes.
     public static let chunkHeaderSize = 24
 
-    /// Makes series whose sizes are known, in one array of the right size.
+    /// Builds a page from series of known sizes, allocating its byte array once.
     ///
     /// - Parameters:
     ///   - items: In ascending order; together less than 4 GiB.

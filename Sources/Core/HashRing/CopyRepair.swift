@@ -10,7 +10,7 @@ package struct CopyRepair: Sendable {
             case death
             /// All processes have stopped writing to the dead member, so ``DeadMembers`` removes it after this flush.
             case removal
-            /// The member takes writes after a crash, or after a time with too few members for all copies.
+            /// The member accepts writes again after a crash, or after a period with too few members for full replication.
             case arrival
             /// Distributors do not reach some member that sends heartbeats.
             case disconnection
@@ -18,7 +18,8 @@ package struct CopyRepair: Sendable {
             case reconnection
         }
 
-        /// nil if all members share one pause, because writes to all of them time out in an overloaded cluster.
+        /// The affected member; nil if all members share one cooldown, because overload makes writes to all of them
+        /// time out.
         package let instance: String?
         package let kind: Kind
 
@@ -42,10 +43,10 @@ package struct CopyRepair: Sendable {
 
     private let instance: String
     private let replicationFactor: Int
-    /// The time after which all writes of before a change have arrived.
+    /// The time after which all writes sent before a change have arrived.
     private let margin: Int64
     private var sightings: [String: Sighting] = [:]
-    /// Whether writes got all their copies at the last reading; nil until they first do.
+    /// Whether writes were fully replicated at the last read of the ring; nil until they first are.
     private var hadAllCopies: Bool?
     /// For each cause, the first and the last time before which all samples have to be stored.
     private var needs: [Cause: ClosedRange<Int64>] = [:]
@@ -59,15 +60,15 @@ package struct CopyRepair: Sendable {
         margin = DeadMembers.margin + pollInterval
     }
 
-    /// Takes the report of a distributor, because the ring does not show writes that a live member misses.
+    /// Records a distributor's report of missed writes, because the ring does not show writes that a live member misses.
     package mutating func noteMissedWrites(of member: String, at now: Int64) {
         guard sightings[member]?.isDead == false else { return }
         disconnections[member] = min(now, disconnections[member]?.lowerBound ?? now)...now
     }
 
-    /// Takes a new reading of the ring.
+    /// Processes a new snapshot of the ring.
     ///
-    /// - Parameter unstoredAge: The member's own, as ``RingMember/unstoredAge``.
+    /// - Parameter unstoredAge: This member's own ``RingMember/unstoredAge``.
     /// - Returns: The causes for which everything has to be flushed now, by instance. A flush that fails is not asked for
     ///   again, because the ingester keeps trying to store its cuts.
     package mutating func update(
@@ -139,7 +140,7 @@ package struct CopyRepair: Sendable {
         }
     }
 
-    /// Keeps the first time too, so that a member that keeps crashing does not put the flush off for ever.
+    /// Records that a flush is needed, keeping the earliest time so that a crash-looping member cannot postpone it forever.
     private mutating func need(_ cause: Cause, at time: Int64) {
         let known = needs[cause] ?? time...time
         needs[cause] = min(time, known.lowerBound)...max(time, known.upperBound)

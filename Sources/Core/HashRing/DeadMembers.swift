@@ -24,7 +24,7 @@ public struct DeadMembers: Sendable {
         self.quorum = quorum
     }
 
-    /// Takes the members of a new reading of the ring.
+    /// Processes a new snapshot of the ring.
     ///
     /// A member counts as dead since this process first saw it dead, not since its last heartbeat: while the store
     /// was unavailable it may have taken writes without a heartbeat.
@@ -80,7 +80,8 @@ public struct DeadMembers: Sendable {
         return nil
     }
 
-    /// The time of which all acknowledged copies of a sample may be gone if a dead member is removed; nil if there is none.
+    /// The period in which acknowledged samples may lose all their copies if a dead member is removed; nil if there
+    /// is none.
     ///
     /// Other dead members may never return. A dead member counts until now, because it may have taken writes without
     /// heartbeats.

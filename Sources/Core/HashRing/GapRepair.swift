@@ -1,8 +1,8 @@
 /// Decides for one ingester whether its log has a gap, when the gap is closed, and when it helps to close those of others.
 ///
-/// A member with a gap must not answer for earlier times: a query would count it as a replica that has what it took.
-/// Other members have copies, so all of them flush, and the gap is closed once they report it. If as many members as a
-/// write needs have gaps at the same time, samples may be lost for good.
+/// A member with a gap must not answer queries for earlier times, because they would count it as a complete
+/// replica. Other members have copies, so all of them flush, and the gap is closed once they report it. If a write
+/// quorum of members has gaps at the same time, samples may be lost permanently.
 ///
 /// All times are milliseconds of a clock that does not go back.
 public struct GapRepair: Sendable {
@@ -32,7 +32,7 @@ public struct GapRepair: Sendable {
     private var isDamaged = false
     /// Whether the row that the last process left has been read.
     public private(set) var knowsPredecessor = false
-    /// When earlier processes took samples that were in no block; nil if the ring had no such member.
+    /// The period in which earlier processes accepted samples that were not flushed; nil if the ring had no such member.
     private var unstored: ClosedRange<Int64>?
     /// The time before which everything that earlier processes accepted is in blocks; nil if they did not report it.
     private var storedThrough: Int64?
@@ -70,12 +70,12 @@ public struct GapRepair: Sendable {
         return LogGap(startAge: now - times.lowerBound, endAge: now - times.upperBound)
     }
 
-    /// How long ago the member may last have taken a sample that it lacks; nil if it lacks none.
+    /// The minimum time since the member accepted a sample that it has lost; nil if it has lost none.
     public func lastMissingAge(at now: Int64) -> Int64? {
         isLogComplete ? nil : (gap(at: now)?.endAge ?? 0) - writeMargin
     }
 
-    /// The age for the member's row: stored samples stay stored, even if a replay does not tell since when.
+    /// The unstored age to publish in the member's row; it accounts for earlier flushes that the replay does not reveal.
     ///
     /// - Parameter own: The age known to the ingester itself, as ``RingMember/unstoredAge``.
     public func unstoredAge(_ own: Int64?, at now: Int64) -> Int64? {
@@ -103,7 +103,7 @@ public struct GapRepair: Sendable {
         }
     }
 
-    /// Whether a row is that of another log, or of a later state of this one; earlier versions name no log.
+    /// Whether the row refers to another log, or to a later state of this log; rows from earlier versions have no log ID.
     package func namesOtherLog(_ row: RingMember) -> Bool {
         !row.logID.isEmpty && (row.logID != logID || row.logStamp > logStamp)
     }
@@ -118,11 +118,11 @@ public struct GapRepair: Sendable {
         }
     }
 
-    /// Takes a new reading of the ring, and closes the gap if it can.
+    /// Processes a new snapshot of the ring, and closes the gap if possible.
     ///
     /// - Parameters:
     ///   - byZone: Whether copies in one zone count as one.
-    ///   - unstoredAge: The member's own, as ``RingMember/unstoredAge``.
+    ///   - unstoredAge: This member's own ``RingMember/unstoredAge``.
     public mutating func update(
         _ members: [RingMember],
         byZone: Bool,
@@ -131,7 +131,7 @@ public struct GapRepair: Sendable {
     ) -> [Effect] {
         var effects: [Effect] = []
         if let end = members.compactMap(\.gap?.endAge).min() {
-            // At once for nearly all samples, and again for writes that were under way.
+            // Flush immediately, which covers nearly all samples, and again later for writes that were in flight.
             let needed = end > writeMargin ? end - writeMargin : end
             if unstoredAge ?? .max >= needed { effects.append(.flushEverything) }
         }
@@ -139,7 +139,7 @@ public struct GapRepair: Sendable {
             let own = members.first(where: { $0.instance == instance && $0.logID == logID }),
             let told = own.gap
         else { return effects }
-        // The row has the same clock as those of the others.
+        // The ages in this member's row come from the same clock as those of the other members.
         gap.endAge = min(gap.endAge, told.endAge)
         let others = members.filter { $0.instance != instance && $0.mayHoldSamples }
         let gaps = [(own, gap)] + others.compactMap { other in other.gap.map { (other, $0) } }
@@ -159,7 +159,7 @@ public struct GapRepair: Sendable {
         recordedLoss = (decidedAt - lost.startAge...decidedAt - lost.endAge, now)
     }
 
-    /// Ages differ a little from one reading to the next.
+    /// Whether a loss is already recorded, allowing for small differences in ages between reads of the ring.
     private func isRecorded(_ lost: LogGap, at now: Int64) -> Bool {
         guard let times = recordedLoss?.times else { return false }
         return now - lost.startAge >= times.lowerBound - writeMargin

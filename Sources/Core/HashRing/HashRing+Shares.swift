@@ -25,8 +25,8 @@ extension HashRing {
         let domains = members.indices.map {
             failureDomain(of: $0, replicationFactor: quorum.replicationFactor)
         }
-        // All series have replicas in the same number of failure domains. So one stands for all if every replica can
-        // be reached, as at nearly every check of readiness.
+        // All series have replicas in the same number of failure domains, so checking one is enough if every
+        // replica is reachable. That is the case in nearly every readiness check.
         let isEachReached = members.indices.allSatisfy { isReachable[$0] || !isHealthy[$0] }
         let probeCount: UInt64 = isEachReached ? 1 : 1 << 10
         let writable = Self.probes(probeCount).count { token in

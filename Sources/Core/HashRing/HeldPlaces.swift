@@ -16,7 +16,7 @@ package struct HeldPlaces: Sendable {
         self.delay = delay
     }
 
-    /// Takes a new reading of the ring, and returns the members that no other one may replace yet.
+    /// Processes a new snapshot of the ring, and returns the members that must not be replaced yet.
     package mutating func update(
         _ members: [RingMember],
         byZone: Bool,

@@ -11,7 +11,7 @@ public struct MemberSilence: Sendable {
 
     public init(longestPause: Int64) { self.longestPause = longestPause }
 
-    /// Takes the members of a new reading of the ring.
+    /// Processes a new snapshot of the ring.
     ///
     /// - Parameter now: Milliseconds of any clock that does not go back.
     public mutating func update(_ members: [RingMember], at now: Int64) {

@@ -1,7 +1,8 @@
 /// Decides when a process may register under a name whose row has another log or another address.
 ///
-/// A registration ends the process that holds the name, so a newcomer waits while that one sends heartbeats. It counts only
-/// the silence that it has watched, because all heartbeats are old after an outage of the store. Times are milliseconds.
+/// Registering stops the process that holds the name, so a new process waits while the holder sends heartbeats. It
+/// counts only the time without heartbeats that it has observed itself, because all heartbeats are old after an
+/// outage of the store. Times are milliseconds.
 package struct NameClaim: Sendable {
     private let heartbeatInterval: Int64
     private let heartbeatTimeout: Int64
@@ -18,15 +19,15 @@ package struct NameClaim: Sendable {
         silence = MemberSilence(longestPause: Self.longestPause)
     }
 
-    /// Whether the holder has been seen at work; a single heartbeat may be a late one of a dead process.
+    /// Whether the holder has sent more than one heartbeat; a single one may be a delayed heartbeat of a dead process.
     package var isHolderAlive: Bool { heartbeatCount > 1 }
 
-    /// Takes a new reading of the holder's row, and returns whether the holder is gone.
+    /// Processes a new snapshot of the holder's row, and returns whether the holder is gone.
     package mutating func isGone(_ holder: RingMember, at now: Int64) -> Bool {
         silence.update([holder], at: now)
         if let lastAge, holder.heartbeatAge < lastAge { heartbeatCount += 1 }
         lastAge = holder.heartbeatAge
-        // Mostly a disk was replaced, and its ingester should soon take writes again.
+        // Time out sooner if the holder shows no sign of life: usually a disk was replaced, and writes should resume soon.
         return silence.silence(of: holder)
             > (isHolderAlive ? heartbeatTimeout : 3 * heartbeatInterval)
     }

@@ -1,13 +1,14 @@
 /// An incremental update for a process that has read the ring before; its size does not grow with the ring.
 ///
-/// Heartbeats change every row all the time, so rows are told apart by what they say. A member is *steady* if it is
-/// active, has a recent heartbeat and no gap, has told what it has stored, and is neither new nor just back. Only the others are read.
+/// Heartbeats update every row constantly, so rows are selected by content, not by modification time. A member is
+/// *steady* if it is active, has a recent heartbeat and no gap, has reported what it has stored, and has not
+/// recently joined or returned. Only members that are not steady are read.
 public struct RingChanges: Sendable, Equatable {
     /// Selects the members to read; times are milliseconds.
     public struct Request: Sendable, Equatable {
         /// A member whose heartbeat is older is not steady.
         public var heartbeatAge: Int64
-        /// A member whose row or place in shards is younger is not steady; longer than the time since the last read.
+        /// A member that registered or joined shards more recently is not steady; must exceed the time since the last read.
         public var registeredAge: Int64
         /// The members that were not steady at the last read; they are read in any case.
         public var instances: [String] = []
@@ -24,10 +25,10 @@ public struct RingChanges: Sendable, Equatable {
         }
     }
 
-    /// All members that are not read, together.
+    /// A summary of the members that are not read.
     public struct Rest: Sendable, Equatable {
         public var count = 0
-        /// Changes if one of them starts again.
+        /// The sum of their epochs, which changes if one of them restarts.
         public var epochSum: Int64 = 0
         /// The greatest ages among them, in milliseconds.
         public var heartbeatAge: Int64 = 0

@@ -22,7 +22,7 @@ public struct RingDepartures: Sendable {
 
     public init() {}
 
-    /// Takes the members of a new reading of the ring, at a time in milliseconds.
+    /// Processes a new snapshot of the ring, read at `now` in milliseconds.
     public mutating func update(_ members: [RingMember], at now: Int64) {
         // Queries do not ask a pending member yet.
         let names = members.lazy.filter { $0.state != .pending }
@@ -33,7 +33,7 @@ public struct RingDepartures: Sendable {
             isFirst = false
         }
         for name in present.subtracting(next) { departed[name] = now }
-        // Queries ask a member that is back, and it tells them what it no longer has.
+        // A member that has returned is queried again, and reports itself which data it no longer has.
         for name in next { departed[name] = nil }
         present = next
         while departed.count > Self.maximumRemembered,
@@ -44,7 +44,7 @@ public struct RingDepartures: Sendable {
         }
     }
 
-    /// Takes departures that no reading may have shown; the next ``update(_:at:)`` has the members that are present.
+    /// Records departures that reads of the ring may have missed; the next ``update(_:at:)`` supplies the current members.
     ///
     /// - Parameters:
     ///   - members: The departed members, whose ages tell when they left.

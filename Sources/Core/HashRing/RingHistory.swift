@@ -7,7 +7,7 @@ public struct RingHistory: Sendable {
     private struct Sighting {
         /// The time since which the member has been eligible for shards without a break; nil if it is not eligible.
         var placedSince: Int64?
-        /// Everything it took before this time is in blocks; nil if it never told.
+        /// All samples that the member accepted before this time are in blocks; nil if it never reported one.
         var storedThrough: Int64?
     }
 
@@ -23,13 +23,14 @@ public struct RingHistory: Sendable {
     ///   of limits, in milliseconds.
     public init(lag: Int64) { self.lag = lag }
 
-    /// Takes the members of a new reading of the ring.
+    /// Processes a new snapshot of the ring.
     public mutating func update(_ members: [RingMember], at now: Int64) {
         if began == nil { began = now }
         var seen: [String: Sighting] = [:]
         for member in members {
             var sighting = sightings[member.instance] ?? Sighting()
-            // Other processes may have read the ring during a break that lay between two readings of this one.
+            // The member may have been ineligible between two reads by this process, and other processes may have
+            // seen that.
             let placedAt = member.placedAge.map { now - min(max(0, $0), Self.maximumAge) } ?? .min
             sighting.placedSince =
                 member.holdsPlaceInShards ? max(sighting.placedSince ?? now, placedAt) : nil

@@ -26,7 +26,7 @@ public struct RingMember: Sendable, Equatable {
     public var address: String
     /// `http://host:port`, for links on pages for operators.
     public var httpAddress: String
-    /// The zone that fails together; empty if there are no zones.
+    /// The availability zone; empty if there are no zones.
     public var zone: String
     public var state: MemberState
     /// The member's tokens, ascending.
@@ -39,10 +39,9 @@ public struct RingMember: Sendable, Equatable {
     public var epoch: Int64
     /// Age of the last heartbeat when the row was read, by the store's clock, in milliseconds.
     public var heartbeatAge: Int64
-    /// Age of the oldest sample that may be in no block yet, by the time it was taken, in milliseconds before the row
-    /// was read; nil if it is not known.
+    /// The milliseconds between accepting the oldest possibly unflushed sample and reading the row; nil if unknown.
     public var unstoredAge: Int64?
-    /// Set if deletions were processed while the member was unavailable: the number of the last one before.
+    /// The number of the last deletion that the member saw, if later ones were processed while it was unavailable.
     ///
     /// Nil if it missed none.
     ///

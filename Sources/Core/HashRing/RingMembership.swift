@@ -18,7 +18,7 @@ public struct RingMembership: Sendable {
         public init() {}
     }
 
-    /// Where in its life the ingester is.
+    /// The lifecycle phase of the ingester.
     public enum Phase: Sendable, Equatable {
         /// Not started.
         case idle
@@ -79,7 +79,7 @@ public struct RingMembership: Sendable {
         case stop(StopReason)
     }
 
-    /// Why the life ended.
+    /// Why the ingester stopped.
     public enum StopReason: Sendable, Equatable {
         case left
         /// Another process has registered under this name; this one must not write any more.
@@ -231,7 +231,7 @@ public struct RingMembership: Sendable {
             // A stop was requested meanwhile, or the row was gone.
             return effects + (phase == .unregistering ? unregister() : beat())
         }
-        // Until a newcomer can answer, its row stays without tokens, and queries do not miss it.
+        // Until a new member can answer queries, its row has no tokens, so queries do not count it as missing.
         isNewcomer = row.tokens.isEmpty && timing.joinMilliseconds > 0
         guard !isNewcomer else { return effects + serveIfReady() }
         member.state = .joining
@@ -314,7 +314,7 @@ public struct RingMembership: Sendable {
 
     /// Stores the state at once.
     ///
-    /// Without a row, the next registration does so; a heartbeat beside it would have its old epoch.
+    /// If there is no row, the next registration stores the state; a concurrent heartbeat would carry the old epoch.
     private mutating func beat() -> [Effect] {
         guard isRegistered else { return [] }
         nextCall = nil

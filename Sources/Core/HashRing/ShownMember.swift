@@ -8,7 +8,7 @@ public struct ShownMember: Sendable {
 
     private static let unhealthy = "UNHEALTHY"
 
-    /// Everything that ``state`` can be.
+    /// All possible values of ``state``.
     public static let states = MemberState.allCases.map(\.rawValue) + [unhealthy]
 
     public init(_ member: RingMember, isSilent: Bool) {

@@ -1,4 +1,4 @@
-/// Random numbers that a seed repeats (Steele, Lea and Flood: Fast splittable pseudorandom number generators).
+/// A seeded, reproducible generator (Steele, Lea and Flood: Fast splittable pseudorandom number generators).
 struct SplitMix64: RandomNumberGenerator {
     private var state: UInt64
 

@@ -20,7 +20,7 @@ public struct ZoneHistory: Sendable {
 
     public init() {}
 
-    /// Takes the members of a new reading of the ring.
+    /// Processes a new snapshot of the ring.
     ///
     /// - Parameters:
     ///   - hasZones: See ``HashRing/hasZones(for:)``.
@@ -37,7 +37,7 @@ public struct ZoneHistory: Sendable {
         countsByZone = countsByZone || isFirst || Self.haveStored(members, for: now - since)
     }
 
-    /// Whether all members have stored everything that they took longer than this time ago, in milliseconds.
+    /// Whether all members have flushed every sample that they accepted more than `time` milliseconds ago.
     private static func haveStored(_ members: [RingMember], for time: Int64) -> Bool {
         members.allSatisfy { member in
             guard member.mayHoldSamples else { return true }

@@ -34,7 +34,7 @@ extension Head {
         return .stored
     }
 
-    /// Appends one sample to each series, up to one that is unknown or whose sample is not its newest.
+    /// Appends one sample to each series, stopping at the first unknown series or sample that is not in order.
     ///
     /// - Parameter start: The first index in the three columns.
     /// - Returns: The index of the first sample that was not appended.
@@ -93,7 +93,7 @@ extension Head {
         if record.pointee.flags.contains(.others) { noteNewestIsFloat(number) }
     }
 
-    /// A number that the series of a scrape target have in common; some number if it has no label `instance`.
+    /// A hash that all series of a scrape target share; arbitrary if the series has no `instance` label.
     ///
     /// It depends only on the labels, so that replicas cut the same chunks, whose digests queriers compare.
     private func place(ofInstance number: UInt32) -> UInt32 {
@@ -130,7 +130,7 @@ extension Head {
         lookup.add(.init(value), at: timestamp, key)
         windows.note(timestamp, segment: segment, settings)
         counts.samples += 1
-        // Each new chunk takes a walk through the others, so a series that has many gets longer ones.
+        // Inserting a chunk walks the series' chunk list, so a series with many chunks gets larger ones.
         let count = outOfOrder[number]?.count ?? 0
         if count >= settings.samplesPerChunk,
             count >= 16 * settings.samplesPerChunk || lookup.completeThrough(key) == .min

@@ -103,7 +103,7 @@ extension Head {
         }
     }
 
-    /// The first of some series, as far as their samples fit into a number of bytes, but at least one.
+    /// The longest prefix of `numbers` whose samples fit into `limit` bytes; it has at least one series.
     package func prefix(of numbers: Range<Int>, size limit: Int) -> (numbers: Range<Int>, size: Int)
     {
         var size = 0
@@ -132,7 +132,7 @@ extension Head {
         /// The maximum number of bytes that the copy can have.
         var size: Int
 
-        /// All fields of a series, or of a chunk, with the longest possible numbers.
+        /// The maximum encoded size of the fields of a series or chunk, in bytes.
         static let fieldsSize = 120
         static let chunkFieldsSize = 40
     }

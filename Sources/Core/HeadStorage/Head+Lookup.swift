@@ -5,7 +5,7 @@ extension Head {
     /// If a lookup decodes or passes this many chunks, the samples of its window are put into a table.
     private static let costlyLookup = (decodedCount: 3, passedCount: 256)
 
-    /// The bytes of the tables for late samples, which take far more than the samples themselves.
+    /// The size in bytes of the lookup tables for out-of-order samples, which are far larger than the samples.
     package var lookupSize: Int { lookup.size }
 
     /// The series' value at a timestamp, if it is known.
@@ -63,7 +63,8 @@ extension Head {
             chunk = self.chunk(header.older)
         }
         let costly = Self.costlyLookup
-        // Only a series far longer than a scraped one earns room like this, so all such lookups together stay linear.
+        // Only series far longer than scraped ones get this extra table capacity, which keeps the total cost of
+        // lookups linear.
         if case let work = passedCount + sampleCount / 16, work >= costly.passedCount {
             lookup.countLookup(weight: work / 4)
         }
@@ -88,7 +89,7 @@ extension Head {
             }
             chunk = self.chunk(header.older)
         }
-        // A chunk of few histograms takes at least as long to decode as any other, and may have megabytes.
+        // Weigh chunks by size too: a chunk with few histograms is no faster to decode, and may hold megabytes.
         var counts = headers.map { [least = settings.samplesPerChunk] in
             max(Int($0.count), least, Int($0.size) / 16)
         }

@@ -98,15 +98,15 @@ public struct Head: ~Copyable, Sendable {
 
     /// Looks up the next fingerprints by means of the index.
     ///
-    /// With many series, each lookup and each append waits for memory. In a batch these waits overlap, and a
-    /// sample costs a fifth.
+    /// With many series, each lookup and each append misses the CPU cache. In a batch these misses overlap, which
+    /// cuts the cost per sample to a fifth.
     private func lookUpInIndex(
         _ wanted: [Fingerprint],
         upTo end: Int,
         _ references: inout [SeriesReference?]
     ) {
         let range = references.count..<min(end, wanted.count)
-        // Long enough that one access to memory finishes while this many lookups are done.
+        // The prefetch distance: one memory access completes in the time of this many lookups.
         let distance = 12
         for fingerprint in wanted[range].prefix(distance) { fingerprints.prefetch(fingerprint) }
         for index in range {
@@ -118,7 +118,7 @@ public struct Head: ~Copyable, Sendable {
             if let number { records.prefetch(number) }
             references.append(number.map(SeriesReference.init(number:)))
         }
-        // The fingerprints are compared only now, when the records have arrived.
+        // The fingerprints are compared only now, when the prefetched records are in the cache.
         for index in range {
             guard let found = references[index], !isSeries(found.number, wanted[index]) else {
                 continue

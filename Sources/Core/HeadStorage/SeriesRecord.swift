@@ -63,7 +63,7 @@ struct SeriesRecord {
 
     var hasSamples: Bool { newest != .min || sampleCount > 0 }
 
-    /// Whether there is an open chunk, and its stream is all there is to know about its samples.
+    /// Whether there is an open chunk whose samples have no start timestamp, so that its stream describes them fully.
     var hasPlainOpenChunk: Bool { sampleCount > 0 && !flags.contains(.hasStart) }
 
     var fingerprint: Fingerprint { Fingerprint(high: fingerprintHigh, low: fingerprintLow) }

@@ -7,7 +7,7 @@ package enum JSON: Sendable, Equatable {
     case null
     case boolean(Bool)
     case integer(Int64)
-    /// Finite.
+    /// A finite number.
     case number(Double)
     case string(String)
     case array([JSON])

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Reads JSON as RFC 8259 defines it, and refuses what two readers may understand differently.
+/// Reads JSON as RFC 8259 defines it, and rejects ambiguous input that parsers may interpret differently.
 package struct JSONReader {
     /// The bytes are not JSON, or nested too deeply.
     package struct Failure: Error, Equatable, CustomStringConvertible {
@@ -13,10 +13,10 @@ package struct JSONReader {
     private let isLenient: Bool
     private var offset = 0
 
-    /// Tokens of well-known issuers have 4 levels at most, and limits 10.
+    /// The maximum nesting depth; tokens of well-known issuers have at most 4 levels, and limits documents have 10.
     static let maximumDepth = 16
 
-    /// Reads one value, which must be everything.
+    /// Reads one value, which must span the whole input.
     ///
     /// - Parameter isLenient: Accepts a byte order mark, UTF-16 and a comma after the last item, and takes the first of
     ///   several members with one name.
@@ -112,11 +112,11 @@ package struct JSONReader {
         return value
     }
 
-    /// A whole number is an integer however it is written, if it fits.
+    /// Reads a number; a whole number that fits becomes an integer, whatever its notation.
     private mutating func number() throws(Failure) -> JSON {
         let start = offset
         _ = take("-")
-        // No number but 0 begins with 0.
+        // Leading zeros are not allowed.
         if !take("0") { try digits() }
         if take(".") { try digits() }
         if take("e") || take("E") {
@@ -135,7 +135,7 @@ package struct JSONReader {
         guard offset > start else { throw failure }
     }
 
-    /// Skips this byte, if it comes at once.
+    /// Consumes this byte if it comes next, without skipping white space.
     private mutating func take(_ byte: Character) -> Bool {
         guard offset < bytes.count, bytes[offset] == byte.asciiValue else { return false }
         offset += 1

@@ -39,7 +39,7 @@ package struct CalendarDate {
         dayOfYear = month <= 2 ? dayFromMarch - 306 + 1 : dayFromMarch + 59 + leapDay + 1
     }
 
-    /// Takes a float, cut towards zero; what does not fit becomes some date.
+    /// Takes seconds as a float, truncated towards zero; an out-of-range value gives an arbitrary date.
     package init(_ seconds: Double) {
         self.init(seconds: Int64(exactly: seconds.rounded(.towardZero)) ?? 0)
     }

@@ -3,7 +3,7 @@ internal import MetricsModel
 extension LogRecord {
     /// Decodes one record from untrusted bytes that ``LogRecordEncoder`` should have written.
     ///
-    /// Allocates at most forty times the size of the bytes: two samples of 20 bytes for each.
+    /// Allocates at most forty times the input size: each input byte can hold two samples of 20 bytes.
     public init(decoding bytes: UnsafeRawBufferPointer) throws(LogRecordError) {
         var scanner = RecordScanner(bytes)
         let head = try scanner.byte()

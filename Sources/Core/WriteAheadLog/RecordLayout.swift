@@ -33,8 +33,7 @@ enum RecordLayout {
 
     /// The fewest bytes of a definition: reference, fingerprint and size of the key.
     static let minimumDefinitionSize: UInt64 = 18
-    /// The maximum number of bytes that the keys of a record may share with those before, so that a damaged record
-    /// takes little memory.
+    /// The maximum number of bytes that a record's keys may share with previous keys; it bounds memory for damaged records.
     static let maximumSharedSize = 64 << 20
     /// The fewest bytes of a sample in a record of version 1: reference, timestamp and value.
     static let minimumSampleSize: UInt64 = 10

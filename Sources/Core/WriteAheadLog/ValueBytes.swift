@@ -12,12 +12,12 @@ struct ValueBytes {
     private var bytes: [UInt8] = []
     private(set) var size = 0
     private var previous: Int64 = 0
-    /// The place of the kinds of the last value, if the next one belongs to them too.
+    /// The offset of the last kinds byte, if it still has room for the kind of the next value.
     private var openKinds: Int?
 
     @inline(__always)
     mutating func add(_ values: some Collection<Double>) {
-        // A byte of kinds, and eight bytes that are always written whole.
+        // Each value needs room for a kinds byte and eight value bytes, which are always written in full.
         while bytes.count - size < 9 * values.count { makeRoom() }
         var (position, openKinds, previous) = (size, openKinds, previous)
         bytes.withUnsafeMutableBytes { bytes in
@@ -109,7 +109,7 @@ extension RecordScanner {
 }
 
 extension Int64 {
-    /// The same number, if its difference from another one has at most seven bytes; not for −0.
+    /// Converts a whole number small enough for differences to fit into seven bytes; nil for other values and for −0.
     @inline(__always)
     fileprivate init?(storable value: Double) {
         guard value.magnitude < 0x1p53 else { return nil }

@@ -48,7 +48,7 @@ public struct BlockDirectory: Sendable {
         self = try DirectoryCoding.decode(bytes)
     }
 
-    /// The bytes of header and directory by the first bytes of a block, which are not checked; 0 if they are too few.
+    /// Reads the size of header and directory from a block's first bytes, without validation; 0 if there are too few.
     package static func size(ofBlockBeginning bytes: [UInt8]) -> Int {
         guard bytes.count >= BlockLayout.headerSize else { return 0 }
         let stored = bytes[8..<12].reversed().reduce(0) { $0 << 8 | Int($1) }
@@ -87,7 +87,7 @@ public struct BlockDirectory: Sendable {
         self.bodySize = bodySize
     }
 
-    /// Whether it has their values too.
+    /// Whether the block has the values of summaries, not only their timestamps.
     package var hasSummaries: Bool { !summaryValuePages.isEmpty }
 
     /// The size of the summaries, which ``sectionSizes`` omits; nil if there are none.

@@ -3,7 +3,7 @@ internal import MetricsModel
 
 /// Tells which values labels may have in a label page, in about a hundredth of the page's memory.
 ///
-/// It is a Bloom filter: it never denies a value that is there, and confirms about one of 270 that are not.
+/// It is a Bloom filter: it has no false negatives, and a false-positive rate of about 1 in 270.
 public struct LabelPageFilter: Sendable {
     private var words: [UInt64]
 
@@ -40,7 +40,7 @@ public struct LabelPageFilter: Sendable {
         }
     }
 
-    /// Both halves of the hash give an arithmetic progression, which is as good as a hash for each probe.
+    /// Derives each probe from the two halves of one hash (double hashing), which is as good as independent hashes.
     private func bit(_ probe: Int, of hash: UInt64) -> Int {
         let mixed = UInt32(truncatingIfNeeded: hash) &+ UInt32(probe) &* UInt32(hash >> 32 | 1)
         return Int((UInt64(mixed) * UInt64(words.count * 64)) >> 32)
@@ -52,7 +52,7 @@ public struct LabelPageFilter: Sendable {
     }
 }
 
-/// The values that a label must have one of.
+/// The set of label values that a matcher accepts.
 struct WantedValues: Sendable {
     private let hashes: [UInt64]
 

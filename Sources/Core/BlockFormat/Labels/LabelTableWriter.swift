@@ -16,8 +16,8 @@ enum LabelTableWriter {
 
     /// Whether the table of these rows would be large and nearly empty.
     ///
-    /// A table has a cell for each row and each label name. If ids have got into the names, these are far more than the
-    /// labels that exist.
+    /// A table has a cell for each row and each label name. If label names contain IDs, there are far more cells
+    /// than labels.
     static func isSparse(_ rows: ArraySlice<Row>) -> Bool {
         let labelCount = rows.reduce(0) { $0 + $1.labels.count }
         let maximumCells = max(smallTableCells, labelCount * cellsPerLabel)

@@ -11,7 +11,7 @@ struct BlockPage: Sendable, Hashable {
     let checksum: UInt64
     /// The rows (labels, digests) or columns (timestamps, values) in the page, by their number in the section.
     let items: Range<Int>
-    /// Whether it has the times or values of summaries; its items are rows then.
+    /// Whether the page holds the timestamps or values of summaries; if so, its items are rows.
     var isSummary = false
 
     var location: BlockLocation { BlockLocation(section: section, page: index) }

@@ -85,7 +85,7 @@ struct ColumnPages: @unchecked Sendable {
         )
     }
 
-    /// Says where a column is whose bytes are damaged.
+    /// Builds the error for a damaged column, including its location.
     func damage(of column: Int, _ error: ChunkError) -> BlockFormatError {
         .damagedColumn(location(of: column), error)
     }
@@ -95,7 +95,7 @@ struct ColumnPages: @unchecked Sendable {
     /// The first page that ends after a column.
     private func index(of column: Int) -> Int {
         guard !places.isEmpty else { return 0 }
-        // Without branches, which the processor could not predict: all bits if a page ends before the column.
+        // The search is branchless to avoid mispredictions: the mask is all ones if a page ends before the column.
         func isBefore(_ page: Int) -> Int { (places[page].items.upperBound &- 1 &- column) >> 63 }
         var (low, count) = (0, places.count)
         while count > 1 {

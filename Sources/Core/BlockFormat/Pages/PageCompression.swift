@@ -14,7 +14,7 @@ struct PageCompressor: ~Copyable, @unchecked Sendable {
     static let fastLevel = 1
 
     private typealias Parameter = (name: ZSTD_cParameter, value: Int32)
-    /// The second one is `ZSTD_c_literalCompressionMode` with `ZSTD_ps_disable`.
+    /// The zstd parameters for fast decompression; the second is `ZSTD_c_literalCompressionMode` with `ZSTD_ps_disable`.
     private static let quickToRead: [Parameter] = [
         (ZSTD_c_minMatch, 7), (ZSTD_c_experimentalParam5, 2),
     ]
@@ -51,7 +51,7 @@ struct PageCompressor: ~Copyable, @unchecked Sendable {
         _ parameters: [Parameter]
     ) throws(BlockBuildError) -> [UInt8] {
         ZSTD_CCtx_reset(context, ZSTD_reset_session_and_parameters)
-        // If a library refuses one, the page is valid all the same.
+        // If this version of zstd rejects a parameter, the page is still valid.
         for (name, value) in parameters { ZSTD_CCtx_setParameter(context, name, value) }
         var failure: Int?
         let bound = ZSTD_compressBound(page.count)
@@ -76,7 +76,7 @@ struct PageCompressor: ~Copyable, @unchecked Sendable {
 struct PageDecompressor: ~Copyable {
     private let context: OpaquePointer
 
-    /// The addresses of contexts that wait for the next page, about 100 kB each.
+    /// A pool of idle decompression contexts, stored as addresses; each takes about 100 kB.
     ///
     /// A new context asks the processor for its features, which is slow in a virtual machine.
     private static let idle = Mutex<[Int]>([])

@@ -1,6 +1,6 @@
 package import MetricsModel
 
-/// Finds for the matching series of some label pages whether they are present at the end of a time range.
+/// Determines which matching series in some label pages are present at the end of a time range.
 ///
 /// It does no IO itself: supply the ``neededPages`` until there are none. It builds no labels of single series, and
 /// reads samples only of series whose summaries do not tell.

@@ -57,7 +57,7 @@ extension BlockSamples {
         return false
     }
 
-    /// The number and the time of the newest float in a time range.
+    /// The index and timestamp of the newest float in a time range.
     func newest(
         of floats: FloatPosition,
         in range: TimeRange,
@@ -75,7 +75,7 @@ extension BlockSamples {
         return nil
     }
 
-    /// Whether the float with a number is a staleness marker.
+    /// Whether the float at an index is a staleness marker.
     func isMarker(
         _ index: Int,
         of floats: FloatPosition,

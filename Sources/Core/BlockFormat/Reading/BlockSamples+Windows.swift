@@ -3,7 +3,7 @@ package import MetricsModel
 
 /// Reads only those floats that the windows of a query need.
 extension BlockSamples {
-    /// Appends the floats around some times, and what a function needs to know about the others.
+    /// Appends the floats around the kept times, and a summary of the omitted floats for the query function.
     ///
     /// After an error the columns are of no use.
     ///
@@ -78,7 +78,7 @@ extension BlockSamples {
         columns.fillStarts()
     }
 
-    /// nil if the timestamps have to be decoded, which also finds any damage.
+    /// The timestamps of a column if they are known without decoding; otherwise nil, and decoding detects any damage.
     private func knownTimes(_ column: Int, count: Int) -> ColumnTimes? {
         if let list = shared.column(column, count: count) { return ColumnTimes(list) }
         guard let bytes = try? timestamps.column(column),

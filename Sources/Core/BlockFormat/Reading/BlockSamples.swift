@@ -208,7 +208,7 @@ public struct BlockSamples: Sendable {
         }
     }
 
-    /// Asks the processor for the first bytes of floats that will be decoded soon; it fetches the others by itself.
+    /// Prefetches the first bytes of floats that will be decoded soon; the hardware prefetcher loads the rest.
     package func prefetch(_ floats: FloatPosition) {
         guard let start = (try? values.column(floats.firstValues))?.baseAddress else { return }
         for line in 0..<4 { engram_prefetch(start + 64 * line) }

@@ -6,9 +6,9 @@ package struct CountedRow: Sendable {
     package static let stale = UInt32.max
 
     package var fingerprint: Fingerprint
-    /// The number of the labels that the series is grouped by, or ``stale``.
+    /// The number of the series' group, or ``stale``.
     package var group: UInt32
-    /// The complement if the age is only known to be at most this.
+    /// The sample's age in milliseconds, stored as its bitwise complement if it is only an upper bound.
     private var age: Int32
 
     /// - Parameter age: Milliseconds from the sample to the last time of the range; not negative.
@@ -18,6 +18,6 @@ package struct CountedRow: Sendable {
         self.age = isExact ? age : ~age
     }
 
-    /// The milliseconds that the sample may be before the last time of the range.
+    /// The possible ages of the sample, in milliseconds before the last time of the range.
     package var ages: ClosedRange<Int32> { age < 0 ? 0...(~age) : age...age }
 }

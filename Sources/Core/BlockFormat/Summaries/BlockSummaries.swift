@@ -19,12 +19,12 @@ package struct BlockSummaries: Sendable {
         let row: Int
         let kind: SummaryLayout.Kind
         let times: SummaryTimes
-        /// The columns after the kind.
+        /// The value columns, which follow the kind byte.
         let values: UnsafeRawBufferPointer
 
         package var keptCount: Int { times.timestamps.count }
 
-        /// Asks the processor for the first bytes of a summary that will be decoded soon.
+        /// Prefetches the first bytes of a summary that will be decoded soon.
         package func prefetch() {
             engram_prefetch(values.baseAddress)
             engram_prefetch(values.baseAddress?.advanced(by: 64))
@@ -50,7 +50,7 @@ package struct BlockSummaries: Sendable {
 
     /// The summary of a series; nil if it has none, or if a query cannot use it.
     ///
-    /// - Parameter slot: The longest that the query can use.
+    /// - Parameter slot: The longest slot that the query can use.
     package func position(
         of series: BlockSeries,
         slot: SummarySlot,
@@ -95,7 +95,7 @@ package struct BlockSummaries: Sendable {
         columns.fillStarts()
     }
 
-    /// Appends the kept samples, and what a function needs to know about the others.
+    /// Appends the kept samples, and a summary of the omitted samples for the query function.
     package func decode(
         _ position: Position,
         _ fact: SummaryFact,

@@ -1,7 +1,7 @@
 internal import ChunkCoding
 internal import MetricsModel
 
-/// Makes the summary of a column of values for the edges of one query.
+/// Summarizes a column of values, keeping the samples around the window boundaries of one query.
 struct ColumnSummarizer {
     /// The fact that the reader needs about omitted samples; nil if it needs none.
     let fact: SummaryFact?

@@ -9,7 +9,7 @@ package final class KeptTimes: Sendable {
     private let ranges: [TimeRange]
 
     /// - Parameters:
-    ///   - edges: The last times of windows, and the last times before them.
+    ///   - edges: The last timestamp of each window, and the last timestamp before each window.
     ///   - whole: A time in which other samples are merged in, or some are hidden, so that none may be omitted.
     package init(edges: [Int64], whole: TimeRange, needs: SummaryUse.Needs, omitsFloats: Bool) {
         self.omitsFloats = omitsFloats
@@ -18,7 +18,7 @@ package final class KeptTimes: Sendable {
         self.needs = needs
     }
 
-    /// Whether a reader needs to know no more of omitted histograms than their number.
+    /// Whether histograms can be omitted because the reader needs only their count.
     package func omitsHistograms(for fact: SummaryFact?) -> Bool {
         fact == nil || fact == .counter || fact == .nothing && !needs.contains(.sums)
     }

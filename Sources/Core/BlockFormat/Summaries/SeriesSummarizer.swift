@@ -15,7 +15,8 @@ struct SeriesSummarizer: Sendable {
     private var numbers: [Double] = []
     private var column: [UInt8] = []
 
-    /// A series that falls more often is taken for a gauge, and its resets are only counted.
+    /// The maximum number of resets of a counter; a series with more is treated as a gauge, and its resets are only
+    /// counted.
     private static let maximumResets = 16
     /// The usual lookback, in milliseconds.
     ///
@@ -131,7 +132,7 @@ struct SeriesSummarizer: Sendable {
         }
     }
 
-    /// The distance that most neighbours have, if there is one (majority vote of Boyer and Moore).
+    /// The interval between most neighbouring samples, if there is such a majority (Boyer-Moore majority vote).
     private static func usualInterval(_ timestamps: UnsafeBufferPointer<Int64>) -> Int64 {
         var (candidate, lead) = (Int64(0), 0)
         for index in 1..<timestamps.count {
@@ -177,6 +178,6 @@ struct SeriesSummarizer: Sendable {
 }
 
 extension Double {
-    /// Whether it is equal only to values with the same bits, so that the ends of a rising run are its extremes.
+    /// Whether the value is neither NaN nor -0, which ensures that the ends of a rising run are its minimum and maximum.
     var isRisingValue: Bool { !isNaN && bitPattern != (-0.0 as Double).bitPattern }
 }

@@ -10,7 +10,7 @@ enum SummaryLayout {
     /// timestamps and of values.
     static let timesSection: UInt8 = 9
     static let valuesSection: UInt8 = 10
-    /// Smaller than other pages, so that a few series take few bytes.
+    /// The target size of a summary page; it is smaller than for other pages, so that a query of few series reads little.
     static let pageTargetSize = 16 << 10
     /// The minimum number of series at which a flushed block gets pages of times, which are used to count series.
     static let fewestSeries = 1024
@@ -20,7 +20,7 @@ enum SummaryLayout {
     /// The first byte of the values of a row.
     enum Kind: UInt8 {
         case absent = 0
-        /// Omitted samples are not lower than those before them, nor is the next one; none is NaN or -0.
+        /// Values never decrease from one kept sample through the omitted samples to the next; none is NaN or -0.
         case rising = 1
         /// Resets, minima and maxima of the omitted samples are stored.
         case any = 2
@@ -30,9 +30,9 @@ enum SummaryLayout {
 /// The contribution of the samples between two kept samples to the results of functions.
 struct OmittedFacts {
     private(set) var changes = 0
-    /// -1 if a NaN hides that the second kept sample is lower than the first.
+    /// The resets that the omitted samples add; -1 if an omitted NaN hides a decrease between the two kept samples.
     private(set) var resets = 0
-    /// The first of equal values; NaN only if all are.
+    /// The minimum, or the first of several equal minima; NaN only if all values are NaN.
     private(set) var minimum: Double
     private(set) var maximum: Double
 

@@ -4,7 +4,7 @@ internal import MetricsModel
 ///
 /// `@unchecked Sendable`: the lists point into arrays that never change; see ``ColumnPages``.
 final class SummaryTimesPage: @unchecked Sendable {
-    /// The rows of the block that it has.
+    /// The rows of the block that this page covers.
     let items: Range<Int>
     /// For each row, the number of its list, from 1 on; 0 if it has no summary.
     private let numbers: [Int32]
@@ -39,7 +39,7 @@ final class SummaryTimesPage: @unchecked Sendable {
         var content = Content()
         var entries: [Entry] = []
         var numbers = [Int32](repeating: 0, count: page.items.count)
-        // The rows of a later version have no summaries for this one.
+        // If the page has a newer version, its rows are treated as having no summaries.
         if try reader.byte() == SummaryLayout.version {
             for _ in 0..<(try reader.count(.itemCount, ofAtLeast: 6)) {
                 entries.append(try Self.list(&reader, directory, into: &content))
@@ -131,9 +131,9 @@ final class SummaryTimesPage: @unchecked Sendable {
 /// The timestamps of a summary; valid as long as their page.
 struct SummaryTimes {
     let slot: SummarySlot
-    /// Kept and omitted ones.
+    /// The total number of samples, both kept and omitted.
     let sampleCount: Int
-    /// No omitted sample is more milliseconds away from its neighbours.
+    /// The longest interval between an omitted sample and its neighbours, in milliseconds.
     let longestDistance: Int64
     /// Whether the last two values before the end of each slot are kept.
     let keepsPairs: Bool

@@ -15,7 +15,7 @@ struct BlockLayoutPass {
     private var starts = ColumnPageWriter()
     private var exemplars = ExemplarPageWriter()
     private var metadata = MetadataPageWriter()
-    /// The caller adds all series, or none.
+    /// The writer of summaries; the caller adds either all series to it or none.
     var summaries = SummaryWriter()
     /// The position in the block of each list of timestamps that was written, by its first column in the arena.
     private var placedTimestamps: [Int: Int] = [:]

@@ -25,7 +25,7 @@ struct SeriesEncoder: Sendable {
     /// Whether any series has samples that version 1 of a block cannot hold.
     var needsNewestVersion: Bool { arenas.starts.count + arenas.histograms.count > 0 }
 
-    /// Bytes in memory, about.
+    /// The approximate memory use in bytes.
     var size: Int { arenas.size + knownTimestamps.count * 64 }
 
     /// Encodes all samples of one series.

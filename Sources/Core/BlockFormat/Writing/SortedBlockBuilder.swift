@@ -58,7 +58,7 @@ public struct SortedBlockBuilder: ~Copyable, Sendable {
     /// Size of the block so far, without open pages.
     public var size: Int { layout.storedSize }
 
-    /// Bytes in memory, about.
+    /// The approximate memory use in bytes.
     public var memory: Int { layout.storedSize + layout.overhead + encoder.size }
 
     /// Adds all samples of one series.

@@ -100,7 +100,7 @@ enum BitPacking {
                 out[index] = Int64(littleEndian: word) &+ reference
             }
         default:
-            // Eight narrow numbers begin at a whole byte.
+            // Each group of eight numbers starts on a byte boundary.
             let end = width <= 8 ? count & ~7 : 0
             unpackNarrow(packed, 0..<end, above: reference, width: width, into: out)
             unpackEach(packed, end..<count, above: reference, width: width, into: out)

@@ -19,7 +19,7 @@ extension DeltaColumn {
         try withUnsafeTemporaryAllocation(of: Int64.self, capacity: IntegerFrames.frameCount) {
             (memory) throws(ChunkError) in
             guard let memory = memory.baseAddress else { return false }
-            // Negative as soon as a difference may be.
+            // `signs` turns negative as soon as any difference may be negative.
             var signs: Int64 = order == .first ? 0 : -1
             var wanted = WantedIntegers(indexes, areSums: order == .first, into: out)
             if order == .first, count > 0 {

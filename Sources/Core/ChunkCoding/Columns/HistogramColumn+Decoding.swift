@@ -22,7 +22,7 @@ extension HistogramColumn {
 
     /// Appends only some histograms, unless `kept` is nil.
     ///
-    /// - Parameter kept: Also gets the rows around each fall of a count, staleness marker, and change of layout or hint.
+    /// - Parameter kept: Extended by the rows around each count decrease, staleness marker, and change of layout or hint.
     static func decode(
         _ bytes: Span<UInt8>,
         count: Int,

@@ -18,7 +18,7 @@ struct KeptRows {
         for row in isKept.indices where isSpecial(row) { keep(around: row) }
     }
 
-    /// - Parameter columns: One after the other, each with a value for each of the rows.
+    /// - Parameter columns: Concatenated columns, each with one value per row.
     mutating func keepFalls(in columns: [Double], rows: Range<Int>) {
         for start in stride(from: 0, to: columns.count, by: rows.count) {
             for index in start + 1..<start + rows.count
@@ -28,7 +28,7 @@ struct KeptRows {
         }
     }
 
-    /// Removes the elements of the other rows from the end of a list.
+    /// Removes the elements of rows that are not kept from the end of a list.
     func filter(_ list: inout [Int64]) {
         let first = list.count - isKept.count
         let kept = isKept.indices.filter { isKept[$0] }.map { list[first + $0] }

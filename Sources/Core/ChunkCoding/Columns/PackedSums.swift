@@ -4,7 +4,7 @@
 /// multiplication then adds all these pairs in the highest bits.
 struct PackedSums {
     let width: Int
-    /// The binary logarithm of the numbers in a group: as many as fit into a word, and whose sum fits into a pair.
+    /// The binary logarithm of the group size; a group fits into a word, and its sum fits into the bits of two numbers.
     private let groupShift: Int
     /// The bits of every second number of a group.
     private var everySecond: UInt64 = 0
@@ -32,7 +32,7 @@ struct PackedSums {
 
     /// Writes the sum of the numbers before each group of a frame.
     ///
-    /// All groups are added whichever sums are needed, so that the processor can predict the loop.
+    /// It sums all groups, even those that are not needed, so that the loop's branches are predictable.
     ///
     /// - Parameters:
     ///   - packed: The packed numbers and at least eight more readable bytes.
@@ -48,7 +48,7 @@ struct PackedSums {
             }
         }
         guard groupShift == 3 else { return addUp { word(of: packed, at: $0 &<< groupShift) } }
-        // Eight numbers begin at a whole byte.
+        // Each group of eight numbers starts on a byte boundary.
         addUp { UInt64(littleEndian: (packed + $0 &* width).loadUnaligned(as: UInt64.self)) }
     }
 

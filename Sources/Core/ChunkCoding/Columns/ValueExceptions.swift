@@ -72,7 +72,7 @@ struct ValueExceptions {
         }
     }
 
-    /// Reads the runs if they consist of the last of `count` values, and returns it; otherwise nil.
+    /// Returns the last of `count` values if it is the only exception; otherwise nil.
     static func onlyLast(_ reader: inout ColumnReader, count: Int) throws(ChunkError) -> Double? {
         guard try reader.varint() == 1, try reader.varint() == UInt64(count - 1),
             try reader.varint() == 0

@@ -27,7 +27,7 @@ struct BitWriter {
 
     mutating func write(_ value: Double) { write(value.bitPattern, bits: 64) }
 
-    /// Writes bytes that need not begin at the border of one.
+    /// Writes whole bytes, which need not start on a byte boundary.
     mutating func write(bytes: [UInt8]) {
         for byte in bytes { write(UInt64(byte), bits: 8) }
     }
@@ -38,7 +38,7 @@ struct BitWriter {
         return bytes + [UInt8(truncatingIfNeeded: pending << UInt64(8 - pendingCount))]
     }
 
-    /// Whether a signed field has a value.
+    /// Whether a value fits into a signed field of the given width.
     ///
     /// Its range is shifted by one against two's complement: the pattern of the lowest number stands for a positive one.
     static func fits(_ value: Int64, bits: Int) -> Bool {
@@ -50,7 +50,7 @@ struct BitWriter {
 // MARK: Numbers of variable width
 
 extension BitWriter {
-    /// The widths of numbers; each has one bit more in front than the one before.
+    /// The available widths in bits; the prefix of each is one bit longer than that of the previous width.
     private static let widths = [3, 6, 9, 12, 18, 25, 56]
 
     mutating func write(variable value: Int64) {
@@ -76,7 +76,7 @@ extension BitWriter {
 /// Writes each float as its difference from the one before (Gorilla paper, section 4.1.2).
 struct XORDifference {
     private var last: UInt64
-    /// The border of the bits that were written last; nil before any were.
+    /// The leading and trailing zero counts of the current XOR window; nil until the first window is written.
     private var window: (leading: Int, trailing: Int)?
 
     init(after value: Double) { last = value.bitPattern }

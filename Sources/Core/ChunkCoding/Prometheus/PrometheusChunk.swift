@@ -4,7 +4,7 @@ package import MetricsModel
 ///
 /// The documentation of its storage describes the format on the page "Chunks disk format".
 package struct PrometheusChunk: Sendable, Equatable {
-    /// The numbers of Prometheus.
+    /// The chunk encodings, numbered as in Prometheus.
     package enum Encoding: UInt8, Sendable {
         case floats = 1
         case floatHistograms = 3
@@ -147,7 +147,7 @@ package struct PrometheusChunk: Sendable, Equatable {
         bits.write(value, bits: 64)
     }
 
-    /// The beginning of each chunk.
+    /// Encodes the sample count with which each chunk begins.
     static func count(_ count: Int) -> [UInt8] {
         [UInt8(truncatingIfNeeded: count >> 8), UInt8(truncatingIfNeeded: count)]
     }

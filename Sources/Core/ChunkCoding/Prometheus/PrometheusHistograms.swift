@@ -24,7 +24,7 @@ enum PrometheusHistograms {
         let first = columns.values[range.lowerBound]
         let starts = StartFields(columns.startTimestamps, columns.timestamps, in: range)
         var header = PrometheusChunk.count(range.count) + [starts?.header ?? flags(first.resetHint)]
-        // Start timestamps take the byte of the flags, which move to the top of the count.
+        // With start timestamps, their header replaces the flags byte, and the flags move to the top bits of the count.
         if starts != nil { header[0] |= flags(first.resetHint) }
         var bits = BitWriter(header: header)
         write(layoutOf: first, to: &bits)
@@ -80,7 +80,7 @@ enum PrometheusHistograms {
         for bound in histogram.customBounds { write(bound: bound, to: &bits) }
     }
 
-    /// One byte for 0 and for usual powers of two.
+    /// Writes the zero threshold, which takes a single byte if it is 0 or a common power of two.
     private static func write(zeroThreshold: Double, to bits: inout BitWriter) {
         if zeroThreshold == 0 { return bits.write(0, bits: 8) }
         if zeroThreshold.significand == 1, (-243...10).contains(zeroThreshold.exponent) {

@@ -50,7 +50,7 @@ struct XOR2Writer {
         write(value)
     }
 
-    /// While the step stays, one code stands for both time and value.
+    /// Writes a sample; if the time step is unchanged, one code covers both timestamp and value.
     private mutating func write(changeOfStep change: Int64, _ value: Double) {
         if change == 0 {
             guard !StaleMarker.isMarker(value) else { return bits.write(0b11111, bits: 5) }

@@ -76,7 +76,7 @@ extension Head {
         return false
     }
 
-    /// Ends the time in which samples of a cut can be withdrawn; call it before the cut is read.
+    /// Seals a cut, so that its samples can no longer be withdrawn; call it before the cut is read.
     package mutating func sealCut(_ id: UInt64) {
         if let index = cuts.firstIndex(where: { $0.id == id }) { cuts[index].isSealed = true }
     }

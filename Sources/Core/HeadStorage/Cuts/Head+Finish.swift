@@ -1,4 +1,4 @@
-/// The end of cuts, and of series without samples.
+/// Finishes cuts, and removes series without samples.
 extension Head {
     /// Drops the samples of a cut: from now on neither reads nor appends see them.
     ///

@@ -20,7 +20,7 @@ struct HeadCut {
     var isSealed = false
     /// The newest timestamp in the cut, ms; `Int64.min` if there is none.
     var newest = Int64.min
-    /// For each of `series`, its newest chunk in the oldest window that was read and has one; none before the first.
+    /// For each of `series`, its newest chunk in the oldest window read so far that has one; initially no chunk.
     ///
     /// Empty if the cut has a single window.
     var reached: [UInt32] = []

@@ -37,7 +37,7 @@ extension LabelIndex {
         return (serials, tests)
     }
 
-    /// The pairs of a label with some values, as far as any series has or had them.
+    /// The pairs of a label name with the given values, omitting pairs that no series ever had.
     ///
     /// Each value is given once.
     private func pairs(name: String, values: [String]) -> [UInt32] {

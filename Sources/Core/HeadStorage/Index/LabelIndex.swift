@@ -20,7 +20,7 @@ struct LabelIndex: ~Copyable {
     private(set) var deadCount = 0
     /// Removed series whose labels may be in the tables although they have no serial, because the index was restored.
     var lostCount = 0
-    /// No series has a longer key, in bytes.
+    /// An upper bound on the size of any series key, in bytes.
     private(set) var largestKeySize = 0
     /// The bytes of the keys of all series that were not removed.
     private var liveKeySize = 0

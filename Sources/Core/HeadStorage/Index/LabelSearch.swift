@@ -16,9 +16,9 @@ public struct LabelSearch: Sendable {
     ///
     /// A few series of each name or value are probed before all series are searched.
     var next: Int?
-    /// Indexes in ``isFound`` of the names or values that the few series did not decide.
+    /// Indexes in ``isFound`` of the names or values that probing left undecided.
     var undecided: [Int] = []
-    /// The range of the times of one sample for each result; nil if one of these times is not known.
+    /// The time range that spans one known sample of each result; nil if any of these timestamps is unknown.
     var witnesses: ClosedRange<Int64>?
     var hasUnknownWitness = false
 

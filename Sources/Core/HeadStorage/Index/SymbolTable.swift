@@ -6,7 +6,7 @@ internal import MetricsModel
 /// Each string is stored once. The strings are in pages, because one growing array would double the memory of a
 /// tenant with long labels in a single write.
 ///
-/// It can be sent because it cannot be copied, and only its mutating methods write to its pages.
+/// It is `Sendable` because it cannot be copied, and only its mutating methods write to its pages.
 struct SymbolTable: ~Copyable, @unchecked Sendable {
     /// All strings, without separators; no string continues in another page.
     private var pages: [UnsafeMutableBufferPointer<UInt8>] = []

@@ -13,7 +13,7 @@ package struct ValueScan: Sendable {
     fileprivate var bytes: [UInt8] = []
     fileprivate var ends: [Int] = []
 
-    /// The maximum number of series or values, and about that of bytes, in one slice.
+    /// The limits of one slice: the number of series or values, and the approximate size in bytes.
     fileprivate static let slice = (count: 4096, size: 256 << 10)
 
     package var isFinished: Bool { rest.isEmpty }
@@ -37,7 +37,7 @@ extension Head {
             return ValueScan(generation: labelGeneration, name: 0, serials: nil, rest: 0..<0)
         }
         let count = labelIndex.pairs.names[Int(name)].pairs.count
-        // A few values are tested sooner than the candidates are found.
+        // If the label has few values, testing all of them is faster than finding the candidates.
         let named = matchers.filter { $0.literals != nil && !$0.matchesEmpty }
         var serials = count > 64 && !named.isEmpty ? labelIndex.candidates(for: named).serials : nil
         if serials?.count ?? 0 > 8 * count { serials = nil }

@@ -78,7 +78,7 @@ extension Head {
     private func newestFloat(of number: UInt32, in range: TimeRange) -> (Int64, Double)? {
         let record = records[number]
         let isOpen = record.pointee.sampleCount > 0 && record.pointee.firstTimestamp < range.end
-        // If no sample is apart, the open chunk has the newest ones.
+        // Unless the series has out-of-order or other separately stored samples, the open chunk has the newest ones.
         if isOpen, record.pointee.flags.isDisjoint(with: [.outOfOrder, .others]),
             newestChunk(of: number).map({ $1.maxTime < record.pointee.firstTimestamp }) ?? true
         {

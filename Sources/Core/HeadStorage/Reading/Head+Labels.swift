@@ -41,7 +41,7 @@ extension Head {
         strings(of: search, from: 0, size: .max).strings
     }
 
-    /// Copies about `size` bytes of them.
+    /// Copies about `size` bytes of the names or values found.
     ///
     /// - Returns: The copies, and the position from which to continue; nil at the end.
     package func strings(
@@ -63,7 +63,7 @@ extension Head {
         return (strings, nil)
     }
 
-    /// No series has a longer key, in bytes.
+    /// An upper bound on the size of any series key, in bytes.
     package var largestKeySize: Int { labelIndex.largestKeySize }
 
     // MARK: All at once

@@ -69,7 +69,7 @@ extension Head {
     ) -> [SeriesPage] {
         var found: [PackedCandidate] = []
         found.reserveCapacity(candidates.count)
-        // The records and chunks are scattered in memory: without this, each series would wait for them.
+        // The records and chunks are scattered in memory; without prefetching, each series would miss the cache.
         let distance = Self.fetchedCount
         var lists: [UInt32] = []
         for candidate in candidates.prefix(distance) { records.prefetch(candidate.number) }
@@ -102,7 +102,7 @@ extension Head {
     /// Series whose chunks are brought into the cache together.
     private static let fetchedCount = 16
 
-    /// Bytes of a page at which the next one begins; its offsets have 32 bits.
+    /// The size in bytes at which a new page begins; offsets in a page have 32 bits.
     private static let pageSize = 64 << 20
 
     private static func takePage(
@@ -122,7 +122,7 @@ extension Head {
 
     /// Brings the first cells of the chunks of some series into the cache.
     ///
-    /// Their lists are followed side by side, so that the series wait for memory together.
+    /// Their chunk lists are walked in an interleaved order, so that the cache misses overlap.
     ///
     /// - Parameter lists: Memory for the next chunk of each series.
     private func fetchChunks(
@@ -202,11 +202,11 @@ extension Head {
         var copies = ChainCopies()
         var lists: [UInt32] = []
         return SeriesPage(found.map { ($0.fingerprint, $0.size) }) { index, writer in
-            // The bytes of chunks may arrive until the last item is written.
+            // Chunk bytes are copied in batches, which must be complete when the last item is written.
             defer { if index == found.count - 1 { copies.finish(in: chunks.arena) } }
             let candidate = found[found.startIndex + index]
             if index % Self.fetchedCount == 0 {
-                // Since they were measured, many series have replaced each other in the cache.
+                // Many series have been evicted from the CPU cache since they were measured.
                 let next = found.dropFirst(index).prefix(Self.fetchedCount)
                 fetchChunks(of: next.lazy.map(\.number), in: range, &lists)
             }

@@ -31,7 +31,7 @@ extension Head {
     ) -> [(fingerprint: Fingerprint, series: HeadSeries)] {
         var selected: [(fingerprint: Fingerprint, series: HeadSeries)] = []
         selected.reserveCapacity(found.count)
-        // The series are scattered in memory: without this, each would wait for it.
+        // The series are scattered in memory; without prefetching, each would miss the cache.
         let distance = 8
         for index in found.indices {
             if index + 2 * distance < found.endIndex,

@@ -13,7 +13,8 @@ extension SeriesPage {
                     rebasing: bytes[(start + 4 + Int(keySize.littleEndian))..<Int(end)]
                 )
                 start = Int(end)
-                // The fingerprint is no seed of the long hash, which would derive a secret from each.
+                // The fingerprint is not used as the seed for the chunks, because XXH3 derives a new secret per
+                // seed for long inputs.
                 let pair = SIMD2(engram_xxh3_64(chunks.baseAddress, chunks.count), fingerprint.low)
                 return withUnsafeBytes(of: pair) { engram_xxh3_64($0.baseAddress, $0.count) }
             }

@@ -195,7 +195,7 @@ struct CellArena: ~Copyable, @unchecked Sendable {
             let count = min(Self.payloadSize - offset, target.count - position)
             let source = address(cell)
             if offset == 0, target.count - position >= Self.cellSize {
-                // Also copies the link, which the next cell overwrites: a fixed size needs no call.
+                // This also copies the link, which the next cell overwrites; a fixed-size copy avoids a call to `memcpy`.
                 let bytes = source.load(as: SIMD64<UInt8>.self)
                 (base + position).storeBytes(of: bytes, as: SIMD64<UInt8>.self)
             } else {

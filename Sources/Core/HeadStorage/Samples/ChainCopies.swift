@@ -1,7 +1,7 @@
 internal import CHashing
 internal import Glibc
 
-/// Copies of the bytes of many chains that advance side by side.
+/// Copies the bytes of many cell chains in an interleaved order.
 ///
 /// The cells of a chain can only be read one after the other, and each has to be fetched from memory. While one chain
 /// waits for its next cell, the others are copied.
@@ -89,7 +89,7 @@ struct ChainCopies {
                 var copy = copies[index]
                 let source = arena.address(copy.cell)
                 if copy.left >= CellArena.payloadSize {
-                    // Two overlapping moves of a fixed size need no call.
+                    // Two overlapping fixed-size moves avoid a call to `memcpy`.
                     let start = source.load(as: SIMD32<UInt8>.self)
                     let rest = source.loadUnaligned(fromByteOffset: 28, as: SIMD32<UInt8>.self)
                     copy.target.storeBytes(of: start, as: SIMD32<UInt8>.self)

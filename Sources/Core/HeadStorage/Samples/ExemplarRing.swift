@@ -268,7 +268,7 @@ public struct ExemplarRing: Sendable {
         }
     }
 
-    /// Stops waiting for a block for exemplars before a time.
+    /// Expires the pending exemplars before a time, so that they no longer wait to be stored in a block.
     ///
     /// They remain readable.
     public mutating func expirePending(before time: Int64) {

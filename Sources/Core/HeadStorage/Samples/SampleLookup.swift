@@ -13,7 +13,7 @@ struct SampleLookup {
         let window: Int64
     }
 
-    /// Chunks that agree in all of this have the same samples, unless some were removed.
+    /// Identifies a chunk; chunks with equal fields have the same samples, unless samples were removed.
     typealias ChunkName = (series: UInt32, minTime: Int64, maxTime: Int64, count: Int)
 
     private struct Table {
@@ -86,7 +86,7 @@ struct SampleLookup {
         }
     }
 
-    /// Adds a late sample, if a table covers its time.
+    /// Adds an out-of-order sample, if a table covers its time.
     mutating func add(_ value: @autoclosure () -> Digest, at timestamp: Int64, _ key: Key) {
         guard !tables.isEmpty, let through = tables[key]?.through, timestamp <= through else {
             return

@@ -52,7 +52,7 @@ public enum FileText {
             return isBigEndian ? first << 8 | second : second << 8 | first
         }
         var wrong = units.indices.first { isWrong($0, in: units) }
-        // Half a character at the end.
+        // An odd byte count leaves an incomplete code unit at the end.
         if wrong == nil, !bytes.count.isMultiple(of: 2) { wrong = units.count }
         guard let wrong else { return String(decoding: units, as: UTF16.self) }
         let offset = start + 2 * wrong
@@ -76,10 +76,10 @@ public enum FileText {
 public struct FileTextError: Error, Equatable, CustomStringConvertible {
     /// The encoding that the file seems to have.
     public let encoding: String
-    /// Starts at 0.
+    /// The byte offset, starting at 0.
     public let offset: Int
     public let byte: UInt8
-    /// Starts at 1.
+    /// The line number, starting at 1.
     public let line: Int
 
     public var description: String {

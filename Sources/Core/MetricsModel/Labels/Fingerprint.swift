@@ -8,7 +8,7 @@ internal import CHashing
 /// digests and all other processes depend on it, so a golden test checks it. Two series of one tenant have the
 /// same fingerprint with a probability of 2⁻¹²⁸, any two of a billion series with about 10⁻²¹.
 public struct Fingerprint: Sendable, Hashable, Comparable, BitwiseCopyable {
-    // Messages have both halves in this order, as they are in memory.
+    // Messages copy both halves as they are in memory, so the order of these fields matters.
     public var high: UInt64
     public var low: UInt64
 

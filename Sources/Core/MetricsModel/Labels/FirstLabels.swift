@@ -1,4 +1,4 @@
-/// Keeps the first label sets in sorted order, of any number that come in any order.
+/// Keeps the smallest label sets in sort order, up to a limit, from an unordered stream.
 package struct FirstLabels: Sendable {
     private let limit: Int
     private var candidates: [Labels] = []

@@ -42,7 +42,7 @@ package struct KeyDifference {
 extension ByteReader {
     /// Reads the difference from a key, and applies it.
     ///
-    /// - Returns: Bytes that were not in the difference.
+    /// - Returns: The number of bytes shared with the previous key.
     @discardableResult
     package mutating func keyDifference(applyingTo key: inout [UInt8]) throws(Failure) -> Int {
         let prefix = Int(clamping: try varint())

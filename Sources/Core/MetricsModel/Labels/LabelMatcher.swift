@@ -72,7 +72,7 @@ public struct LabelMatcher: Sendable, Hashable {
     /// Whether testing one value can take milliseconds.
     package var isCostly: Bool { expression?.needsEngine ?? false }
 
-    /// A matcher that tests values quickly, because only those pass that were tested before.
+    /// Returns a fast matcher that accepts only the values that have already passed this matcher.
     ///
     /// - Parameter passing: The ``hash(of:)`` of each value that has passed, apart from the empty one.
     package func restricted(to passing: Set<Fingerprint>) -> LabelMatcher {
@@ -82,7 +82,7 @@ public struct LabelMatcher: Sendable, Hashable {
         return matcher
     }
 
-    /// The 128 bits that stand for a value.
+    /// The 128-bit hash of a value.
     package static func hash(of value: UnsafeBufferPointer<UInt8>) -> Fingerprint {
         Fingerprint(seed: valueSeed, key: UnsafeRawBufferPointer(value))
     }
@@ -91,7 +91,7 @@ public struct LabelMatcher: Sendable, Hashable {
     ///
     /// From then on no value passes. The caller must discard the result; see ``wasInterrupted``.
     ///
-    /// - Parameter isOver: Must stay true once it is.
+    /// - Parameter isOver: Once it has returned true, it must keep returning true.
     package func interruptible(by isOver: @escaping @Sendable () -> Bool) -> LabelMatcher {
         guard isCostly else { return self }
         var matcher = self

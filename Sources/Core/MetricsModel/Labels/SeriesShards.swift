@@ -1,6 +1,6 @@
 /// A subset of the 16 equal shards into which series are divided by the first bits of their fingerprints.
 public struct SeriesShards: Sendable, Hashable {
-    /// The number of the first bits that decide.
+    /// The number of leading fingerprint bits that determine the shard.
     public static let bitCount = 4
     public static let all = SeriesShards(0..<1 << bitCount)
 

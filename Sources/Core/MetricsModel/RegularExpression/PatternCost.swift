@@ -203,6 +203,6 @@ package struct PatternCost {
         add(closed)
     }
 
-    /// Nested repetitions can multiply a count beyond all integers.
+    /// Converts a count with saturation, because nested repetitions can multiply it beyond the range of `Int`.
     private static func clamped(_ count: Double) -> Int { count < 0x1p40 ? Int(count) : 1 << 40 }
 }

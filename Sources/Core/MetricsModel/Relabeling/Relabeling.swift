@@ -23,7 +23,7 @@ public final class Relabeling: Sendable, Equatable {
         let isFixed: Bool
     }
 
-    /// Longer than any limit on values allows.
+    /// The maximum size in bytes of a relabelled value; it exceeds every configurable limit on label values.
     ///
     /// If a rule makes a longer value, relabelling stops, and the series is refused because of the value.
     static let maximumValueSize = 1 << 16
@@ -89,7 +89,8 @@ public final class Relabeling: Sendable, Equatable {
         case .labeldrop, .labelkeep:
             for (name, _) in labels.pairs
             where step.expression.matches(name) == (rule.action == .labeldrop) {
-                // Without its marks, a series of deltas would stand still, or lose those of other senders.
+                // Without these labels, deltas would be read as a flat counter, or collide with the deltas of other
+                // senders.
                 if rule.action == .labelkeep, name == Labels.temporality || name == Labels.sender,
                     labels[Labels.temporality] == "delta"
                 {

@@ -5,7 +5,7 @@ public struct OmittedSamples: Sendable, Equatable {
     /// The time of the sample before them, in milliseconds.
     public var after: Int64
     public var count: Int
-    /// How many more changes or resets there are with them than without; 0 for other facts.
+    /// The number of changes or resets that the omitted samples add; 0 for other facts.
     public var pairCount: Int
 
     public init(after: Int64, count: Int, pairCount: Int = 0) {

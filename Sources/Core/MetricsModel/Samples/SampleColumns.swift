@@ -38,7 +38,7 @@ public struct SampleColumns: Sendable {
     public mutating func removeAll() {
         timestamps.removeAll(keepingCapacity: true)
         values.removeAll(keepingCapacity: true)
-        // Called for each series that a query reads, and removing nothing takes time as well.
+        // This runs for each series that a query reads, and even clearing an empty array takes time.
         if !startTimestamps.isEmpty { startTimestamps.removeAll(keepingCapacity: true) }
         if !histograms.isEmpty { histograms.removeAll() }
     }

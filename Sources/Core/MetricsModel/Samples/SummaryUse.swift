@@ -9,7 +9,7 @@ package struct SummaryUse: Sendable, Hashable {
         /// The length of a window; nil if only the newest sample is needed.
         let windowLength: Int64?
 
-        /// nil for times that no summary has.
+        /// Returns nil if the times are outside the range that summaries support.
         package init?(firstEnd: Int64, lastEnd: Int64, count: Int, windowLength: Int64?) {
             guard count > 0, firstEnd <= lastEnd,
                 [firstEnd, lastEnd, windowLength ?? 0].allSatisfy(SummarySlot.times.contains)
@@ -83,7 +83,7 @@ package struct SummaryUse: Sendable, Hashable {
         return areFew ? times.sorted() : nil
     }
 
-    /// The longest slots with which summaries of samples from one time to another are enough; shorter ones are, too.
+    /// The longest slot whose summaries can answer the query between two times; all shorter slots can, too.
     package func longestSlot(from first: Int64, to last: Int64) -> SummarySlot? {
         guard needs.isDisjoint(with: [.sums, .starts]), SummarySlot.times.contains(first),
             SummarySlot.times.contains(last)
@@ -109,8 +109,7 @@ package enum SummarySlot: UInt8, Sendable, CaseIterable {
     case sixHours = 6
     case day = 24
 
-    /// Grafana's `$__rate_interval` is longer than the step by a scrape interval, which mostly is at most this; in
-    /// milliseconds.
+    /// The margin in milliseconds for Grafana's `$__rate_interval`, which exceeds the step by one scrape interval.
     package static let margin: Int64 = 60_000
     /// The times that summaries may have, in milliseconds; sums of a few of them do not overflow.
     package static let times: ClosedRange<Int64> = -(1 << 60)...(1 << 60)

@@ -70,7 +70,7 @@ struct Annotations: Sendable {
 }
 
 extension Annotations: PartCodable {
-    /// The annotations as they are after ``write(to:)``, so that those of this querier and of others are equal.
+    /// The annotations in the form that ``write(to:)`` sends, so that local and remote ones compare equal.
     var told: Annotations {
         var told = Annotations()
         for annotation in order {

@@ -62,8 +62,7 @@ final class EvaluationMemory {
     var resets = ResetCursor()
     /// The source's encoded timestamps for the current series; see ``SeriesSource/readValues(_:into:_:accept:)``.
     var encodedTimes: [UInt8] = []
-    /// How many series may still be read without their timestamps although these are not known; grows with each that
-    /// are.
+    /// The remaining budget of values-only reads that find no cached timestamps; each cache hit increases it.
     ///
     /// If most series have timestamps of their own, reading values twice costs more than it saves.
     var vainReadsLeft = 256

@@ -33,7 +33,7 @@ public enum Evaluator {
             control: control,
             workers: workers
         )
-        // The rest of the query tells the steps of each aggregation, and has nothing to compute.
+        // Evaluating the rest of the query only determines the steps of each aggregation; it has no data to compute.
         evaluation.sharding = .part(ShardedAggregations(plan), PartialAggregates())
         _ = try evaluation.result()
         guard case .part(_, let partial) = evaluation.sharding else { return PartialAggregates() }

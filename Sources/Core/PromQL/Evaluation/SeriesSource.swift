@@ -63,7 +63,7 @@ public protocol SeriesSource: Sendable {
         omitted: inout [OmittedSamples]
     ) throws
 
-    /// Reads the floats of a series without their timestamps, if there is nothing else.
+    /// Reads the floats of a series without their timestamps, if the series has only plain floats.
     ///
     /// Decoding timestamps takes as long as decoding values, and all series of a scrape have the same ones.
     ///
@@ -142,7 +142,7 @@ extension SeriesSource {
 }
 
 extension UInt64 {
-    /// The place of an element whose place depends only on its number.
+    /// Derives the place of an element from its index alone.
     ///
     /// - Precondition: `index` is less than `count`.
     static func place(of index: Int, in count: Int) -> UInt64 {

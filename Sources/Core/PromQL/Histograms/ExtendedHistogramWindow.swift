@@ -185,7 +185,7 @@ private struct ExtendedEdges {
 
     /// Adds what each reset took away.
     ///
-    /// An interpolated left edge behind a reset began at 0 already: that reset is not counted again.
+    /// If the left edge was interpolated after a reset, it already starts from 0, so that reset is not counted again.
     func addResets(
         to result: inout Histogram,
         left: Histogram

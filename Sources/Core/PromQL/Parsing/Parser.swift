@@ -20,7 +20,7 @@ public enum Parser {
     /// A few characters, such as `\pL{200}`, can need several megabytes.
     package static let maximumProgramSize = 48 << 20
 
-    /// Why they are refused.
+    /// The error message for regular expressions that exceed ``maximumProgramSize``.
     package static let programsTooLarge = "the regular expressions are too large together"
 
     /// Parses and checks a query.

@@ -1,6 +1,6 @@
 /// Marks the selectors whose series a query of one step only counts, so that a source may deliver counts instead.
 ///
-/// Only counts: other results depend on the order of the elements, if only in the last digit or the sign of a zero.
+/// Only counts are pushed down: other results depend on element order, if only in the last digit or the sign of a zero.
 struct CountPushdown {
     private(set) var selectors: [PlannedSelector]
     private let selectorIndex: [SourceRange: Int]

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Finds the selectors whose samples are taken for running totals, so that a series of deltas would seem to stand still.
+/// Finds the selectors whose samples are treated as running totals, so that a series of deltas would appear flat.
 struct TotalSelectors {
     private(set) var positions: Set<SourceRange> = []
     /// The selectors whose samples go into the result, which a rule would record as totals.
@@ -51,10 +51,10 @@ struct TotalSelectors {
 }
 
 extension QueryPlan {
-    /// The beginning of the warning for deltas that are taken for totals.
+    /// The beginning of the warning for deltas that are treated as totals.
     package static let deltasAsTotals = "the samples are deltas, not running totals"
 
-    /// Whether the result has single deltas, and not their growth.
+    /// Whether the result contains raw deltas instead of their increase.
     package func passesOnDeltas(of sources: [any SeriesSource]) -> Bool {
         TotalSelectors(expression).passedOn.contains { position in
             guard let index = selectorIndex[position], !(sources[index] is CountedGroups) else {

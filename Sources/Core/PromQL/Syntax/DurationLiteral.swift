@@ -1,6 +1,6 @@
 /// Durations outside of queries, such as parameters of requests, in the form that queries have.
 public enum DurationLiteral {
-    /// Milliseconds of a text such as `1h30m`, or nil where it is none.
+    /// Parses a text such as `1h30m` into milliseconds; nil if it is not a valid duration.
     public static func milliseconds(_ text: String) -> Int64? {
         guard !text.isEmpty, let nanoseconds = try? DurationText.nanoseconds(text) else {
             return nil

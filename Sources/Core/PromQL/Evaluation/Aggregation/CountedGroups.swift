@@ -1,6 +1,6 @@
 public import MetricsModel
 
-/// The source of a selector that is only counted, if its series were counted where they are.
+/// The source for a selector whose count was pushed down to where its series are stored.
 ///
 /// It has one series for each group, whose only sample is the number of series in the group. See
 /// ``PlannedSelector/countedBy``.

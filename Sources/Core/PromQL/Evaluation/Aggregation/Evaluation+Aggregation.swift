@@ -54,7 +54,7 @@ extension Evaluation {
             let index = plan.selectorIndex[selector.sourceRange],
             plan.selectors[index].countedBy != nil, let groups = sources[index] as? CountedGroups
         else { return try folded(node, grid, CountFold.self, .count, finish) }
-        // The statistics are about a sample of each series; the fold counts one of each group.
+        // The statistics count one sample per series, but the fold counts only one per group.
         samplesProcessed += groups.seriesCount - groups.count
         samplesRead += groups.seriesCount - groups.count
         return try folded(node, grid, SumFold.self, .sum, finish)

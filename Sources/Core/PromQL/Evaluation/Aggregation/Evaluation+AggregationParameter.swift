@@ -64,7 +64,7 @@ extension Evaluation {
         case .quantile: place = node.sourceRange.pointing(to: node.expression)
         case .topK, .bottomK:
             place = node.sourceRange
-            // Where nothing is selected, nothing is ignored either.
+            // Steps at which nothing is selected do not count as ignoring histograms.
             isIgnored = { column in
                 column.hasHistograms
                     && column.steps.contains {

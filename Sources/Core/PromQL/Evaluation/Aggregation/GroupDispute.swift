@@ -2,8 +2,8 @@ internal import MetricsModel
 
 /// The conflict in a group at one step whose histograms cannot be added, or only by dropping some of their bounds.
 ///
-/// The annotations depend on the order of the series by labels: what comes after the first series that does not fit is
-/// not looked at. An aggregation gets its elements in another order, so these groups are looked at again.
+/// The annotations depend on the label order of the series, because series after the first incompatible one are
+/// ignored. An aggregation receives its elements in another order, so these groups need a second pass.
 struct GroupDispute {
     private struct Member {
         let labels: Labels

@@ -58,7 +58,7 @@ struct SumFold: GroupFold {
         counts.append(contentsOf: repeatElement(0, count: slots))
     }
 
-    /// About 1 ns a value.
+    /// Adds the floats of one element, at about 1 ns per value.
     mutating func fold(_ values: UnsafeBufferPointer<Double>, at slot: Int) {
         sums.withUnsafeMutableBufferPointer { sums in
             compensations.withUnsafeMutableBufferPointer { compensations in

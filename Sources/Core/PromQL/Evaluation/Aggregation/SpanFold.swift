@@ -9,7 +9,7 @@ final class SpanFold<Fold: GroupFold>: Sendable {
     let empty: Part
     private let stepCount: Int
     private let budget: SampleBudget
-    /// The annotation for elements with histograms; nil if these count.
+    /// The annotation for ignored histograms; nil if the aggregation includes histograms.
     private let ignored: Annotation?
     private let place: SourceRange
     /// Unused parts, kept to reuse their memory.
@@ -52,7 +52,7 @@ final class SpanFold<Fold: GroupFold>: Sendable {
         return part
     }
 
-    /// Counts a part that another querier has made.
+    /// Charges the budget for a part that another querier has computed.
     func charge(_ part: Part) throws(EvaluationError) {
         try charge(groups: part.groupCount, labelSize: part.labelSize)
         try budget.charge(0, extraSize: part.histogramSize)

@@ -24,7 +24,7 @@ struct VectorMatcher {
     ///
     /// The memory is used again for each group.
     var results = GroupIndex()
-    /// Charges for them; each may have long labels of the "one" side.
+    /// Charges for the memory of the result labels, which may include long labels of the "one" side.
     let resultMemory: ReusedMemory
 
     init(

@@ -70,7 +70,7 @@ public struct EvaluationControl: Sendable {
     ) throws(EvaluationError) -> Compiled {
         try check()
         let cost = PatternCost(pattern)
-        // Other patterns are refused before anything is allocated.
+        // Patterns that are too costly are refused before anything is allocated.
         let size = cost.isAcceptable ? cost.compileSize : 0
         do { try memory.charge(size) } catch { throw .outOfMemory(error) }
         defer { memory.release(size) }

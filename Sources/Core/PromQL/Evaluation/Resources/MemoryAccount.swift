@@ -83,7 +83,7 @@ public struct MemoryLimitExceeded: Error, Hashable, Sendable, CustomStringConver
     public let limit: Int
     /// The bytes that would have been held.
     public let needed: Int
-    /// Says what the tenant holds memory for; empty if the limit is that of one query.
+    /// Describes what the tenant's memory is used for; empty if the limit is that of one query.
     private let holdings: String
 
     package init(name: String, limit: Int, needed: Int, holdings: String = "") {

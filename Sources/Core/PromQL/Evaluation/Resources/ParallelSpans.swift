@@ -9,8 +9,7 @@ internal import Synchronization
 struct ParallelSpans {
     private let spans: [Range<Int>]
 
-    /// The first bits of a place are the number of the span: 16 are enough for all threads to finish at about the same
-    /// time.
+    /// The number of leading bits of a place that select the span; 16 spans are enough to balance the threads.
     private static let bitCount = SeriesShards.bitCount
 
     /// Spans of one element each.
@@ -84,7 +83,7 @@ struct ParallelSpans {
     }
 }
 
-/// The memories of the threads.
+/// A pool of per-thread scratch memory.
 ///
 /// A thread takes one for each span and returns it.
 private final class MemoryPool: Sendable {

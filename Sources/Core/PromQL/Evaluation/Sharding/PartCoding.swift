@@ -79,14 +79,14 @@ package struct PartReader {
         }
     }
 
-    /// Reads numbers of which it is known how many there are.
+    /// Reads a known number of numbers.
     mutating func numbers<Number: PartNumber>(count: Int) throws(PartError) -> [Number] {
         let numbers: [Number] = try numbers()
         guard numbers.count == count else { throw .invalid("count") }
         return numbers
     }
 
-    /// A number of items, which all fit into the rest.
+    /// Reads an item count, and checks that so many items fit into the remaining bytes.
     fileprivate mutating func count(ofAtLeast size: Int) throws(PartError) -> Int {
         let count: Int = try number()
         guard 0...bytes.remaining / size ~= count else { throw .invalid("count") }
@@ -94,7 +94,7 @@ package struct PartReader {
     }
 }
 
-/// A type of which any bits are a value.
+/// A type for which every bit pattern is a valid value.
 package protocol PartNumber: BitwiseCopyable {}
 
 extension UInt8: PartNumber {}

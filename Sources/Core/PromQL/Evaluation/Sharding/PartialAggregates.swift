@@ -1,4 +1,4 @@
-/// The groups that ``ShardedAggregations`` have in some shards of series, each shard on its own.
+/// The partial results of ``ShardedAggregations`` for some series shards, kept separately for each shard.
 ///
 /// They are merged in the order of the shards, as the spans of one evaluation are; so the result has the same bits.
 package struct PartialAggregates: Sendable {
@@ -15,7 +15,7 @@ package struct PartialAggregates: Sendable {
     /// Bytes in memory.
     package var size: Int { spans.values.joined().reduce(0) { $0 + $1.bytes.count } }
 
-    /// Adds those of the next shards.
+    /// Appends the partial results of the following shards.
     package mutating func append(_ other: PartialAggregates) {
         spans.merge(other.spans, uniquingKeysWith: +)
     }

@@ -18,7 +18,7 @@ struct DeltaWindow {
     /// The label that marks a series of deltas.
     static let label = LabelNameSet(["__temporality__"])
 
-    /// The part of its length by which an interval may begin too early or too late.
+    /// The fraction of its length by which an interval may begin early or late.
     private static let jitter = 0.1
     /// Times count as equal if they differ by at most this part of an interval.
     private static let precision = 0.01
@@ -58,7 +58,7 @@ struct DeltaWindow {
             && HistogramWindow.seconds(from: lastTime, to: time) >= (1 - Self.jitter) * length
     }
 
-    /// Whether the window has one sample, which may be a single event or stand for a steady rate that gives another result.
+    /// Whether the window has only one sample, which is ambiguous: a single event and a steady rate give different results.
     var isTooShort: Bool {
         guard indexes.count == 1, birth == nil, let length = seconds(of: indexes.lowerBound) else {
             return false
@@ -66,10 +66,10 @@ struct DeltaWindow {
         return seconds < 2 * length && abs(seconds - length) > Self.precision * length
     }
 
-    /// The time that the sum of the samples is the growth of.
+    /// The duration in seconds that the sum of the deltas covers.
     ///
-    /// That is the window, unless several samples follow each other from one of its edges to the other. Then it is the time
-    /// that they cover, so that a steady rate stays steady if the window is no multiple of the interval.
+    /// This is the window length, unless several contiguous samples span the window. Then it is the time that those
+    /// samples cover, so that a steady rate stays steady even if the window is not a multiple of the interval.
     var coveredSeconds: Double {
         let (first, last) = (indexes.lowerBound, indexes.upperBound - 1)
         guard first < last, let firstLength = seconds(of: first),
@@ -82,7 +82,7 @@ struct DeltaWindow {
         return HistogramWindow.seconds(from: starts[first], to: timestamps[last])
     }
 
-    /// The samples in the last interval of the last sender, and its length; nil if nothing tells that.
+    /// The samples in the last interval of the last sender, and its length; nil if the interval cannot be determined.
     ///
     /// Other senders that share the series have their samples in between.
     var lastInterval: (indexes: Range<Int>, seconds: Double)? {
@@ -99,10 +99,10 @@ struct DeltaWindow {
         var first = last
         while first > indexes.lowerBound, timestamps[first - 1] > starts[last] {
             first -= 1
-            // Some senders never move their start.
+            // Some senders never advance their start timestamp.
             if starts[first] == starts[last] { return after(first) }
         }
-        // The sender's own sample before is the one nearest to the start, and may be stamped a little after it.
+        // The sender's previous sample is the one nearest to the start timestamp, and may be slightly later than it.
         let late = HistogramWindow.seconds(from: starts[last], to: timestamps[first])
         let early =
             first > indexes.lowerBound

@@ -206,7 +206,7 @@ final class GrowthShapes: Sendable {
 extension UnsafeBufferPointer<Double> {
     /// Whether there are staleness markers.
     var hasMarkers: Bool {
-        // Without branches, so that the compiler can test several values at a time. Only finite ones give 0.
+        // The loop is branchless, so that the compiler can vectorise it. Only finite values give a difference of 0.
         var differences: UInt64 = 0
         for value in self { differences |= (value - value).bitPattern }
         return differences != 0 && contains(where: \.isAbsent)

@@ -81,7 +81,7 @@ struct MixedWindows {
         }
     }
 
-    /// Sets the number of pairs of omitted histograms, which no function needs, to their weight in the limit on samples.
+    /// Stores the sample-limit weight of omitted histograms in their pair count, which no function needs otherwise.
     private func weighted(_ omitted: [OmittedSamples]) -> [OmittedSamples] {
         omitted.map { run in
             // Omitted histograms have the layout of their neighbours.

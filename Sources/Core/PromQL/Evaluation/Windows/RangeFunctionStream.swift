@@ -75,7 +75,7 @@ final class RangeFunctionStream: ElementStream {
         if let processed = try shapes?.compute(index, of: input.source, memory) {
             return try finish(index, processed, memory)
         }
-        // Shared results for encoded timestamps count on all samples.
+        // Results that are shared by encoded timestamps require all samples to be read.
         let windows = memory.encodedTimes.isEmpty ? self.windows : nil
         if let summaryFact {
             try memory.read(index, of: input.source, summarizing: summaryFact, in: windows)

@@ -6,7 +6,7 @@ package protocol SenderSource: SeriesSource {
     func senders(of index: Int) -> [Int]
 }
 
-/// The growth of a series with several senders: the sum of theirs, because each has its own intervals.
+/// The growth of a series with several senders, computed per sender and summed because each has its own intervals.
 struct SenderGrowth {
     let function: RangeFunction
     let input: RangeInput
@@ -46,7 +46,7 @@ struct SenderGrowth {
         if case .growth = function.computation { false } else { true }
     }
 
-    /// For each window, the time of its last sample and the birth of its youngest sender.
+    /// For each window, the time of its last sample and the start time of its newest sender.
     private func newestTimes(
         of senders: [Int],
         _ memory: EvaluationMemory

@@ -11,12 +11,12 @@ internal import MetricsModel
 struct SumKernel: WindowKernel {
     let isAverage: Bool
     private var series: FloatSeries
-    /// Windows that end before this time, in milliseconds, are divided where the last one was.
+    /// Windows that end before this time, in milliseconds, are split at the same point as the previous window.
     private var nextBorder = Int64.min
     /// `suffixes[i]` is the sum from sample `suffixStart + i` up to the time at which windows are divided.
     private var suffixes: [Part] = []
     private var suffixStart = 0
-    /// The sum from there up to `end`.
+    /// The sum from the split point up to `end`.
     private var tail = Part()
     private var end = 0
 

@@ -32,7 +32,7 @@ package enum DurationText {
 
     /// The canonical text of a duration in milliseconds.
     ///
-    /// Years and weeks are used only where nothing remains; no time is `0s`.
+    /// Years and weeks are used only if they divide the duration exactly; a zero duration is `0s`.
     package static func text(milliseconds: Int64) -> String {
         guard milliseconds != 0 else { return "0s" }
         var result = milliseconds < 0 ? "-" : ""

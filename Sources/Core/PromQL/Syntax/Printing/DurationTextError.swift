@@ -1,4 +1,4 @@
-/// Why a text is no duration.
+/// Why a text is not a valid duration.
 package enum DurationTextError: Error {
     case malformed(String)
     case unknownUnit(String, String)

@@ -1,7 +1,7 @@
 internal import MetricsModel
 
 extension [LabelMatcher] {
-    /// The selector as a query has it: `{job="a"}`.
+    /// The selector in query syntax: `{job="a"}`.
     package var selectorText: String {
         let selector = VectorSelector(
             name: "",
