@@ -6,17 +6,17 @@ package struct OTLPCounts: Sendable, Equatable {
     package internal(set) var dataPoints = 0
     /// The number of data points that could not be translated.
     package internal(set) var refusedPoints = 0
-    /// The samples that were made of the others; `target_info` is not among them.
+    /// The number of samples made from the translated points, excluding `target_info`.
     package internal(set) var samples = 0
-    /// The first thing that was dropped although no data point is lost with it, such as an exemplar.
+    /// A warning about the first item that was dropped without losing a data point, such as an exemplar.
     package internal(set) var warning: String?
     /// A point of each of the first resources; none of them is a delta.
     package internal(set) var senders: [SenderSample] = []
 
     /// The number for `rejected_data_points`.
     ///
-    /// It is exact if all samples are refused, or none but the ``refusedPoints``, or if each point is one sample.
-    /// Otherwise it is their share of the points, rounded up.
+    /// It is exact if all samples are refused, if only the ``refusedPoints`` are, or if each point is one sample.
+    /// Otherwise it is estimated from the fraction of refused samples, rounded up.
     ///
     /// - Parameter refusedSamples: All that the distributor has refused, including the ``refusedPoints``.
     package func rejectedPoints(refusedSamples: Int) -> Int {

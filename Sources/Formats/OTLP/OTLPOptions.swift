@@ -26,7 +26,7 @@ package struct OTLPOptions: Sendable {
     package var addsZeroAtStart = false
     /// How far queries look back; `target_info` gets two samples in this time.
     package var lookbackMilliseconds: Int64 = 300_000
-    /// Points after this time will be refused, so `target_info` does not follow them; milliseconds.
+    /// The latest accepted time in milliseconds; later points will be refused, so they get no `target_info` samples.
     package var latestTime = Int64.max
     /// Labels that will be removed; deltas that differ only in them are added up.
     package var droppedLabels: [String] = []

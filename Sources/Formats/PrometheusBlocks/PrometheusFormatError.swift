@@ -18,7 +18,7 @@ package struct PrometheusFormatError: Error, Equatable, CustomStringConvertible 
         (file.isEmpty ? "" : "\(file), ") + "byte \(offset): \(reason)"
     }
 
-    /// The error of a part, as an error of the file in which the part begins at `start`.
+    /// Converts an error in a part to an error in the file in which that part begins at `start`.
     func placed(in file: String, at start: Int) -> Self {
         Self(reason, file: file, offset: start + offset)
     }

@@ -6,7 +6,7 @@ internal import MetricsModel
 struct SeriesKeyBuilder {
     private var key: [UInt8] = []
 
-    /// Far above the limits of any tenant; symbols let a few bytes stand for many.
+    /// The maximum key size in bytes, far above any tenant's limits; a few symbol references can expand to a huge key.
     static let maximumKeySize = 1 << 20
 
     mutating func begin() { key.removeAll(keepingCapacity: true) }

@@ -1,7 +1,7 @@
 internal import MetricsModel
 internal import RemoteWrite
 
-/// The part of a file that is in memory; it moves to where bytes are asked for.
+/// A window of a file in memory, which moves to the bytes that are requested.
 final class SourceWindow {
     let source: any ByteSource
     /// The size of the file.
@@ -86,7 +86,7 @@ final class SourceWindow {
 
     /// Compares bytes with the checksum that follows them.
     ///
-    /// If they are few, they are in memory afterwards.
+    /// A small range stays in memory afterwards.
     func verify(_ range: Range<Int>, of part: StaticString) throws(PrometheusFormatError) {
         var computed: UInt32 = 0
         var offset = range.lowerBound

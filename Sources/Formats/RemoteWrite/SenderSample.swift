@@ -1,11 +1,11 @@
 package import MetricsModel
 
-/// One sample of a request with what identifies its sender, by which series with several senders are found.
+/// One sample of a request with the identity of its sender, used to detect series that have several senders.
 package struct SenderSample: Sendable, Equatable {
     package var labels: Labels
     /// Milliseconds since the Unix epoch.
     package var time: Int64
-    /// When counting began; 0 if the series does not count.
+    /// The start timestamp; 0 if the series is not cumulative.
     package var start: Int64
     /// The attributes of the resource in the form of a series key, but in the order sent.
     package var attributes: [UInt8] = []

@@ -1,4 +1,4 @@
-/// How much is said about the mistakes of one file or body.
+/// Limits on the error messages for one file or request body.
 ///
 /// Aliases repeat mistakes too, and a name in a message can be as long as the file.
 public enum MessageLimits {

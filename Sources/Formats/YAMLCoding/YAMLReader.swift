@@ -4,7 +4,7 @@ internal import MetricsModel
 ///
 /// Time and memory are linear in the size of the text and in ``YAMLLimits/maximumNodeCount``.
 public struct YAMLReader {
-    /// A value, and the number of lists and mappings inside each other that it has.
+    /// A value with its nesting depth.
     private typealias Measured = (node: YAMLNode, height: Int)
 
     /// The anchored value that an alias refers to.
@@ -133,7 +133,7 @@ public struct YAMLReader {
         return (YAMLNode(.sequence(elements), at: position), height)
     }
 
-    /// A mapping's own entry replaces a merged one with the same key, and so does one that is merged earlier.
+    /// Reads a mapping; for equal keys, its own entries override merged ones, and earlier merges override later ones.
     private mutating func mapping(
         at position: YAMLPosition,
         depth: Int

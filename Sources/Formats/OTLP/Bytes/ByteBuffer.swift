@@ -1,4 +1,4 @@
-/// Bytes that grow at the end, without the checks for a unique reference that an array makes at each append.
+/// A growable byte buffer without the uniqueness checks that an array makes at each append.
 struct ByteBuffer: ~Copyable {
     private var memory = UnsafeMutablePointer<UInt8>.allocate(capacity: 256)
     private var capacity = 256
@@ -52,7 +52,7 @@ struct ByteBuffer: ~Copyable {
         UnsafeMutableRawPointer(extend(by: 8)).storeBytes(of: value.littleEndian, as: UInt64.self)
     }
 
-    /// Appends a label as a series key has it, unless its value is empty.
+    /// Appends a label in the encoding of series keys, unless its value is empty.
     @inline(__always)
     mutating func appendLabel(_ name: Bytes, _ value: Bytes) {
         guard !value.isEmpty else { return }

@@ -42,7 +42,7 @@ extension Bytes {
         return compareBytes(self, other)
     }
 
-    /// A hash that is taken for the text itself, as the fingerprint of a series is.
+    /// A hash that identifies the text, as a fingerprint identifies a series; collisions are ignored.
     func fingerprint(seed: UInt64) -> Fingerprint {
         let hash = engram_xxh3_128_with_seed(baseAddress, count, seed)
         return Fingerprint(high: hash.high, low: hash.low)

@@ -27,7 +27,7 @@ struct TextArena: ~Copyable {
         return string.withUTF8 { keep($0) }
     }
 
-    /// Ends the life of all texts; the last page is used again.
+    /// Invalidates all texts, and keeps the last page for reuse.
     @inline(__always)
     mutating func removeAll() {
         used = 0

@@ -103,7 +103,7 @@ struct JSONScanner: ~Copyable {
             value = 0x10000 + (value - 0xd800) << 10 + (low - 0xdc00)
             position += 6
         }
-        // JavaScript sends half of a pair if a text was cut there.
+        // JavaScript sends a lone surrogate if a string was truncated inside a surrogate pair.
         UTF8.encode(Unicode.Scalar(value) ?? "\u{fffd}") { unescaped.append($0) }
     }
 

@@ -1,7 +1,7 @@
 internal import MetricsModel
 internal import RemoteWrite
 
-/// Writes a request in JSON as protobuf, in one pass, so that both have one translation.
+/// Transcodes a JSON request to protobuf in one pass, so that both encodings share one translator.
 ///
 /// Names may be in camel case or snake case, and numbers may be strings. Members that are unknown or `null` are skipped.
 struct JSONTranscoder: ~Copyable {
@@ -9,7 +9,7 @@ struct JSONTranscoder: ~Copyable {
 
     /// The maximum nesting depth of objects and lists; enough for the deepest value that an attribute may have.
     static let maximumDepth = 100
-    /// Bytes of each length: they are reserved before it is known.
+    /// The size in bytes of a length prefix, which is reserved before the length is known.
     private static let lengthSize = 5
 
     private(set) var output = ByteBuffer()
@@ -158,7 +158,7 @@ struct JSONTranscoder: ~Copyable {
         return true
     }
 
-    /// The next value as protobuf has a number of a kind; nil if it is none, or out of range.
+    /// Reads the next value as the protobuf bits of a numeric kind; nil if it is not such a number or is out of range.
     private mutating func bits(of kind: JSONSchema.Kind) throws(Failure) -> UInt64? {
         if case .bool = kind {
             return scanner.take(word: "true") ? 1 : scanner.take(word: "false") ? 0 : nil

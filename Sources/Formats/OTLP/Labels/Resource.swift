@@ -12,7 +12,7 @@ struct Resource: ~Copyable {
     private var knownSender: Bytes?
     /// A hash of the attributes, once it is needed.
     private var knownHash: UInt64?
-    /// The current `ScopeMetrics` message, if no labels tell its scope.
+    /// The current `ScopeMetrics` message, if its scope is not turned into labels.
     private var unlabelledScope: Message?
     /// The resource's labels, without those of the scope.
     private var ownLabels = SharedLabels()
@@ -96,7 +96,7 @@ struct Resource: ~Copyable {
 
     /// The key of `target_info`, valid until the next call.
     ///
-    /// - Returns: nil if the series would say nothing new, or if it has neither `job` nor `instance` to join on.
+    /// - Returns: nil if the series would add no labels, or if it has neither `job` nor `instance` to join on.
     mutating func targetInfoKey(budget: inout WorkBudget) throws(Fault) -> Bytes? {
         guard attributes.items.contains(where: { !Self.identifies($0.key) }) else { return nil }
         targetAttributes.removeAll(keepingCapacity: true)
@@ -124,9 +124,9 @@ struct Resource: ~Copyable {
     /// Begins a `ScopeMetrics` message whose scope gives no labels.
     mutating func skipScope(_ message: Message) { (unlabelledScope, knownSender) = (message, nil) }
 
-    /// A hash of the scope and of all attributes in any order; empty if `job` and `instance` tell them all.
+    /// An order-independent hash of the scope and all attributes; empty if `job` and `instance` already cover them.
     ///
-    /// It is stored in labels, so another hash would begin new series.
+    /// It is stored in labels, so changing the hash function would create new series.
     mutating func sender(budget: inout WorkBudget) throws(Fault) -> Bytes {
         if let knownSender { return knownSender }
         if knownHash == nil {

@@ -17,7 +17,7 @@ struct SharedLabels {
         work = 0
     }
 
-    /// Becomes a copy of other labels, in its own memory.
+    /// Replaces these labels with a copy of others, reusing the existing storage.
     mutating func replace(with other: SharedLabels) {
         labels.removeAll(keepingCapacity: true)
         labels.append(contentsOf: other.labels)

@@ -37,7 +37,7 @@ struct AttributeList: ~Copyable {
     /// The value of the first attribute with a key.
     func value(of key: StaticString) -> Bytes? { items.first { $0.key.equals(key) }?.value }
 
-    /// Reads the usual form, which takes half of the time otherwise: a key, then a string, all lengths in one byte.
+    /// Reads the common form on a fast path: a key followed by a string value, with all lengths in one byte.
     @inline(__always)
     private static func shortString(in message: Bytes) -> Attribute? {
         guard let bytes = message.baseAddress, message.count >= 6, message.count < 0x80 else {

@@ -54,7 +54,7 @@ enum AttributeValue {
     static func text(of number: Double) -> String {
         guard !number.isInfinite else { return number < 0 ? "-Infinity" : "Infinity" }
         let text = FloatText.api(number)
-        // Exponents have no leading zero, and only negative ones can be as small as that.
+        // Remove the leading zero of a one-digit exponent; only negative exponents can have one digit here.
         guard text.utf8.dropLast().suffix(3).elementsEqual("e-0".utf8) else { return text }
         return String(text.dropLast(2) + text.suffix(1))
     }
@@ -65,7 +65,7 @@ enum AttributeValue {
         return text.string
     }
 
-    /// The value with the members of maps in the order of their names; nil if it has a number that JSON cannot say.
+    /// Converts the value to JSON with map members sorted by name; nil if it has a number that JSON cannot represent.
     ///
     /// - Parameter key: The key of the attribute, for errors.
     func json(key: Bytes, depth: Int) throws(Fault) -> JSON? {

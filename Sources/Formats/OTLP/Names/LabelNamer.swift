@@ -15,7 +15,7 @@ struct LabelNamer: ~Copyable {
     mutating func name(of key: Bytes, in arena: inout TextArena) throws(Fault) -> Bytes {
         guard !key.isEmpty else { throw .refused(.invalidAttributeName(key)) }
         guard escapes else { return key }
-        // The name is written behind its longest prefix, of which it then takes what it needs.
+        // Write the name after the longest possible prefix, `key_`, and then return as much of the prefix as is needed.
         escaped.removeAll()
         escaped.append(literal: "key_")
         let start = escaped.count

@@ -64,7 +64,7 @@ struct MetricNamer: ~Copyable {
         let typeWord = Self.typeWord(of: metric)
         let (main, per) = (words.main.bytes, words.per.bytes)
         var name = metric.name
-        // A suffix that the name has already is moved to its place, with the character before it.
+        // If the name already ends with a suffix, remove it and its separator, so that it is appended in the right order.
         for suffix in [typeWord, per] where !suffix.isEmpty && name.count > suffix.count + 1 {
             guard name.suffix(suffix.count).elementsEqual(suffix) else { continue }
             name = Bytes(rebasing: name.dropLast(suffix.count + 1))

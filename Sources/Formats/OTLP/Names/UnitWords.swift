@@ -2,7 +2,7 @@
 struct UnitWords: ~Copyable {
     private typealias Table = [(unit: StaticString, word: StaticString)]
 
-    /// Prometheus writes `tibibytes`, and names of series have to be the same.
+    /// The words for units; `tibibytes` is misspelt as in Prometheus, because series names have to match.
     private static let mainWords: Table = [
         ("1", ""), ("s", "seconds"), ("By", "bytes"), ("ms", "milliseconds"),
         ("us", "microseconds"), ("ns", "nanoseconds"), ("min", "minutes"), ("h", "hours"),

@@ -4,7 +4,7 @@ internal import RemoteWrite
 
 /// Adds up the deltas of one request that have the same series and millisecond, because only one sample can be stored.
 ///
-/// They come from scopes or resources that differ in nothing that becomes and stays a label.
+/// Such deltas come from scopes or resources whose differences do not appear in the stored labels.
 struct DeltaSums: ~Copyable {
     struct Sum {
         var key: Bytes

@@ -43,7 +43,7 @@ struct ExemplarReader: ~Copyable {
         )
     }
 
-    /// An identifier of only zeros is none.
+    /// Writes a trace or span ID; an all-zero ID counts as absent.
     private static func write(identifier: Bytes, to text: inout ByteBuffer) {
         text.removeAll()
         if identifier.contains(where: { $0 != 0 }) { text.appendHex(of: identifier) }

@@ -21,7 +21,7 @@ enum Fault: Error {
         .request(.tooLarge(problem.description))
     }
 
-    /// Returns the refusal that this fault is, and throws all others.
+    /// Returns the refusal if this fault is one; otherwise throws the fault.
     func refusal() throws(Fault) -> Refusal {
         guard case .refused(let refusal) = self else { throw self }
         return refusal

@@ -1,7 +1,7 @@
 internal import MetricsModel
 internal import RemoteWrite
 
-/// Chooses a few points of a resource by their hashes, so that senders of the same series choose the same.
+/// Samples a few points of a resource by hash, so that all senders of the same series pick the same points.
 ///
 /// Half of the choice is always the same, which finds senders that write rarely. The other half changes with the time
 /// of the points, so that each series is chosen sooner or later.

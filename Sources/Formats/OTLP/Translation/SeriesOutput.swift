@@ -1,7 +1,7 @@
 internal import MetricsModel
 internal import RemoteWrite
 
-/// Takes the samples of a request; those of deltas wait until it ends, the others go to the series at once.
+/// Collects the samples of a request; deltas are buffered until its end, and other samples are appended immediately.
 struct SeriesOutput: ~Copyable {
     /// When a point was measured, and how.
     struct Timing {

@@ -3,7 +3,7 @@ internal import RemoteWrite
 
 /// The samples of `target_info`, the series that has the attributes of a resource.
 ///
-/// They wait until the request ends: equal resources share one series, whose samples have to ascend.
+/// They are buffered until the request ends, because equal resources share one series whose samples must be in order.
 struct TargetInfo: ~Copyable {
     /// The maximum number of samples of one resource; a little more than a day with the usual lookback.
     static let maximumSamples: Int64 = 600

@@ -37,7 +37,7 @@ extension Translator {
         for index in exemplars.indices { output.add(exemplars[index].exemplar) }
     }
 
-    /// Prometheus stores 0 for such a point; but in JSON it is a misspelt name, or the `null` that stands for NaN.
+    /// Stores a missing value as 0, as Prometheus does, but refuses it in JSON, where it means a misspelt name or a NaN.
     @inline(never)
     private mutating func noteMissingValue(of metric: Metric) throws(Fault) {
         if encoding == .json { throw .refused(.valueMissing) }
@@ -57,7 +57,7 @@ extension Translator {
     private mutating func add(_ histogram: Histogram, _ timing: Timing) throws(Fault) {
         var histogram = histogram
         if timing.isDelta { histogram.resetHint = .gauge }
-        // A count of one byte becomes twelve bytes that stay in memory.
+        // A bucket count may take one byte in the request, but takes twelve in memory.
         try budget.spend(WorkBudget.ofBucket * histogram.elementCount)
         try output.add(keys.key.bytes, histogram, timing, budget: &budget)
     }
@@ -77,7 +77,7 @@ extension Translator {
             let bound = bucket < boundCount ? point.bounds[bucket] : infinity
             below = bucket < boundCount ? below + Double(point.counts[bucket]) : Double(point.count)
             try add(partKeys.key(bound: bound, position: bucket, budget: &budget), below, timing)
-            // A client may name the last bound itself.
+            // A client may send the +Inf bound explicitly.
             let isLast = bound == infinity
             while nextExemplar < exemplars.count, isLast || exemplars[nextExemplar].bucket == bucket
             {

@@ -1,6 +1,6 @@
 internal import RemoteWrite
 
-/// Limits the work that does not grow with the size of a request alone.
+/// Limits translation work that the size of the request alone does not bound.
 ///
 /// A long attribute of a resource is used for each scope, metric and bucket, even if nothing is stored in the end.
 /// The unit is the copying of one byte.
@@ -13,7 +13,7 @@ struct WorkBudget {
     static let ofNestedByte = 64
     /// Adding one bucket to a histogram.
     static let ofBucket = 32
-    /// The work for each byte that the keys of a request may have; ordinary requests need less than half of it.
+    /// The work budget per byte of the request's limit on key bytes; ordinary requests need less than half of it.
     private static let perKeyByte = 8
 
     private var remaining: Int

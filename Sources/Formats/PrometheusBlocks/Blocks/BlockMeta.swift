@@ -5,17 +5,17 @@ package import MetricsModel
 package struct BlockMeta: Sendable, Equatable {
     /// The block's ULID.
     package let id: String
-    /// Where the samples should be; faults of old versions have left some outside.
+    /// The declared time range; bugs in old versions have left some samples outside it.
     package let range: TimeRange
     package let tombstoneCount: Int64
-    /// The IDs of the blocks from a head whose samples it has; its own if it is one.
+    /// The IDs of the original head blocks that this block was compacted from; its own ID if it was cut from a head.
     package let sources: [String]
     /// Whether Prometheus has marked it for removal.
     package let isDeletable: Bool
-    /// Whether it has only late samples or only some series, so that the log may have others of its time.
+    /// Whether the block has only out-of-order samples or only some series, so the log may have more for its time range.
     package let isPartOfHead: Bool
     package let hasThanosPart: Bool
-    /// All labels of the part of Thanos, also internal ones such as `__org_id__`.
+    /// All labels in the `thanos` section, including internal ones such as `__org_id__`.
     package let thanosLabels: Labels
     /// Whether its chunks have aggregates in place of samples.
     package let isDownsampled: Bool

@@ -23,7 +23,7 @@ package final class IndexReader {
 
         let toc = max(0, source.size - BlockLayout.tocSize)
         try entries.verify(toc..<toc + BlockLayout.tocSize - 4, of: "the table of contents")
-        // The symbols are the first of its six offsets, and the table of postings is the last.
+        // The table of contents has six offsets: the symbols come first, and the postings table last.
         symbolsOffset = try Self.offset(at: toc, in: entries)
         let table = try Self.offset(at: toc + 5 * 8, in: entries)
         guard let list = try Self.listOfAllSeries(table: table, in: entries) else {

@@ -113,7 +113,7 @@ struct BitReader {
         guard !isInvalid else { throw failure("the chunk has a number that is not valid") }
     }
 
-    /// Whether a sample is new; of several at one time, the first counts.
+    /// Whether a sample is later than the previous one; of several samples with one timestamp, the first is kept.
     @inline(__always)
     func isLater(_ time: Int64, than previous: Int64) throws(PrometheusFormatError) -> Bool {
         guard time >= previous else { throw failure("the samples of the chunk are out of order") }

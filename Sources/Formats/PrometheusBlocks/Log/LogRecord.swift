@@ -48,7 +48,7 @@ package struct LogRecord {
             unknownType = type
             return
         }
-        // These only say which late samples the server has also put into `chunks_head`.
+        // Chunk markers only record which out-of-order samples the server has also written to `chunks_head`.
         guard kind != .chunkMarkers else { return }
         var times = EntryTimes(hasStarts: kind.hasStarts)
         var elementCount = 0

@@ -13,7 +13,7 @@ package struct LogSegmentReader: ~Copyable {
     private let window: SourceWindow
     private let isNewest: Bool
     private var stored: [UInt8] = []
-    /// Whether fragments are expected whose record has lost its beginning.
+    /// Whether the next fragments may belong to a record whose beginning was damaged.
     private var isAfterDamage = false
     private var decompressor = RecordDecompressor()
 
@@ -28,7 +28,7 @@ package struct LogSegmentReader: ~Copyable {
         case first, middle, last
     }
 
-    /// - Parameter isNewest: Whether no later segment has anything, so that a torn end is normal.
+    /// - Parameter isNewest: Whether all later segments are empty, so that a torn final record is expected.
     package init(_ source: any ByteSource, isNewest: Bool) {
         window = SourceWindow(source, readAhead: 4 * Self.pageSize)
         self.isNewest = isNewest

@@ -1,7 +1,7 @@
 package import ChunkCoding
 package import MetricsModel
 
-/// Writes the files of one block of Prometheus, with memory for its labels but not for its chunks.
+/// Writes the files of one Prometheus block, keeping its labels in memory but streaming its chunks.
 package struct PrometheusBlockWriter {
     /// Appends bytes to a file, which is named from the folder of the block, such as `chunks/000001`.
     package typealias Output = (_ file: String, _ bytes: [UInt8]) throws -> Void

@@ -6,7 +6,7 @@ package enum BodyCompression: Sendable, Equatable {
     /// The request names no compression; gzip and zstd are still recognised, as a file may be sent as it is.
     case unnamed
 
-    /// The first size of the message's buffer, in sizes of the compressed body.
+    /// The initial size of the decompression buffer, as a multiple of the compressed size.
     private static let usualRatio = 8
 
     /// The compression with a name of `Content-Encoding`, in any case; nil if it is unknown.

@@ -17,7 +17,7 @@ public struct CompactSeries: Sendable {
     /// Bytes that the series take after they are read back.
     public let decompressedSize: Int
 
-    /// Bytes of memory, about.
+    /// The approximate memory use in bytes.
     public let size: Int
 
     public init(_ series: borrowing DecodedSeries) {

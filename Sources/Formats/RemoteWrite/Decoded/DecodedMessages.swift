@@ -15,14 +15,14 @@ struct DecodedMessages: Sendable {
     var forbidsMixedSeries = false
     var unreadable: UnreadableSamples?
 
-    /// Bytes held from the system, without the memory of single entries.
+    /// The allocated capacity in bytes, excluding the memory of individual entries.
     var capacity: Int {
         histograms.capacity * MemoryLayout<DecodedHistogram>.stride
             + exemplars.capacity * MemoryLayout<DecodedExemplar>.stride
             + metadata.capacity * MemoryLayout<Result<MetricMetadata, MetadataFault>>.stride
     }
 
-    /// Bytes of memory of the entries, about.
+    /// The approximate memory use of the entries, in bytes.
     var size: Int {
         histogramSize + (exemplars.count + metadata.count) * 200
     }

@@ -1,11 +1,11 @@
 package import MetricsModel
 
-/// Some rows of a request, with the numbers of what belongs to them.
+/// A subset of a request's rows, with the indexes of the entries that belong to them.
 package struct RequestPart: Sendable {
     fileprivate var rows: [(number: Int, firstHistogram: Int)] = []
     fileprivate var exemplars: [(number: Int, row: Int)] = []
     fileprivate var metadata: [Int] = []
-    /// Whether it also has what belongs to no row.
+    /// Whether this is the first part, which also gets the data that belongs to no row.
     fileprivate var isFirst = false
     /// Floats and native histograms.
     package fileprivate(set) var sampleCount = 0
@@ -15,9 +15,9 @@ package struct RequestPart: Sendable {
 
 /// Dividing a request by the value of a label.
 extension DecodedSeries {
-    /// Assigns each row to a part; part 0 gets the rows without the label, and metadata that no row has the name of.
+    /// Assigns each row to a part; part 0 gets the rows without the label, and the metadata that matches no row.
     ///
-    /// - Parameter choose: Returns the part for a value, at most one more than before; it is called once for each value.
+    /// - Parameter choose: Returns the index of an existing part, or the next unused index; called once per label value.
     package mutating func divide(
         by label: String,
         seed: TenantSeed,

@@ -14,7 +14,7 @@ extension DecodedSeries {
     /// is read again, field by field.
     ///
     /// - Parameter limits: The limits that the request was read with.
-    /// - Returns: Whether it was read again; all rows may then be others.
+    /// - Returns: Whether the request was read again, in which case all rows may have changed.
     package mutating func confirmLabels(
         ofRows rows: [Int],
         limits: WriteRequestLimits

@@ -68,10 +68,10 @@ extension DecodedSeries {
     /// The approximate number of bytes of the decoded histograms, exemplars and metadata.
     package var entrySize: Int { messages.size }
 
-    /// Bytes of labels that were not received in this form.
+    /// The size in bytes of the labels that were assembled or rewritten in the side buffer.
     public var sideSize: Int { columns.sideSize }
 
-    /// Bytes held from the system.
+    /// The allocated capacity in bytes.
     public var capacity: Int { received.capacity + columns.capacity + messages.capacity }
 }
 

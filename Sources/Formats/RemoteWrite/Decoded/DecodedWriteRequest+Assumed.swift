@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Series whose labels were not looked at.
+/// The fast path that appends series without parsing their labels.
 extension DecodedWriteRequest {
     /// The number of series by which the columns grow at a time.
     private static let seriesAtATime = 256

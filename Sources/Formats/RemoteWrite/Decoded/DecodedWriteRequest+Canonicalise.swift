@@ -130,6 +130,6 @@ public enum SeriesKeyError: Error, Equatable {
     case malformed(WireError)
     case emptyName
     case duplicateName(String)
-    /// There are more labels than are ever sorted.
+    /// The series has more labels than the limit for sorting.
     case tooManyLabels(limit: Int)
 }

@@ -15,7 +15,7 @@ extension DecodedWriteRequest {
     @inline(__always)
     mutating func appendStart(_ start: Int64) {
         guard startTimestamps.isEmpty else {
-            // The column has a value for each sample so far: each series fills it up.
+            // The column already has an entry for every earlier sample, because it is padded after each series.
             startTimestamps.append(start)
             return
         }

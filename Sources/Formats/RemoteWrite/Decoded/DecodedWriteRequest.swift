@@ -60,7 +60,7 @@ public struct DecodedWriteRequest {
     var symbols = SymbolTable()
     /// The label symbols of the current series.
     var references: [UInt32] = []
-    /// The start that a 2.0 series gives for all its histograms, for each histogram; those past the end have none.
+    /// For each histogram, the start timestamp of its 2.0 series; histograms beyond the end of this array have none.
     var histogramStarts: [Int64] = []
     /// For each metadata message of a 2.0 request, the series that it belongs to.
     var metadataOwners: [MetadataOwner] = []
@@ -101,7 +101,7 @@ public struct DecodedWriteRequest {
         }
     }
 
-    /// Bytes held from the system.
+    /// The allocated capacity in bytes.
     public var capacity: Int {
         rows.capacity * MemoryLayout<Row>.stride + timestamps.capacity * 16 + sideBuffer.capacity
             + (histogramMessages.capacity + metadataMessages.capacity + fingerprints.capacity) * 16

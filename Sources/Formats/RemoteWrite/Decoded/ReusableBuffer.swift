@@ -1,4 +1,4 @@
-/// Memory for one content after the other, which is not cleared in between.
+/// A buffer that is reused without being cleared.
 ///
 /// Grows to the size of the largest content; owners free it if it has become too large to keep.
 public struct ReusableBuffer: ~Copyable {
@@ -10,7 +10,7 @@ public struct ReusableBuffer: ~Copyable {
 
     deinit { memory.deallocate() }
 
-    /// Bytes held from the system.
+    /// The allocated capacity in bytes.
     public var capacity: Int { memory.count }
 
     /// The content; valid until the buffer changes or is freed.

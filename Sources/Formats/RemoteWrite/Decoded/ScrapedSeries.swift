@@ -2,11 +2,11 @@ internal import CHashing
 
 /// A series of remote write 1.0 in the form that Prometheus sends: fields that begin with a label, and then one sample.
 ///
-/// Only the first byte and the sample are looked at, which takes a fifth of the time of a look at each field.
+/// Only the first byte and the sample are parsed, which is five times as fast as parsing each field.
 struct ScrapedSeries {
-    /// The offsets of all that is before the sample; there may be other fields among the labels.
+    /// The byte range before the sample; it may contain other fields among the labels.
     let labels: Range<Int>
-    /// Milliseconds, between 1971 and 2109: these have six bytes.
+    /// The timestamp in milliseconds, between 1971 and 2109, the range in which its varint has six bytes.
     let timestamp: Int64
     let value: Double
     /// The offset of the next field of the request.
@@ -29,7 +29,7 @@ struct ScrapedSeries {
         let start = position &+ (low < 0x80 ? 2 : 3)
         let size = low < 0x80 ? low : low & 0x7f | high << 7
         end = start &+ size
-        // The border between two later series, if they have about the same size.
+        // Prefetch the boundary between two later series, assuming that they are about as large as this one.
         engram_prefetch(base + (start &+ 4 &* size))
         guard size < 1 << 14, size > Self.sample.size, end <= body.count,
             body[start] == Self.firstFieldTag,

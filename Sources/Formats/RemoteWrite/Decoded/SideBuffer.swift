@@ -4,7 +4,7 @@ struct SideBuffer {
     /// Bytes in use.
     private(set) var count = 0
 
-    /// Bytes held from the system.
+    /// The allocated capacity in bytes.
     var capacity: Int { memory.capacity }
 
     mutating func removeAll() { count = 0 }

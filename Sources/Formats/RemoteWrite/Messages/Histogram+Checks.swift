@@ -1,7 +1,7 @@
 package import MetricsModel
 
 extension Histogram {
-    /// Checks what holds for every histogram of observations, in whatever format a client sends it.
+    /// Checks the invariants of a histogram of observations, whichever format the client sent it in.
     package func checkValues() throws(HistogramFault) {
         guard !(zeroCount < 0), !(count < 0) else { throw .negativeCount }
         guard zeroThreshold >= 0 else { throw .invalidZeroThreshold(zeroThreshold) }

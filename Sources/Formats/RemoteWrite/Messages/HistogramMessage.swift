@@ -33,7 +33,7 @@ public struct HistogramMessage: Sendable {
     }
 }
 
-/// Why a message is no histogram that can be stored.
+/// Why a message is not a storable histogram.
 public enum HistogramMessageError: Error, Equatable {
     /// The bytes are not a valid message; offsets count from its start.
     case malformed(WireError)

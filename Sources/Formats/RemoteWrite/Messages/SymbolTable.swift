@@ -25,7 +25,7 @@ struct SymbolTable {
 
     var count: Int { symbols.count }
 
-    /// Bytes held from the system.
+    /// The allocated capacity in bytes.
     var capacity: Int { symbols.capacity * MemoryLayout<Symbol>.stride }
 
     mutating func removeAll() { symbols.removeAll(keepingCapacity: true) }
@@ -54,7 +54,7 @@ struct SymbolTable {
 }
 
 extension SymbolTable {
-    /// Short strings are copied with this many bytes, so that bytes after a key may be overwritten.
+    /// The fixed size with which short strings are copied; up to this many bytes after a key may be overwritten.
     fileprivate static let slack = 16
 
     /// Size of the series key of some labels.

@@ -1,7 +1,7 @@
 /// The checksum of streamed answers and of Prometheus' files: CRC-32 with Castagnoli's polynomial (RFC 3720,
 /// appendix B.4).
 package enum CRC32C {
-    /// Eight tables of 256 entries; table n has the effect of a byte that n more bytes follow.
+    /// Eight tables of 256 entries (slicing-by-8); table n gives the effect of a byte followed by n more bytes.
     private static let tables: [UInt32] = {
         var tables: [UInt32] = []
         for byte in 0..<256 as Range<UInt32> {

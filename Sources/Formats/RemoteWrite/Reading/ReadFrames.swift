@@ -1,4 +1,4 @@
-/// Cuts a streamed answer of remote read into its messages, and checks their sums.
+/// Splits a streamed remote-read response into its messages, and verifies their checksums.
 package struct ReadFrames {
     private var bytes: [UInt8] = []
     /// Where the next frame begins in `bytes`.
@@ -44,7 +44,8 @@ package struct ReadFrames {
         if position < bytes.count { throw text ?? .cutOff }
     }
 
-    /// The rest, if it is text: Prometheus and Mimir write an error that occurs after the first frame into the answer.
+    /// The remaining bytes as an error, if they are text; Prometheus and Mimir report errors after the first frame
+    /// this way.
     private var text: ReadAnswerError? {
         let rest = bytes[position...].prefix(Self.maximumTextSize)
         let line = rest.prefix { $0 != 0x0a }
@@ -64,7 +65,7 @@ package enum ReadAnswerError: Error, Equatable, CustomStringConvertible {
     case message(WireError)
     /// A series has a label without a name, or one name twice.
     case labels
-    /// The answer to one query has another number of results.
+    /// The response to a single query does not have exactly one result.
     case resultCount(Int)
 
     package var description: String {

@@ -31,7 +31,7 @@ extension SnappyBlock {
     /// Parts follow each other after ``beginning(of:)`` with the size of all of them.
     package static func part(_ bytes: [UInt8]) -> [UInt8] {
         let block = compress(bytes)
-        // Without the size, which has seven bits in each byte.
+        // Drop the varint size prefix.
         return Array(block.drop { $0 >= 0x80 }.dropFirst())
     }
 

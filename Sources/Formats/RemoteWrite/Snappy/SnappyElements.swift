@@ -7,7 +7,7 @@ enum SnappyElements {
     static let slack = 64
     /// The number of source bytes that must remain so that a tag and the 64 bytes after it can be read.
     private static let margin = 65
-    /// The length of a longer literal follows its tag.
+    /// The longest literal whose length fits into its tag; the length of a longer one follows the tag.
     private static let longestLiteral = 60
 
     /// - Parameters:
@@ -27,9 +27,9 @@ enum SnappyElements {
         return to == target.upperBound
     }
 
-    /// Decompresses elements up to one that needs more care, or is near the end of the source.
+    /// Decompresses elements on the fast path, until one needs the slow path or is near the end of the source.
     ///
-    /// - Returns: The positions of that element. The one in the target may be in the slack.
+    /// - Returns: The source and target positions of that element; the target position may be in the slack.
     @inline(never)
     private static func usualElements(
         _ source: Range<UnsafeRawPointer>,

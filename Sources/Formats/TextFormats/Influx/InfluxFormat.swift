@@ -130,7 +130,7 @@ package final class InfluxFormat: WriteFormat {
                 name.withUnsafeBufferPointer {
                     SeriesKey.copy(parser.key, setting: LabelList.metricName, to: $0, behind: &key)
                 }
-                // The limit on the label bytes of a request also bounds what tags times fields expand to.
+                // The limit on a request's label bytes also bounds the expansion from repeating all tags for each field.
                 try key.withUnsafeBufferPointer { key throws(WriteRequestError) in
                     try series.append(
                         key: UnsafeRawBufferPointer(key),

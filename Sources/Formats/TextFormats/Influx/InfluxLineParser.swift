@@ -112,7 +112,7 @@ struct InfluxLineParser: ~Copyable {
         }
     }
 
-    /// Skips a string, which may have line feeds; one without an end costs only its own line.
+    /// Skips a string, which may contain line feeds; an unterminated string invalidates only its own line.
     ///
     /// The search ends at the next string at the latest, so no text is searched more than twice.
     private mutating func skipString(_ cursor: inout TextCursor) throws(LineFault) {

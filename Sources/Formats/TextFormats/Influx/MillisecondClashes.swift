@@ -1,8 +1,8 @@
 internal import MetricsModel
 
-/// Finds lines whose times differ from those of earlier lines of their series by less than the millisecond that is stored.
+/// Finds lines of one series whose timestamps differ, but become equal when truncated to milliseconds.
 ///
-/// With equal values, ingesters would take them for repetitions.
+/// If their values are equal too, ingesters would treat them as duplicates.
 struct MillisecondClashes {
     /// The digits of a time in milliseconds.
     private static let storedDigits = 13

@@ -19,7 +19,7 @@ package struct JSONLineParser: ~Copyable {
         case metadata(MetricMetadata)
     }
 
-    /// Bytes of memory, about, that the histograms and exemplars of a line may take.
+    /// The approximate memory limit in bytes for the histograms and exemplars of one line.
     private let maximumOthersSize: Int
 
     /// The canonical series key; valid until the next line is read.

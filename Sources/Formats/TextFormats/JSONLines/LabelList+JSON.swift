@@ -18,7 +18,7 @@ extension LabelList {
         return try key(at: start)
     }
 
-    /// Reads a string; the labels are lost.
+    /// Reads a string, which discards the labels collected so far.
     mutating func takeString(_ cursor: inout TextCursor) throws(LineFault) -> String {
         removeAll()
         return try unescaped(try cursor.takeJSONString(), at: cursor.position).string
@@ -30,7 +30,7 @@ extension LabelList {
     ) throws(LineFault) -> TextBytes {
         guard text.contains(.backslash) else { return text }
         var isValid = true
-        // No escape is shorter than its character.
+        // Unescaping never makes the text longer.
         let result = keep(atMost: text.count) { room in
             var (cursor, count) = (TextCursor(text), 0)
             while !cursor.isAtEnd, isValid {

@@ -19,9 +19,9 @@ struct MetricFamily {
 
     /// The metric of the last such line.
     private(set) var current: MetricMetadata?
-    /// The metric before it, until somebody takes it.
+    /// The metadata of the previous metric, until the caller takes it.
     var finished: MetricMetadata?
-    /// The label that has a number in the series of the current metric.
+    /// The label with a numeric value (`le` or `quantile`) in the series of the current metric.
     private(set) var boundLabel: StaticString?
 
     /// Reads the rest of a line, after the name of the metric.

@@ -1,6 +1,6 @@
 internal import Glibc
 
-/// Bytes of a text that belong to somebody else.
+/// Borrowed bytes of a text.
 package typealias TextBytes = UnsafeBufferPointer<UInt8>
 
 /// A position in a text, which moves forward.
@@ -67,7 +67,7 @@ struct TextCursor {
     @inline(__always)
     mutating func skipBlanks() { take(while: \.isBlank) }
 
-    /// Skips blanks and a byte-order mark, which files that were joined have in the middle.
+    /// Skips blanks and a byte-order mark, which can occur in the middle of concatenated files.
     @inline(__always)
     mutating func skipIndentation() {
         if next == 0xef { _ = take(word: "\u{feff}") }

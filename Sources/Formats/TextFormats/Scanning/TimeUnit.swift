@@ -5,7 +5,7 @@ enum TimeUnit {
     case microseconds
     case nanoseconds
 
-    /// The unit in which a number is a time before the year 5138, and after 1973 unless it is seconds.
+    /// Infers the unit from the magnitude: the coarsest unit that gives a time before the year 5138.
     init(sizeOf number: Int64) {
         self =
             switch number.magnitude {
