@@ -55,7 +55,7 @@ package final class CrashGuard: Sendable {
 
     /// Runs work, unless it is suspended.
     ///
-    /// - Parameter name: Tells the work from others, also after a restart; it has no tab and no line break.
+    /// - Parameter name: Identifies the work, even across restarts; it must not contain tabs or line breaks.
     /// - Throws: ``SetAside``, or the error of the work.
     package func run<Value>(_ name: String, _ work: () async throws -> Value) async throws -> Value
     {

@@ -1,4 +1,4 @@
-/// The clocks of one process, and the random numbers that spread what processes do at regular intervals.
+/// The clocks of one process, and the random numbers that add jitter to its periodic work.
 public protocol ProcessClock: Sendable {
     /// Milliseconds of a clock that does not go back.
     var uptime: Int64 { get }
@@ -25,8 +25,7 @@ extension ProcessClock {
         elements.map { (random(in: 0...1), $0) }.sorted { $0.0 < $1.0 }.map(\.1)
     }
 
-    /// Waits up to a fifth more or less, so that processes that started together do not call the store at the same
-    /// time.
+    /// Sleeps with up to 20 % jitter, so that processes that started together do not call the store at the same time.
     package func sleep(about duration: Duration) async throws {
         try await sleep(duration * random(in: 0.8...1.2))
     }

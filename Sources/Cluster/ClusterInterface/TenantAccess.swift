@@ -44,9 +44,9 @@ public protocol ExpressionEvaluator: Sendable {
     /// - Throws: If too few ingesters answer.
     func newestSent(by tenant: TenantID) async throws -> Int64?
 
-    /// Runs long work on results, such as templates, on the cores of the queries and when it is the turn of the tenant.
+    /// Runs long work on results, such as templates, on the query cores when the scheduler picks the tenant.
     ///
-    /// - Parameter work: Calls its argument often, which lets others go first, and throws when the work has to end.
+    /// - Parameter work: Must call its argument often; that call yields to other work, and throws if the work has to stop.
     func compute<Value: Sendable>(
         for tenant: TenantID,
         _ work: @escaping @Sendable (_ check: () throws -> Void) throws -> Value
@@ -101,7 +101,7 @@ public struct ExpressionResult: Sendable {
     public var elements: [SampledSeries]
     /// How many samples it was computed from; nil if that is not known.
     public var samplesRead: Int?
-    /// Why the expression does not compute what it seems to.
+    /// A warning that the expression may not compute what its author intends.
     package var warning: String?
     /// Why the elements should not be recorded.
     package var recordingWarning: String?
@@ -152,7 +152,7 @@ public struct SampleWriteAnswer: Sendable, Equatable {
     }
 }
 
-/// An error of an ``ExpressionEvaluator`` or a ``SampleWriter`` that knows whether its cause passes.
+/// An error of an ``ExpressionEvaluator`` or a ``SampleWriter`` that reports whether it is transient.
 package protocol RetryableError: Error {
     /// Whether the same call can succeed later.
     var isTemporary: Bool { get }

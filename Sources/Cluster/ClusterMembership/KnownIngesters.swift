@@ -11,9 +11,9 @@ package struct KnownIngesters: Sendable, Equatable {
         var logID: String
         var firstEpoch: Int64
         var lastEpoch: Int64
-        /// When the first of them was made or earlier, in milliseconds since the Unix epoch.
+        /// A lower bound on the time of the first registration, in milliseconds since the Unix epoch.
         var joinedAt: Int64
-        /// When the last of them was first seen.
+        /// When the last registration was first seen.
         var seenAt: Int64
 
         /// Whether the last epoch was given out again, to a process with another disk.
@@ -24,7 +24,7 @@ package struct KnownIngesters: Sendable, Equatable {
 
     /// The number of remembered instances that are not on the ring; those that joined first are dropped.
     static let maximumDeparted = 1024
-    /// The numbers that are read from a text; sums of them cannot overflow.
+    /// The valid range of parsed numbers, chosen so that their sums cannot overflow.
     private static let numbers: Range<Int64> = 0..<1 << 53
 
     /// Reads ``text``; damaged lines are skipped.
@@ -53,7 +53,7 @@ package struct KnownIngesters: Sendable, Equatable {
 
     package var instances: [String] { entries.keys.sorted() }
 
-    /// Takes a reading of the ring, at a time in milliseconds since the Unix epoch.
+    /// Processes a snapshot of the ring, read at a time in milliseconds since the Unix epoch.
     package mutating func take(_ members: [RingMember], at wallClock: Int64) {
         for member in members
         where member.mayHoldSamples && member.epoch > entries[member.instance]?.lastEpoch ?? 0 {

@@ -7,7 +7,7 @@ internal import MetricsModel
 /// Kubernetes stops the pods of several StatefulSets at the same time. A lease lets one ingester at a time look at the
 /// ring and mark itself as leaving, so two never count on each other.
 package struct LeaveGate: Sendable {
-    /// Something for the log.
+    /// An event to be logged.
     package enum Event: Sendable, Equatable {
         case waiting(cause: String)
         /// The time is over, and the ingester leaves anyway.
@@ -50,7 +50,7 @@ package struct LeaveGate: Sendable {
     /// Waits, and then calls `leave` once; it does not if the task is cancelled.
     ///
     /// - Parameters:
-    ///   - participant: One with nothing to store does not wait for a store that fails.
+    ///   - participant: The ingester; if it has nothing to flush, it does not wait for a failing store.
     ///   - leave: A closure that has to mark the ingester as leaving on the ring.
     func pass(_ participant: any RingParticipant, leave: () -> Void) async {
         let deadline = clock.uptime + settings.leaveTimeout.milliseconds

@@ -113,7 +113,7 @@ public final class LogGapWatch: CallAdmission {
     /// Call it if the replay has skipped parts of the log, or if the log turns out to be an older copy.
     public func noteDamage() { change { $0.noteDamage() } }
 
-    /// Takes a new reading of the ring, and returns at once.
+    /// Accepts a new snapshot of the ring, and returns immediately.
     public func take(_ ring: ObservedRing) {
         state.withLock { state in
             state.row = ring.members.first { $0.instance == state.identity.instance }

@@ -1,7 +1,7 @@
 package import ClusterInterface
 public import HashRing
 
-/// Takes one ingester through its life on the ring: carries out what ``RingMembership`` decides.
+/// Drives the ring lifecycle of one ingester by carrying out what ``RingMembership`` decides.
 public final class MemberLifecycle: Sendable {
     private enum Signal: Sendable {
         case event(RingMembership.Event)
@@ -53,7 +53,7 @@ public final class MemberLifecycle: Sendable {
 
     /// The wait between two attempts to flush everything.
     private static let flushPause = Duration.seconds(1)
-    /// How often an ingester that leaves waits this long for its gap to be closed.
+    /// The maximum number of such pauses for which a leaving ingester waits for its log gap to close.
     private static let gapPauses = 60
 
     /// - Parameters:
@@ -158,7 +158,7 @@ public final class MemberLifecycle: Sendable {
         }
     }
 
-    /// Notes whether the store answers, and ends a stop that would wait for it in vain.
+    /// Tracks whether the store responds, and aborts a shutdown that has waited too long for it.
     private func followStore(
         _ event: RingMembership.Event,
         _ life: inout Life
@@ -168,7 +168,8 @@ public final class MemberLifecycle: Sendable {
         case .storeFailed:
             let since = life.failingSince ?? clock.uptime
             life.failingSince = since
-            // A pod would return with another address, which nobody learns without the store.
+            // With a gate, keep waiting: a pod would restart with a new address, which peers cannot learn without
+            // the store.
             guard let storeTimeout, gate == nil, life.membership.phase == .flushing,
                 !control.wantsStop,
                 !gaps.waitsForName, clock.uptime - since >= storeTimeout.milliseconds
@@ -184,7 +185,8 @@ public final class MemberLifecycle: Sendable {
         case .event(.storeFailed)
         where life.membership.phase == .unregistering && (!life.needsStore || gaps.waitsForName)
             && !control.wantsStop:
-            // With nothing to store, it does not wait for the store. If it has a row, that stays as after a crash.
+            // An ingester with nothing to flush does not wait for the store. Its row, if any, remains as it would
+            // after a crash.
             life.passage = .before
             return [.unregistered]
         case .event(let event): return [event]

@@ -3,7 +3,8 @@ internal import HashRing
 /// Another process has the name of this ingester, and may be alive.
 package struct NameInUse: Error, CustomStringConvertible {
     let holder: RingMember
-    /// Whether it is alive with the same log; a copy has to end, because its flush could bring back deleted samples.
+    /// Whether the other process is alive with the same log; the copy must stop, as its flush could restore deleted
+    /// samples.
     let isCopy: Bool
 
     package var description: String {

@@ -35,11 +35,10 @@ public struct ObservedRing: Sendable {
     private var history: RingHistory
     private var zones = ZoneHistory()
 
-    /// The number of members that are remembered by name if no read has shown them.
+    /// The maximum number of departed members to remember by name, among those that no read of the ring has shown.
     private static let departuresRemembered = 200
 
-    /// - Parameter lag: How much later than another process one may learn of a change of ring or limits, in
-    ///   milliseconds.
+    /// - Parameter lag: The maximum lag between processes in learning of a change of ring or limits, in milliseconds.
     public init(settings: MembershipSettings, lag: Int64) {
         heartbeatTimeout = settings.heartbeatTimeout.milliseconds
         quorum = Quorum(replicationFactor: settings.replicationFactor)
@@ -86,7 +85,7 @@ public struct ObservedRing: Sendable {
         let former = ring
         self.members = members
         silence.update(members, at: uptime)
-        // These stay in their shards as dead members do.
+        // Held members stay in their tenant shards, as dead members do.
         let held = places.update(members, byZone: zones.countsByZone, at: uptime)
         var placed = members
         for index in placed.indices where held.contains(placed[index].instance) {

@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import HashRing
 
-/// The ring as the next run of a process finds it; it has no ages, so it changes rarely.
+/// A copy of the ring saved for the next run of the process; it has no ages, so it rarely changes.
 struct RingCopy: Codable, Equatable {
     private struct Member: Codable, Equatable {
         let instance: String
@@ -17,7 +17,7 @@ struct RingCopy: Codable, Equatable {
     }
 
     private let all: [Member]
-    /// A process with other settings cannot compare them with the ring, so it does not use the copy.
+    /// The settings at the time of saving; a process with other settings cannot validate them, and ignores the copy.
     let settings: SharedSettings
     /// See `ReadSet.knownSince`.
     let lastDeparture: Int64

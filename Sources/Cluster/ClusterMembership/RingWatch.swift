@@ -174,7 +174,7 @@ public final class RingWatch: IngesterDirectory {
         let departedBefore = copy == nil ? await departedMembers() : []
         let members = try await members(since: isWhole ? nil : copy)
         try checkSettings(against: members)
-        // A newcomer takes writes after this delay, so it can have come and gone only in a longer time.
+        // A new member accepts writes only after this delay, so only a longer gap between reads can hide one entirely.
         let mayHaveMissed =
             copy.map { clock.uptime - $0.begunAt > settings.propagationDelay.milliseconds } ?? true
         let departedAfter = mayHaveMissed ? await departedMembers() : []
@@ -203,7 +203,7 @@ public final class RingWatch: IngesterDirectory {
             work.saved = copy
             guard copy.settings == settings.shared else { return }
             work.observed.take(lastDeparture: copy.lastDeparture, wallClock: clock.wallClock)
-            // Each query tries to replace a ring of this age.
+            // Mark the restored ring as old enough that each query tries to refresh it.
             _ = take(
                 copy.members(heartbeatTimeout: settings.heartbeatTimeout.milliseconds),
                 by: &work.observed,

@@ -16,7 +16,7 @@ package struct ShardRounds {
     /// The digest in the store, and the number of rounds since it was written.
     private var lease: (digest: String, age: Int)?
     private var differingRounds = 0
-    /// The rounds that must still succeed after an outage, in which others announce the sizes they have begun with.
+    /// The rounds that must still succeed after an outage, so that other processes have time to announce their shard sizes.
     private var doubtfulRounds = 0
 
     package init(interval: Int64) { self.interval = interval }

@@ -18,9 +18,9 @@ public final class TenantShards: Sendable {
     private let trustedUntil = Atomic<Int64>(.max)
     /// Whether other processes may not have noticed the sizes of this one yet.
     private let areUnannounced = Atomic(false)
-    /// How much later than queries writes use a new size, in milliseconds.
+    /// The delay in milliseconds between queries and writes adopting a new shard size.
     private let delay: Int64
-    /// How much later than another process one may learn of a change of ring or limits, in milliseconds.
+    /// The maximum lag between processes in learning of a change of ring or limits, in milliseconds.
     let lag: Int64
     private let replicationFactor: Int
 

@@ -69,7 +69,7 @@ public struct BlockRecord: Sendable, Equatable {
     public var size: Int
     /// The position of the directory in the body.
     public var directory: Range<Int>
-    /// The newest deletion that no longer concerns the block's samples, 0 for none; see ``SeriesDeletion``.
+    /// The newest deletion that no longer applies to the block's samples, 0 for none; see ``SeriesDeletion``.
     ///
     /// The store sets it when a block is published.
     public var deletionsSeen: Int64

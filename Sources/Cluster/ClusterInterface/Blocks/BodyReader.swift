@@ -40,7 +40,7 @@ package struct BodyReader: Sendable {
                     hasMoved = hasMoved || row.objectKey != wanted[index].block.objectKey
                     wanted[index].block.objectKey = row.objectKey
                 }
-                // A block that has moved out and back has the same row as before.
+                // A block that was moved to the bucket and back has the same row as before.
                 let mayBeBack = attempts == 1 && error is StoreError
                 guard hasMoved || mayBeBack, attempts < Self.maximumAttempts else {
                     throw try await explained(error, wanted)
@@ -64,7 +64,7 @@ package struct BodyReader: Sendable {
         return error is NoBucket || (error as? ObjectStoreError)?.kind == .missing
     }
 
-    /// Tells a lost object from a process with the wrong bucket.
+    /// Distinguishes a lost object from a process that is configured with the wrong bucket.
     private func explained(_ error: any Error, _ wanted: [BlockRead]) async throws -> any Error {
         guard !(error is StoreError),
             let block = (wanted.first { $0.block.objectKey != nil } ?? wanted.first)?.block

@@ -5,7 +5,7 @@ package struct BucketState: Sendable, Equatable {
     package var keys: ObjectKeys
     /// ``ObjectStore/location`` of the bucket that blocks move to; empty before the first move.
     package var location = ""
-    /// Whether an operator has moved blocks back; then none moves.
+    /// Whether an operator has moved blocks back to the database, which stops all moves to the bucket.
     package var isMovedBack = false
     /// Any block that is in the bucket; nil if none is.
     package var movedBlock: BlockRecord?
@@ -13,13 +13,13 @@ package struct BucketState: Sendable, Equatable {
     package var sweepBeganAge: Int64?
     /// Milliseconds since a sweep last finished; nil if none has.
     package var sweepFinishedAge: Int64?
-    /// Named objects that the last finished sweep did not find.
+    /// The number of objects that the catalog references but the last finished sweep did not find.
     package var missingCount = 0
     /// A description of one block whose object is missing.
     package var missingExample = ""
     /// Objects that the last finished sweep found and that the catalog has never known.
     package var unknownCount = 0
-    /// Live blocks whose objects had other bytes at their last check, up to a thousand.
+    /// Up to a thousand live blocks whose objects had unexpected contents at their last check.
     package var damagedBlocks: [BlockRecord] = []
     /// Whether a sweep has begun and finished in the current term of the database.
     package var isSweptInTerm = true
@@ -36,8 +36,9 @@ package struct BucketState: Sendable, Equatable {
 
     /// Throws unless a process with this bucket can read moved blocks; mostly takes one small request.
     ///
-    /// A bucket with another name will do if it has the objects, as after a copy. A single lost object is no error here;
-    /// but if the name of the last sweep is missing too, it is a bucket of the same name at another endpoint.
+    /// A bucket with another name is accepted if it has the objects, as after a copy. A single lost object is not
+    /// an error here. But if the owner mark and the sweep mark are missing too, this is a different bucket with the
+    /// same name at another endpoint.
     ///
     /// - Throws: ``ObjectStoreError``, ``BlockElsewhere``.
     package func check(_ bucket: (any ObjectStore)?) async throws {

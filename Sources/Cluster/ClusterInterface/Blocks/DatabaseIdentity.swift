@@ -1,4 +1,4 @@
-/// Tells a database from its copies, as far as that is possible from inside.
+/// Distinguishes a database from its copies, as far as that is possible from within the database.
 package struct DatabaseIdentity: Sendable, Equatable {
     /// Equal for a database, its standbys and the snapshots of its disk; a dump or a copied file has another.
     package var origin: String

@@ -25,7 +25,7 @@ package protocol ObjectCatalog: Sendable {
     /// Makes a bucket the one that blocks move to.
     ///
     /// - Parameter hasMovedBlocks: Whether a moved block was found in it. If not, nothing changes once a block has moved.
-    /// - Returns: Whether it is that bucket now.
+    /// - Returns: Whether blocks now move to this bucket.
     func adopt(_ location: String, hasMovedBlocks: Bool) async throws -> Bool
 
     /// Live merged blocks in the database that end by a time and wait for no deletion.
@@ -41,10 +41,11 @@ package protocol ObjectCatalog: Sendable {
     /// Announces the upload of a block that is not in the catalog yet; staging or publishing it names the object.
     func beginUpload(of block: BlockRecord, to key: String) async throws
 
-    /// Milliseconds since the newest live block below the level of a day was stored in a range; nil if there is none.
+    /// The age in milliseconds of the newest live block in a range that is not merged into a day block; nil if
+    /// there is none.
     func ageOfLateBlocks(of tenant: TenantID, in range: TimeRange) async throws -> Int64?
 
-    /// Names an announced, verified and described object in the block's row, and deletes the block's bytes from the database.
+    /// Points the block's row to its announced, verified and described object, and deletes its bytes from the database.
     ///
     /// - Returns: false, without a change, for the reasons of ``beginMove(of:to:)``, if the bucket is no longer the adopted
     ///   one, or if a sweep has taken the upload for abandoned: then the object may be deleted already.
@@ -73,7 +74,7 @@ package protocol ObjectCatalog: Sendable {
         overlapping range: TimeRange
     ) async throws -> [SeriesDeletion]
 
-    /// The requests that the bucket does not have yet.
+    /// The deletion requests that have not been written to the bucket yet.
     func undescribedDeletions(limit: Int) async throws -> [SeriesDeletion]
 
     func noteDescribed(_ deletion: SeriesDeletion) async throws
@@ -90,11 +91,12 @@ package protocol ObjectCatalog: Sendable {
 
     // MARK: Sweeping
 
-    /// Makes a sweep the newest.
+    /// Records a sweep as the newest one.
     ///
     /// - Parameter found: The name of the sweep in the bucket; empty if there is none.
-    /// - Returns: Whether this database does not know that sweep, because it was restored. Another state of the catalog
-    ///   may have named any object until now, so all released ones count as released from now.
+    /// - Returns: Whether this database does not know that sweep, because it was restored. The lost state of the
+    ///   catalog may have referenced any object until now, so the release time of all released objects is reset to
+    ///   now.
     func beginSweep(_ sweep: String, found: String, isOwner: Bool) async throws -> Bool
 
     /// Looks up objects in the catalog by key.
@@ -128,10 +130,10 @@ package protocol ObjectCatalog: Sendable {
 
     // MARK: Recovering
 
-    /// Makes other keys the store's own, together with what it knows of their owner.
+    /// Adopts other object keys for this store, together with their ownership record.
     func setKeys(_ keys: ObjectKeys, location: String, ownership: String) async throws
 
-    /// Records a request of the bucket that no live block has samples for; the blocks of its range are described again.
+    /// Records a deletion request from the bucket that affects no live block; blocks in its range get new descriptions.
     ///
     /// A request that is left undone has the phase `ordered`, and keeps it.
     func noteRecovered(_ deletion: SeriesDeletion) async throws
@@ -154,9 +156,9 @@ package protocol ObjectCatalog: Sendable {
 
 /// The result of looking up objects in the catalog.
 package struct KnownObjects: Sendable {
-    /// The live and retired blocks that name one of them.
+    /// The live and retired blocks that reference one of the objects.
     package var named: [BlockRecord]
-    /// The keys of objects that no block names, and that may be deleted in time.
+    /// The keys of objects that no block references, and that may eventually be deleted.
     package var released: [String]
 
     package init(named: [BlockRecord] = [], released: [String] = []) {
@@ -165,7 +167,7 @@ package struct KnownObjects: Sendable {
     }
 }
 
-/// An object that the catalog has ceased to name.
+/// An object that the catalog no longer references.
 package struct RetiredObject: Sendable, Equatable {
     package var key: String
     /// The objects of the live blocks of its tenant and time.

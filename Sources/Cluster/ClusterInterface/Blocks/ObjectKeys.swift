@@ -15,16 +15,16 @@ package struct ObjectKeys: Sendable, Equatable {
         case retirement(String)
         /// A deletion request, by its name.
         case deletion(String)
-        /// A request of a database that was not the owner, by the name of its deletion.
+        /// A deletion request from a database that did not own the bucket, by the name of the deletion.
         case unconfirmed(String)
         /// Says that there are objects with this prefix; see ``ObjectKeys/pointer(to:)``.
         case pointer(String)
         case probe
     }
 
-    /// Begins all new keys.
+    /// The prefix of all new keys.
     package let store: String
-    /// Begin the keys that this store has had before, or has recovered.
+    /// The key prefixes that this store used before, or has recovered.
     package let formerStores: [String]
 
     /// Bytes of the name of a sweep.
@@ -50,7 +50,7 @@ package struct ObjectKeys: Sendable, Equatable {
 
     package func unconfirmed(named name: String) -> String { "\(unconfirmedPrefix)\(name).json" }
 
-    /// The object that points to the folder of a block; nil if every list of the bucket has the block.
+    /// The key of the pointer object for a block's folder; nil if the block appears in every listing of the bucket.
     ///
     /// Earlier versions put the blocks of the tenant `sweep` below ``sweepMark``, where MinIO lists them only by day.
     package static func pointer(to key: String) -> String? {
@@ -141,7 +141,7 @@ package struct ObjectKeys: Sendable, Equatable {
 }
 
 extension TimeRange {
-    /// The times of blocks whose start, divided by the length of a day, gives a number; the division rounds towards zero.
+    /// The range of block start times that map to a day number; the division by the day length rounds towards zero.
     package init(truncatedDay day: Int64) {
         let length: Int64 = 86_400_000
         let day = min(max(day, .min / length + 1), .max / length - 1)

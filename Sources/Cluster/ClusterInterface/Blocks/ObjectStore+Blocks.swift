@@ -3,7 +3,7 @@ package import MetricsModel
 extension ObjectStore {
     /// The maximum number of in-flight requests for one read.
     private static var maximumRequests: Int { 64 }
-    /// Bytes under way at which a read starts no further request.
+    /// The number of in-flight bytes at which a read starts no further request.
     private static var maximumInFlight: Int { 32 << 20 }
 
     /// Ranges of blocks that are in this bucket, as ``BlockStore/read(_:)`` returns them.

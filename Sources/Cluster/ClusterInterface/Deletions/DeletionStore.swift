@@ -1,6 +1,6 @@
 public import MetricsModel
 
-/// The storage of deletion requests, and of what a tenant has.
+/// Stores deletion requests, and reports which data a tenant has.
 ///
 /// Every call throws ``StoreError``.
 public protocol DeletionStore: Sendable {

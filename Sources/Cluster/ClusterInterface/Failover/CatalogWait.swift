@@ -21,7 +21,7 @@ struct CatalogWait {
     /// The term of the last status.
     private var checkedTerm: String?
     private var waiting: [StoreStatus.Unchecked] = []
-    /// The term in which the database has refused to tell its status, as it does if a grant is missing.
+    /// The term in which the database refused the status query, for example because a grant is missing.
     private(set) var refusal: (term: String?, cause: String)?
 
     /// - Parameter unchecked: The ingesters that have neither checked the catalog nor were given up.

@@ -54,17 +54,17 @@ public struct DataLoss: Sendable, Hashable {
         self.cause = cause
     }
 
-    /// How much older than its arrival a sample usually is at most: Prometheus keeps unsent samples for two hours.
+    /// The usual maximum age of a sample on arrival, in milliseconds: Prometheus keeps unsent samples for two hours.
     static let longestBacklog: Int64 = 2 * 3_600_000
 
-    /// The loss of the samples of all tenants that arrived in a time.
+    /// Creates a loss that covers the samples of all tenants that arrived in a time range.
     public init(arrivedIn times: TimeRange, cause: Cause) {
         var range = times
         if !times.isEmpty, times.start > Self.longestBacklog { range.start -= Self.longestBacklog }
         self.init(tenant: nil, range: range, cause: cause)
     }
 
-    /// The loss by the removal of dead ingesters.
+    /// Creates the loss that removing dead ingesters causes.
     public init(removing gap: LogGap, at wallClock: Int64) {
         self.init(arrivedIn: gap.times(at: wallClock, margin: 0), cause: .ingestersRemoved)
     }

@@ -53,7 +53,7 @@ public struct FlushArchiveContents: Sendable {
 
 /// An ingester's record of its flushes, apart from the blocks that it keeps.
 public struct FlushNotes: Sendable, Equatable {
-    /// Says that a database with the mark has the kept blocks up to a number.
+    /// Records that a database that has reached the mark contains the archived blocks up to a number.
     public struct Receipt: Sendable, Equatable {
         public var through: UInt64
         public var mark: StoreMark
@@ -82,7 +82,7 @@ public struct FlushNotes: Sendable, Equatable {
 
     /// The newest mark of a term in which everything was checked; nil before the first contact with a database.
     public var known: StoreMark?
-    /// The progress since which all flushes are noted; nil until the next contact with a database.
+    /// The database progress since which all flushes are recorded; nil until the next contact with a database.
     public var completeSince: Int64?
     /// The receipts, oldest first.
     public var receipts: [Receipt] = []

@@ -1,4 +1,4 @@
-/// A registration of an ingester that the database has lost, because it went back.
+/// An ingester registration that the database has lost in a rollback.
 package struct LostRegistration: Sendable, Equatable {
     package var instance: String
     /// The last epoch that the instance is known to have had.
@@ -7,7 +7,7 @@ package struct LostRegistration: Sendable, Equatable {
     package var isAwaited: Bool
     /// A time before all its lost registrations, in milliseconds since the Unix epoch; 0 if none is known.
     package var joinedAt: Int64
-    /// When the last one was first seen; a term that got further than that began after the loss.
+    /// When the last registration was first seen; a term with later progress began after the loss.
     package var seenAt: Int64
 
     /// How much these times may differ from those of the database, in milliseconds.
@@ -24,7 +24,7 @@ package struct LostRegistration: Sendable, Equatable {
     }
 }
 
-/// The record of registrations in a database that may go back.
+/// The record of registrations in a database that may be rolled back.
 ///
 /// Every call throws ``StoreError``.
 package protocol RegistrationHistory: Sendable {

@@ -2,14 +2,14 @@ internal import HashRing
 import MetricsModel
 import Synchronization
 
-/// Follows the terms of the database for one process: notices lost commits, and gives up ingesters that stay silent.
+/// Tracks the database's terms for one process: detects lost commits, and stops waiting for unresponsive ingesters.
 public final class StoreFollower: Sendable {
     /// The result of a check of the database.
     public struct Report: Sendable {
         public var status: StoreStatus
-        /// Whether the last look found another term; what the process has read before may then be outdated.
+        /// Whether the last check found a new term; data that the process read earlier may then be outdated.
         public var isNewTerm = false
-        /// The mark that this process knew and the database lacks; nil if it has it.
+        /// The mark that this process knew but the database has lost; nil if it was not lost.
         public var lostMark: StoreMark?
         /// Ingesters that were given up; their ranges are recorded as lost.
         public var givenUp: [StoreStatus.Unchecked] = []
@@ -66,13 +66,13 @@ public final class StoreFollower: Sendable {
         self.uptime = uptime
     }
 
-    /// Whether queries wait for the next look.
+    /// Whether queries are waiting for the next check.
     public var isAwaited: Bool {
         guard let term = history.currentTerm else { return false }
         return [.checking, .unknown].contains(verdict(in: term))
     }
 
-    /// Changes before queries use a catalog again whose losses may just have been recorded.
+    /// A counter that changes before queries resume using a catalog for which losses may just have been recorded.
     public var revision: Int { state.withLock { $0.revision } }
 
     /// The warning for answers that use a catalog which could not be checked; nil if it could.
@@ -82,7 +82,7 @@ public final class StoreFollower: Sendable {
         }
     }
 
-    /// Looks at the database; to be called about once a second, and not twice at the same time.
+    /// Checks the database; call it about once a second, and never concurrently.
     ///
     /// - Parameter isCheckedLocally: Whether an ingester of this process that is on no ring has checked a term.
     public func look(
@@ -92,7 +92,7 @@ public final class StoreFollower: Sendable {
             return try await readStatus(isCheckedLocally: isCheckedLocally)
         } catch let error as StoreError {
             if case .unavailable = error, error.refusal == nil { throw error }
-            // The database answers, and may fail each look in the same way.
+            // The database is reachable, and every check may fail with the same error.
             let cause = error.refusal ?? "\(error)"
             state.withLock { $0.wait.noteRefusal(in: history.currentTerm, cause: cause) }
             throw error
@@ -136,7 +136,7 @@ public final class StoreFollower: Sendable {
         return report
     }
 
-    /// The blocks for queries: their catalog is not used while it may be incomplete.
+    /// Wraps a block store for queries, so that its catalog is not used while it may be incomplete.
     ///
     /// - Parameter sleep: Waits for a time, or throws if the task is cancelled.
     public func guarding(
@@ -178,8 +178,9 @@ public final class StoreFollower: Sendable {
 
     /// Records the loss of what an ingester may have flushed, and removes the ingester from the ring if it is dead.
     ///
-    /// The earlier state of the ring may have ingesters that have left for good since. Two of them would fail every query,
-    /// and would keep each other on the ring. The loss covers all samples for which their rows stand.
+    /// A rolled-back ring may list ingesters that have since left permanently. Two of them would fail every query,
+    /// and would block each other's removal. The loss covers all samples that they may have held according to their
+    /// rows.
     private func giveUp(_ ingester: StoreStatus.Unchecked, _ report: inout Report) async throws {
         var ingester = ingester
         let status = report.status

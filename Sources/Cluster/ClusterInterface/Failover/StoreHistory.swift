@@ -67,7 +67,7 @@ public struct StoreMark: Sendable, Equatable {
 ///
 /// Times are by the database's clock, in milliseconds since the Unix epoch.
 public struct StoreStatus: Sendable, Equatable {
-    /// When a call moves the progress of the term on.
+    /// When a call advances the progress of the term.
     public enum Advance: Sendable {
         case never
         /// If the progress is more than a second old.

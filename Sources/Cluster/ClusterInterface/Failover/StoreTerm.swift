@@ -1,6 +1,6 @@
 /// The term of a store, for parts of a process that read only what has changed since a version.
 ///
-/// In another term, the store may have gone back, and they have to read everything; see ``StoreHistory``.
+/// After a change of term the store may have been rolled back, so they must read everything; see ``StoreHistory``.
 package struct StoreTerm: Sendable {
     private let history: (any StoreHistory)?
 

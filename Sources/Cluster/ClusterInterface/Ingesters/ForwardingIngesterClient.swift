@@ -14,7 +14,7 @@ public protocol ForwardingIngesterClient: IngesterClient {
 /// The kind of a call to an ingester.
 public enum IngesterCallKind: Sendable {
     case write
-    /// A read whose answer a query relies on to have all samples that the ingester took.
+    /// A read whose response must contain all matching samples that the ingester accepted.
     case samples(SelectRequest)
     /// Waits until samples are in the store.
     case flush

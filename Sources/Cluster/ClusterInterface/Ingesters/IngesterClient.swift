@@ -101,10 +101,10 @@ public protocol IngesterClient: Sendable {
     /// Returns the stamp of the log; an ingester whose log has never had the stamp that the caller saw is on an old copy.
     func logStamp(lastSeen: Int64) async throws -> Int64
 
-    /// Tells that writes have not reached another ingester, so that this one may hold samples with too few copies.
+    /// Reports that another ingester has missed writes, so that this one may hold under-replicated samples.
     func noteMissedWrites(of instance: String) async throws
 
-    /// Keeps a line about the sender of each of some series, and returns the lines that these replace.
+    /// Stores one line of sender information per series, and returns the lines that these replace.
     ///
     /// Each begins with a key of its series and a space. Distributors thus see the senders that reach other distributors.
     func exchangeSenders(_ lines: [String], of tenant: TenantID) async throws -> [String]

@@ -2,7 +2,7 @@ public import HashRing
 
 /// Identifies the ingester that a call is addressed to.
 ///
-/// An address does not tell: another ingester may have got it, also one of another cluster.
+/// The address is not enough: it may have been reassigned to another ingester, even one of another cluster.
 public struct IngesterIdentity: Sendable, Hashable {
     /// See `RingMember.cluster`.
     public var cluster: String

@@ -1,7 +1,7 @@
 public import ChunkCoding
 internal import MetricsModel
 
-/// Reads the items of ``PackedSeries`` where they are.
+/// Reads the items of ``PackedSeries`` in place.
 ///
 /// Valid as long as the arrays that hold them.
 public struct PackedItems: @unchecked Sendable {
@@ -84,7 +84,7 @@ public struct PackedItems: @unchecked Sendable {
         )
     }
 
-    /// A chunk where it is; its data is checked when it is decoded.
+    /// A view of a chunk, without a copy; its data is checked when it is decoded.
     public func view(of chunk: PackedSeries.Chunk) -> ChunkView {
         ChunkView(
             minTime: chunk.minTime,

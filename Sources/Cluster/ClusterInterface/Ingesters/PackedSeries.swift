@@ -143,7 +143,7 @@ public struct PackedSeries: Sendable, Equatable {
 
     // MARK: Reading
 
-    /// Calls the body with the items where they are.
+    /// Calls the body with a view of the items, without copying them.
     @inline(__always)
     public func withItems<Result, Failure: Error>(
         _ body: (PackedItems) throws(Failure) -> Result

@@ -39,7 +39,7 @@ public struct ReplicaRead: Sendable, Equatable {
 }
 
 extension ReplicaRead {
-    /// A read of all samples that are not compared with those of a replica.
+    /// Creates a read of all samples from a single replica, without comparison with other replicas.
     package init(alone request: SelectRequest) {
         self.init(request, .samples(.all))
         isAlone = true
@@ -84,7 +84,7 @@ public struct SeriesDigests: Sendable, Equatable {
     /// Whether the series never left this process, and so need no check.
     package var isLocal = false
 
-    /// Stands beside the series of a read that is alone.
+    /// Empty digests that accompany the series of a read from a single local replica.
     package static var local: SeriesDigests {
         var digests = SeriesDigests()
         digests.isLocal = true

@@ -58,7 +58,7 @@ public protocol SampleLog: Sendable {
     /// The position after the last record that was appended.
     var end: LogPosition { get }
 
-    /// Begins to write a checkpoint: what all records before a position amount to.
+    /// Begins to write a checkpoint: the state that results from all records before a position.
     ///
     /// Replaying it is quicker than replaying these records. The log keeps them nevertheless.
     ///
@@ -72,7 +72,7 @@ public protocol SampleLog: Sendable {
 public protocol CheckpointWriter: AnyObject, Sendable {
     func append(_ record: [UInt8]) throws
 
-    /// Replaces the checkpoint before.
+    /// Completes the checkpoint, which replaces the previous one.
     ///
     /// - Returns: The size in bytes.
     func finish() throws -> Int
@@ -83,7 +83,7 @@ extension SampleLog {
 
     public func beginCheckpoint(from start: LogPosition) throws -> (any CheckpointWriter)? { nil }
 
-    /// A log without trims depends on its records alone, which say the same unless they are damaged.
+    /// Does nothing by default: the log's records hold the same information as trims, unless they are damaged.
     public func trim(_ tenant: TenantID, to trim: TenantTrim) throws {}
 
     public var earlierTrims: [TenantID: TenantTrim] { [:] }

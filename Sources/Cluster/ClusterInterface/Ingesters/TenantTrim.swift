@@ -1,4 +1,4 @@
-/// The segments of a log from which on the records of one tenant are needed.
+/// The first log segments whose records one tenant still needs.
 ///
 /// Segments stay as long as any tenant needs them, so they may contain samples that were stored and then deleted. A
 /// replay skips the tenant's older records, whether or not it can read the later ones that say what became of them.

@@ -4,11 +4,11 @@ package import MetricsModel
 /// The series that a retention policy no longer keeps at some time.
 package struct ExpiredSeries: Sendable {
     private let rules: ArraySlice<RetentionRule>
-    /// For each rule, and last for all other series.
+    /// Whether the series of each rule are expired; the last entry is for series that match no rule.
     private let isExpired: [Bool]
 
     init(rules: [RetentionRule], isExpired: [Bool]) {
-        // Rules at the end that decide as for all other series change nothing, so they must not change the digest.
+        // Trailing rules with the same outcome as the default have no effect, so they must not change the digest.
         let rest = isExpired[rules.count]
         let count = (isExpired.lastIndex { $0 != rest } ?? -1) + 1
         self.rules = rules[..<count]
@@ -21,7 +21,7 @@ package struct ExpiredSeries: Sendable {
         isExpired[rules.firstIndex { $0.matchers.allMatch(labels) } ?? rules.count]
     }
 
-    /// Equal only for the same series, whatever the periods are; 0 if there are none.
+    /// A hash that identifies the set of expired series, independent of the periods; 0 if the set is empty.
     ///
     /// The catalog stores it, so another way to compute it makes compaction read all old blocks again.
     package var digest: Int64 {

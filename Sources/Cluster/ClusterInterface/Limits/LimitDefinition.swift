@@ -35,9 +35,9 @@ public struct LimitDefinition: Sendable {
 
     /// What 0 means in Cortex, if it means something else here.
     public struct CortexZero: Sendable {
-        /// What it means here, after "means".
+        /// The meaning of 0 in Engram, as a phrase that follows the word "means".
         public let here: String
-        /// What it means in Cortex, likewise.
+        /// The meaning of 0 in Cortex, in the same form.
         public let inCortex: String
         /// The limit to switch on for that meaning; nil if the file must not have the limit.
         public let instead: String?
@@ -52,15 +52,15 @@ public struct LimitDefinition: Sendable {
     /// Those of these names that Cortex or Mimir have, if they have the limit.
     public let cortexNames: [String]
     public let value: Value
-    /// In the order of ``Role``.
+    /// The roles that need the limit, in the order of ``Role``.
     public let roles: [Role]
-    /// Whether 0 is no limit, and so more than every other value.
+    /// Whether 0 means unlimited, and so ranks above every other value.
     public let isUnlimitedAtZero: Bool
     /// Whether Cortex and Mimir write a negative number for none, which is 0 here.
     public let isNoneBelowZero: Bool
     /// Whether each ingester applies the whole limit to what it has in memory.
     public let isForEachIngester: Bool
-    /// Whether a value of words has at most one.
+    /// Whether a word-list value may have at most one word.
     package let takesOneWord: Bool
     /// The `reason` labels of what is refused because of the limit.
     public let refusals: [String]

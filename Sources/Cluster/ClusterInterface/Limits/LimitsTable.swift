@@ -49,7 +49,7 @@ public final class LimitsTable: Sendable {
         let (former, defaults) = snapshot.withLock { ($0.overrides, $0.defaults) }
         let change = Change(former: former, coming: overrides, defaults: defaults)
         for observer in observers.withLock({ $0 }) { observer(change) }
-        // The old dictionary is freed after the lock.
+        // The old dictionary is freed after the lock is released.
         _ = snapshot.withLock { snapshot in
             let old = snapshot.overrides
             snapshot.overrides = overrides

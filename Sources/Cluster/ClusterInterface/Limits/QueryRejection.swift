@@ -4,7 +4,7 @@ public import MetricsModel
 public struct QueryRejection: Sendable, Equatable {
     /// Whether the rules apply.
     public var isEnabled = false
-    /// The first one that matches a query counts.
+    /// The rules; the first one that matches a query applies.
     public var rules: [QueryRule] = []
 
     public init() {}
@@ -18,7 +18,7 @@ public struct QueryRejection: Sendable, Equatable {
     }
 }
 
-/// What rules of ``QueryRejection`` know of a query.
+/// The properties of a query that the rules of ``QueryRejection`` can match.
 ///
 /// Times are milliseconds.
 public struct QueryTraits: Sendable {
@@ -27,7 +27,7 @@ public struct QueryTraits: Sendable {
     public var text = ""
     /// From the first to the last time of samples that the query reads; nil if it reads none.
     public var range: TimeRange?
-    /// nil if the query has none.
+    /// The step; nil if the query has none.
     public var step: Int64?
     public var now: Int64 = 0
     public var userAgent = ""
@@ -60,13 +60,13 @@ public struct QueryRule: Sendable, Equatable {
 
     public var action = Action.reject
     public var kind: Kind?
-    /// Is found in the text of the query.
+    /// A pattern to search for in the text of the query.
     public var text: SearchPattern?
-    /// Is found in the header `User-Agent`.
+    /// A pattern to search for in the `User-Agent` header.
     public var userAgent: SearchPattern?
     public var dashboard = ""
     public var panel = ""
-    /// All samples are at most as old as the first and at least as old as the second; 0 is no condition.
+    /// The maximum (`first`) and minimum (`second`) age of the samples that the query reads; 0 means no bound.
     public var ages = Bounds()
     /// The length of the time range of all samples.
     public var length = Bounds()
@@ -124,7 +124,7 @@ public struct QueryRule: Sendable, Equatable {
         guard let range else { return false }
         let (size, isEndless) = range.end.subtractingReportingOverflow(range.start)
         guard length.isEmpty || length.contain(isEndless ? .max : size) else { return false }
-        // Such a rule is meant for queries of some time, and not for a second of it.
+        // The age bounds are meant to be approximate, so allow a minute of tolerance.
         let minute: Int64 = 60_000
         return (ages.first == 0 || range.start >= now - ages.first - minute)
             && (ages.second == 0 || range.end <= now - ages.second + minute)
@@ -137,7 +137,7 @@ public struct SearchPattern: Sendable, Equatable {
     private let expression: RegularExpression
 
     public init(_ pattern: String) throws(RegularExpressionError) {
-        // Checked alone: a bracket that is missing in it could be found around it.
+        // Validate the pattern by itself, because the wrapping group could balance its unmatched parentheses.
         _ = try RegularExpression(pattern)
         self.pattern = pattern
         expression = try RegularExpression(".*(?:\(pattern)).*")

@@ -42,7 +42,7 @@ public struct Retention: Sendable {
         return overflows ? nil : time
     }
 
-    /// What rules hide of a selector's series after ``oldestTime(of:)``; nil if nothing from a time on.
+    /// The retention cutoffs after ``oldestTime(of:)`` for a selector's series; nil if they hide nothing from `start` on.
     package func cutoffs(
         of tenant: TenantID,
         matching selector: [LabelMatcher],

@@ -11,7 +11,7 @@ package struct RetentionCutoffs: Sendable {
         self.times = times
     }
 
-    /// All series have their samples from this time on.
+    /// The latest cutoff; all series keep their samples from this time on.
     package var latest: Int64 { times.max() ?? .min }
 
     /// The index in ``times`` of the rule that decides for a series.
@@ -40,7 +40,7 @@ package struct RetentionCutoffs: Sendable {
         return zip([range.start] + inner, inner + [range.end]).map(TimeRange.init)
     }
 
-    /// The same for the series of a selector, without the rules that cannot decide for any of them.
+    /// The cutoffs for the series of a selector, without the rules that cannot apply to any of them.
     package func narrowed(to selector: [LabelMatcher]) -> RetentionCutoffs {
         var kept: [Int] = []
         var last = rules.count
@@ -58,7 +58,7 @@ package struct RetentionCutoffs: Sendable {
         )
     }
 
-    /// The same without the earliest cutoff, for a caller that reads nothing before it.
+    /// The cutoffs without the earliest one, for a caller that reads nothing before it.
     var withoutEarliest: RetentionCutoffs {
         let earliest = times.min()
         return RetentionCutoffs(rules: rules, times: times.map { $0 == earliest ? .min : $0 })

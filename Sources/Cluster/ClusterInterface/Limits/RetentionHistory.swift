@@ -60,7 +60,7 @@ package struct RetentionHistory: Sendable {
             .map { Entry(text: $0.text, replacedAt: $0.replacedAt ?? now) }
             .filter { $0.replacedAt ?? now > now - policy.changeDelay }
         if earlier.count >= Self.maximumCount {
-            // To keep everything is at least as much as all of them keep.
+            // Collapse a long history into one keep-forever entry, which retains at least as much as all of its policies.
             earlier = [Entry(text: forever, replacedAt: earlier.compactMap(\.replacedAt).max())]
         }
         let isUnlimited = earlier.isEmpty && current.text == forever

@@ -2,7 +2,7 @@ package import MetricsModel
 
 /// How long the series of one selector are kept.
 package struct RetentionRule: Sendable, Equatable {
-    /// As PromQL prints it, so without line breaks.
+    /// The selector in canonical PromQL form, which has no line breaks.
     package let selector: String
     package let matchers: [LabelMatcher]
     /// Milliseconds; 0 keeps the series for ever.
@@ -39,7 +39,7 @@ package struct RetentionPolicy: Sendable, Equatable {
         rules.reduce(period) { $0 == 0 || $1.period == 0 ? 0 : max($0, $1.period) }
     }
 
-    /// The same with no period above a maximum; 0 is no maximum.
+    /// Returns the policy with all periods capped at a maximum; 0 means no maximum.
     package func limited(to maximum: Int64) -> RetentionPolicy {
         guard maximum > 0 else { return self }
         var policy = self
@@ -76,7 +76,7 @@ package struct RetentionPolicy: Sendable, Equatable {
         }
     }
 
-    /// The rules, and last one without matchers for all other series.
+    /// The rules, followed by a catch-all rule without matchers.
     private var decisions: [RetentionRule] {
         rules + [RetentionRule(selector: "", matchers: [], period: period)]
     }
@@ -109,10 +109,10 @@ extension RetentionPolicy {
         self.init(rules: rules, period: try period(lines.last ?? [], count: 1))
     }
 
-    /// Equal for policies that keep the same, in all processes.
+    /// A hash of the policy, which is the same in all processes.
     package var digest: Int64 { Self.digest(of: text) }
 
-    /// Never 0, which stands for none.
+    /// Hashes the text of a policy; the result is never 0, which means no digest.
     static func digest(of text: String) -> Int64 {
         var text = text
         let fingerprint = text.withUTF8 {
@@ -131,7 +131,7 @@ extension TenantLimits {
         )
     }
 
-    /// What ``LimitDefinition/Value`` can show of the rules; setting it removes the rules of other selectors.
+    /// The selectors of the rules, for ``LimitDefinition/Value``; setting it removes the rules of other selectors.
     var retentionSelectors: [String] {
         get { retentionRules.map(\.selector) }
         set { retentionRules.removeAll { !newValue.contains(where: $0.selector.hasSameBytes) } }

@@ -1,5 +1,5 @@
 extension TenantLimits {
-    /// What queries may ask, read and answer, and how long samples are kept.
+    /// The limits on queries and their responses, and on retention.
     static let queryLimits: [LimitDefinition] = [
         LimitDefinition(
             "promqlFeatures",
@@ -55,7 +55,7 @@ extension TenantLimits {
             "maxQueryLength",
             .duration(\.maxQueryLengthMilliseconds, .zero ... .days(36_500)),
             usedBy: [.querier],
-            // That of Mimir.
+            // This is Mimir's name for the limit.
             otherNames: ["max_total_query_length"],
             isUnlimitedAtZero: true,
             """

@@ -1,5 +1,5 @@
 extension TenantLimits {
-    /// Rules that the tenant sets over HTTP.
+    /// The limits on rules that the tenant sets over HTTP.
     static let ruleLimits: [LimitDefinition] = [
         LimitDefinition(
             "maxRuleGroups",

@@ -1,5 +1,5 @@
 extension TenantLimits {
-    /// What is checked of each sample, exemplar and metadata entry, and how many are accepted.
+    /// The validation and volume limits for samples, exemplars and metadata.
     static let sampleLimits: [LimitDefinition] = [
         LimitDefinition(
             "maxLabelNamesPerSeries",

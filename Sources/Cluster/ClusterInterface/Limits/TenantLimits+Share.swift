@@ -20,7 +20,7 @@ extension TenantLimits {
         Self.smaller(maxSeries, share.of(maxGlobalSeries))
     }
 
-    /// Series of one metric, likewise.
+    /// The limit on series per metric for an ingester with a share of the cluster; `Int.max` is no limit.
     public func seriesPerMetric(with share: RingShare) -> Int {
         Self.smaller(maxSeriesPerMetric, share.of(maxGlobalSeriesPerMetric))
     }
@@ -35,7 +35,7 @@ extension TenantLimits {
         Self.smaller(maxMetadataPerMetric, maxGlobalMetadataPerMetric)
     }
 
-    /// The smaller of two limits, of which 0 is none.
+    /// The smaller of two limits, where 0 means unlimited.
     private static func smaller(_ one: Int, _ other: Int) -> Int {
         min(one > 0 ? one : .max, other > 0 ? other : .max)
     }

@@ -1,6 +1,6 @@
 public import MetricsModel
 
-/// What one tenant may do, on every path of its data.
+/// The limits of one tenant, for all paths that its data takes.
 ///
 /// To add a limit, write a property with its default here, and an entry in one of the files whose lists ``definitions``
 /// has. Then apply it where it belongs.
@@ -49,7 +49,7 @@ public struct TenantLimits: Sendable, Equatable {
     public var blockReads = false
     /// Whether the traffic of the tenant's mesh is recorded, and has alerts.
     package var recordServices = false
-    /// The tenant's part of what tenants share is so many times that of a tenant with weight 1.
+    /// The tenant's share of common resources, relative to a tenant with weight 1.
     public var tenantWeight = 1
     /// Exemplars that each ingester keeps in memory.
     public var maxExemplars = 100_000
@@ -81,11 +81,11 @@ public struct TenantLimits: Sendable, Equatable {
     public var maxSeriesPerMetric = 0
     /// Series of one metric in the whole cluster.
     public var maxGlobalSeriesPerMetric = 0
-    /// Series with certain labels.
+    /// The limits on the number of series with certain labels.
     public var labelSetLimits = LabelSetLimits()
     /// Ingesters in the tenant's shard; 0 is all.
     public var ingestionTenantShardSize = 0
-    /// What changes the labels of series before they are checked; nil if nothing does.
+    /// The relabelling that is applied to series before validation; nil if there is none.
     public var relabeling: Relabeling?
     /// Whether HA deduplication is on: of the replicas of a cluster, only the elected one's samples are stored.
     public var acceptHASamples = false

@@ -70,7 +70,7 @@ public struct TenantOverridesRow: Sendable, Equatable, Codable {
 /// A change of a tenant's limits to be written.
 public struct TenantOverridesChange: Sendable, Equatable {
     public var tenant: TenantID
-    /// Like the next two, without the character NUL.
+    /// The limits as a JSON object; like the author and the comment, it must not contain NUL.
     public var document: String
     public var author: String
     public var comment: String

@@ -21,7 +21,7 @@ package protocol RetentionStore: Sendable {
         limit: Int
     ) async throws -> [BlockRecord]
 
-    /// Notes that blocks have none of the series with a digest; see ``ExpiredSeries/digest``.
+    /// Marks blocks as containing none of the expired series that a digest identifies; see ``ExpiredSeries/digest``.
     ///
     /// It needs no lease: blocks never change, so it stays true.
     func mark(_ blocks: [BlockID], of tenant: TenantID, with digest: Int64) async throws

@@ -22,7 +22,7 @@ extension RingStore {
         ) { _ in }
     }
 
-    /// The same, with a call before the removal if all acknowledged copies of some samples may be gone afterwards.
+    /// Removes a dead ingester, first calling back if the removal may lose all acknowledged copies of some samples.
     public func forget(
         _ instance: String,
         heartbeatTimeout: Int64,

@@ -25,7 +25,7 @@ public protocol RingStore: Sendable {
     /// All rows, by instance.
     func members() async throws -> [RingMember]
 
-    /// The rows of members that are not steady, by instance, and what the others have in common.
+    /// The rows of members that are not steady, by instance, and a summary of the other members.
     func changes(_ request: RingChanges.Request) async throws -> RingChanges
 }
 

@@ -1,6 +1,6 @@
 public import MetricsModel
 
-/// The storage of rule groups with their history, and of what their evaluation remembers.
+/// The storage of rule groups with their history and their evaluation state.
 ///
 /// Each change of a group adds a row, and the newest row is in force. Every call throws ``StoreError``.
 public protocol RuleStore: LeaseStore {
@@ -44,13 +44,13 @@ public protocol RuleStore: LeaseStore {
     /// The smallest states of all tenants whose documents together fit into `totalSize` bytes.
     func ruleStates(totalSize: Int) async throws -> [RuleStateRow]
 
-    /// Replaces what the evaluation of a group remembers.
+    /// Replaces the saved evaluation state of a group.
     ///
     /// - Parameter lease: The right to evaluate the group; nil if there is only one process.
     /// - Throws: ``StoreError/leaseLost(_:)`` if another process has acquired the lease since.
     func write(_ state: RuleStateRow, under lease: Lease?) async throws
 
-    /// Forgets the evaluation of a group.
+    /// Removes the saved evaluation state of a group.
     ///
     /// - Parameter lease: As for ``write(_:under:)``.
     func removeRuleState(of group: RuleGroupKey, under lease: Lease?) async throws
@@ -66,7 +66,7 @@ public protocol RuleStore: LeaseStore {
 /// They are about groups of all tenants, but every lease has a tenant.
 public enum RuleLeases {
     public static let tenant = TenantID.anonymous
-    /// Begins their names, and no others.
+    /// The prefix of the names of these leases; no other lease uses it.
     public static let prefix = "rules/"
 }
 
@@ -141,7 +141,7 @@ public struct RuleStateRow: Sendable, Equatable, Codable {
 /// A tenant would have more rule groups than it may have.
 public struct RuleGroupLimitReached: Error, Equatable {
     public var limit: Int
-    /// The number that there would be.
+    /// The number of groups that the tenant would have after the change.
     public var count: Int
 
     public init(limit: Int, count: Int) {

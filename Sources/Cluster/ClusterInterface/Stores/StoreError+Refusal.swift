@@ -1,4 +1,4 @@
-/// Tells a store that is silent from one that answers with an error; both are ``StoreError/unavailable(_:)``.
+/// Distinguishes an unresponsive store from one that returns an error; both are ``StoreError/unavailable(_:)``.
 extension StoreError {
     private static let refusalPrefix = "refused: "
 
