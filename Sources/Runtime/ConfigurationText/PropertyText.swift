@@ -23,7 +23,7 @@ package struct PropertyText<Settings>: Sendable {
         text = { type.format($0[keyPath: path]) }
     }
 
-    /// The same property of settings that are a part of others.
+    /// Lifts a property of nested settings to the settings that contain them.
     package init<Part>(
         _ path: any WritableKeyPath<Settings, Part> & Sendable,
         _ property: PropertyText<Part>

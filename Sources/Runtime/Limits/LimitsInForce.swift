@@ -67,7 +67,7 @@ package final class LimitsInForce: Sendable {
         return isCertain ? table.limits(for: tenant).retentionPolicy : nil
     }
 
-    /// Whether the overrides file is free of mistakes; if not, it may be an attempt to take a shorter retention back.
+    /// Whether the overrides file is valid; an invalid file may be a failed attempt to undo a shorter retention.
     package var isFileValid: Bool {
         get { certainty.withLock { $0.isFileValid } }
         set { certainty.withLock { $0.isFileValid = newValue } }
@@ -147,7 +147,7 @@ package final class LimitsInForce: Sendable {
         hash.record(Self.hash(of: work.overrides))
     }
 
-    /// A number that a metric can hold without loss.
+    /// A hash of the overrides, small enough for a metric to hold exactly.
     private static func hash(of overrides: TenantOverrides) -> Int64 {
         var text = overrides.yaml()
         let fingerprint = text.withUTF8 {

@@ -1,9 +1,9 @@
 package import ClusterInterface
 package import ConfigurationText
 
-/// The limits that single tenants have: those of the overrides file, and over them those of the overrides API.
+/// The per-tenant limits from the overrides file and from the overrides API, which takes precedence.
 package struct TenantOverrides: Sendable, Equatable {
-    /// A value for a program that reads it.
+    /// A machine-readable value of a limit.
     package enum Value: Sendable, Equatable {
         case number(Int)
         case boolean(Bool)
@@ -20,7 +20,7 @@ package struct TenantOverrides: Sendable, Equatable {
         case file
         /// The overrides API.
         case api
-        /// The overrides API, which set more than the hard limit.
+        /// The hard limit, which caps a higher value set through the overrides API.
         case hardLimit = "hard_limit"
     }
 
@@ -91,7 +91,7 @@ package struct TenantOverrides: Sendable, Equatable {
     /// The limits that the file has for a tenant.
     func fileEntry(of tenant: String) -> Entry? { fileEntries[tenant] }
 
-    /// Whether the file of other overrides says the same.
+    /// Whether both overrides have the same settings from the file.
     func hasSameFile(as other: TenantOverrides) -> Bool {
         fileEntries == other.fileEntries && policy == other.policy
     }
@@ -99,7 +99,7 @@ package struct TenantOverrides: Sendable, Equatable {
     /// The version of what the store has for a tenant; 0 if it has nothing.
     package func storedVersion(of tenant: String) -> Int64 { stored[tenant]?.version ?? 0 }
 
-    /// Puts what the store has for a tenant in force, over what the file has.
+    /// Applies a tenant's overrides from the store on top of those from the file.
     ///
     /// - Parameter new: nil if the store has nothing for the tenant.
     mutating func setStored(_ new: Stored?, of tenant: String) {
@@ -201,7 +201,7 @@ package struct TenantOverrides: Sendable, Equatable {
         }
     }
 
-    /// A valid value of a limit for programs.
+    /// Converts the valid text of a limit to a machine-readable value.
     static func value(of key: LimitKey, _ text: String) -> Value {
         switch key.property.form {
         case .structure: .json(text)

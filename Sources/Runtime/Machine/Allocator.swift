@@ -1,6 +1,6 @@
 internal import Glibc
 
-/// Calls into jemalloc and the kernel; without jemalloc, they are looked up in vain and do nothing.
+/// Calls into jemalloc and the kernel; the jemalloc calls do nothing if it is not linked.
 enum Allocator {
     private typealias Control =
         @convention(c) (

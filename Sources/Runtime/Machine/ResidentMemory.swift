@@ -1,8 +1,8 @@
 internal import Glibc
 
-/// Measures the memory that the process really has, so that it can give way before it is killed.
+/// Measures the resident memory of the process, so that it can shed load before it is killed.
 package enum ResidentMemory {
-    /// No process fills its memory faster, in bytes a millisecond; it decides when to measure again.
+    /// The assumed maximum growth of memory in bytes per millisecond, which determines when to measure again.
     private static let fastestGrowth = 4 << 20
     private static let pauseMilliseconds = 4...1000
     /// Below this limit, huge pages waste too large a part of the memory.
@@ -30,7 +30,7 @@ package enum ResidentMemory {
         }
     }
 
-    /// Resident bytes without those of files, which the system can drop.
+    /// The resident size in bytes, excluding file-backed pages, which the system can drop.
     private static var size: Int? {
         let pages = (ControlGroup.text(of: "/proc/self/statm") ?? "").split(separator: " ")
         guard pages.count > 2, let resident = Int(pages[1]), let shared = Int(pages[2]) else {

@@ -3,7 +3,8 @@ internal import Glibc
 
 /// The clocks of the machine, and its random numbers.
 ///
-/// Nothing else reads the time of day. What decides by it gets a `ProcessClock`, or ``now()`` if it only reads.
+/// No other type reads the wall clock. Code that makes decisions based on time gets a `ProcessClock`; code that
+/// only reads the time gets ``now()``.
 package struct SystemClock: ProcessClock {
     private static let origin = ContinuousClock.now
 

@@ -8,7 +8,7 @@ package struct ConnectionLimit: Sendable {
     private var count = 0
     private var hasWarned = false
 
-    /// - Parameter name: Tells an operator what to raise.
+    /// - Parameter name: The name of the limit, which tells an operator what to raise.
     package init(_ maximum: Int, name: String, logger: Logger) {
         self.maximum = maximum
         self.name = name

@@ -58,7 +58,7 @@ package struct NetworkAddress: Sendable, Hashable, CustomStringConvertible {
 }
 
 extension NetworkAddress {
-    /// The address for a socket: every interface is that of both address families, if the machine has them.
+    /// The address to bind a socket to; the wildcard covers both IPv4 and IPv6 if the machine supports them.
     package func bound() -> NetworkAddress {
         host.isEmpty ? NetworkAddress(host: HostFacts.wildcard, port: port) : self
     }

@@ -9,7 +9,8 @@ package enum StructuredValue {
     package static let maximumDepth = 8
     /// Largest size of a value as text, bytes.
     private static let maximumSize = 1 << 20
-    /// A text in a file is read once for each tenant that has it, so its own aliases must not multiply it much.
+    /// The YAML limits for one value; it is parsed once for each tenant that has it, so its aliases must not expand
+    /// it much.
     private static let limits = YAMLLimits(
         maximumNodeCount: 50_000,
         maximumRepeatedSize: maximumSize
@@ -66,7 +67,7 @@ package enum StructuredValue {
         (0x7F...0x9F).contains(scalar.value) || [0x2028, 0x2029, 0xFEFF].contains(scalar.value)
     }
 
-    /// A node of the overrides file as the one text that other sources have; nil if it is nested too deeply.
+    /// Converts a node of the overrides file to the single text that other sources use; nil if it is nested too deeply.
     static func text(of node: YAMLNode, depth: Int = 0) -> String? {
         guard depth <= maximumDepth else { return nil }
         if let text = node.text {

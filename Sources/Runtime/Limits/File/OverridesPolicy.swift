@@ -11,7 +11,7 @@ package struct OverridesPolicy: Sendable, Equatable {
     /// Greatest values of single tenants, which replace those for every tenant.
     var hardOverrides: [String: [String: String]] = [:]
 
-    /// The greatest value, if a tenant's value is beyond it.
+    /// Returns the hard limit if a tenant's value exceeds it.
     ///
     /// - Parameter text: A valid value of the limit.
     func exceeded(by text: String, _ key: LimitKey, of tenant: String) -> String? {
@@ -22,7 +22,7 @@ package struct OverridesPolicy: Sendable, Equatable {
         return value > greatest ? limit : nil
     }
 
-    /// The rules with no period above the greatest `retention`, if one is above it.
+    /// Returns the rules with their periods capped at the hard limit for `retention`; nil if none exceeds it.
     private func shortened(rules text: String, of tenant: String) -> String? {
         let type = ValueType<[RetentionRule]>.retentionRules
         guard let limit = hardOverrides[tenant]?["retention"] ?? hardLimits["retention"],

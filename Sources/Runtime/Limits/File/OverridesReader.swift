@@ -24,7 +24,7 @@ package struct OverridesReader {
             }
         }
 
-        /// Sections of Cortex and Mimir that have nothing to do here, with what there is instead.
+        /// Sections of Cortex and Mimir that have no effect in Engram, each with its alternative.
         static let unused = [
             "ingester_limits": "`ingester.maxMemory` is the limit of an ingester",
             "distributor_limits": "`distributor.maxInflightRequests` is the limit of a distributor",
@@ -50,7 +50,7 @@ package struct OverridesReader {
     /// - Parameters:
     ///   - path: The path of the file, for messages.
     ///   - defaults: The limits that a tenant has if the file does not say otherwise.
-    ///   - isStrategySet: Whether the configuration says what ingestion rates are for.
+    ///   - isStrategySet: Whether the configuration sets the ingestion rate strategy.
     ///   - isConverting: Whether values get their meaning in Cortex, see ``LimitsReader``.
     package init(
         path: String,
@@ -151,7 +151,7 @@ package struct OverridesReader {
         return tenants
     }
 
-    /// - Parameter isGreatest: Whether the values are hard limits, for which it does not matter what a rate is for.
+    /// - Parameter isGreatest: Whether the values are hard limits, for which the ingestion rate strategy does not matter.
     private mutating func entry(
         _ node: YAMLNode,
         _ place: String,

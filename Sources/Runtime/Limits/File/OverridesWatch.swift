@@ -22,7 +22,7 @@ package final class OverridesWatch<WaitClock: Clock>: Service where WaitClock.Du
 
     /// - Parameters:
     ///   - first: The overrides that are already in force.
-    ///   - isStrategySet: Whether the configuration says what ingestion rates are for.
+    ///   - isStrategySet: Whether the configuration sets the ingestion rate strategy.
     ///   - clock: Measures the interval.
     ///   - now: Wall clock, in milliseconds since the Unix epoch.
     ///   - onChecked: Told whether the file is free of mistakes, at the start and after each change.

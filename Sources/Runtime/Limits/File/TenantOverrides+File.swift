@@ -39,10 +39,10 @@ extension TenantOverrides {
     /// - Parameters:
     ///   - path: The path of the file, for messages.
     ///   - defaults: The limits that a tenant has if the file does not say otherwise.
-    ///   - isStrategySet: Whether the configuration says what ingestion rates are for.
+    ///   - isStrategySet: Whether the configuration sets the ingestion rate strategy.
     ///   - earlier: The previous contents of the file. Tenants whose limits are now invalid keep their previous
     ///     limits; if nil, such a file is refused.
-    /// - Throws: All mistakes, if the file changes nothing for tenants without one, or has some outside of tenants.
+    /// - Throws: All errors in the file, if any is outside the tenants' entries or if the valid entries change nothing.
     init(
         path: String,
         bytes: [UInt8],

@@ -13,7 +13,7 @@ extension LimitKey {
         var zero: LimitDefinition.CortexZero?
     }
 
-    /// Reads a value as Cortex does; one that neither accepts stays as it is.
+    /// Interprets a value as Cortex does; a value that neither Cortex nor Engram accepts is returned unchanged.
     func cortexValue(_ text: String) -> CortexValue {
         switch definition.value {
         case .number(_, let range): number(text, in: range)
@@ -23,7 +23,7 @@ extension LimitKey {
     }
 
     private func number(_ text: String, in range: ClosedRange<Int>) -> CortexValue {
-        // Rates may have a fraction there.
+        // Cortex allows fractional rates.
         guard let number = WholeNumber.parse(text, roundingUp: true) else {
             return CortexValue(text: text)
         }

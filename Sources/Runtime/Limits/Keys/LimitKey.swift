@@ -61,7 +61,7 @@ package struct LimitKey: Sendable {
             }
     }
 
-    /// The executables whose configuration has the limit: queriers need those on writes for the results of rules.
+    /// The executables whose configuration has the limit; queriers need the write limits to write the results of rules.
     package var readers: [Executable] {
         Executable.allCases.filter { executable in
             executables.contains(executable)

@@ -4,7 +4,7 @@ package import YAMLCoding
 
 /// Reads limits with their values from a file, in all spellings: those of Engram, Cortex and Mimir.
 ///
-/// It does not check the values, which only the one that counts needs.
+/// It does not validate the values, because only the value that takes effect needs validation.
 package struct LimitsReader {
     /// A name in the file, and its line.
     package struct Name {
@@ -92,11 +92,11 @@ package struct LimitsReader {
         }
     }
 
-    /// Ends the reading: looks at limits that need each other.
+    /// Finishes reading, and resolves the limits that depend on each other.
     ///
     /// - Parameters:
     ///   - defaults: The values that apply if the file does not have a limit.
-    ///   - isStrategySet: Whether the operator has chosen what ingestion rates are for.
+    ///   - isStrategySet: Whether the operator has set the ingestion rate strategy.
     package mutating func finish(
         defaults: TenantLimits,
         isStrategySet: Bool,

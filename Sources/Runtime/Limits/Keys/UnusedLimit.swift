@@ -1,4 +1,4 @@
-/// A limit of Cortex or Mimir that has nothing to do here.
+/// A limit of Cortex or Mimir that has no effect in Engram.
 ///
 /// Files may have it, and get a warning with the reason. ``all`` and the limits in ``LimitKey/all`` are all names of both
 /// references, and those that earlier versions had.

@@ -34,14 +34,13 @@ package final class StoredOverrides: Service {
     private let state = Mutex(State())
     private let metrics = Metrics()
 
-    /// The number of polls per read of all rows, not only changed ones: after a restore from a backup, versions may
-    /// be lower than before.
+    /// The number of polls between full reads, which are needed because a restore from a backup may lower the versions.
     private static let pollsForAll = 60
     /// Largest number of rows of one statement.
     private static let pageSize = 1000
     /// The wait after a failed poll, if it is shorter than the interval.
     private static let retryInterval = Duration.seconds(2)
-    /// How often a wait looks whether the store's term has changed.
+    /// How often to check, between polls, whether the store's term has changed.
     private static let termInterval = Duration.milliseconds(500)
 
     /// - Parameter interval: The longest time between two polls.
@@ -182,7 +181,7 @@ package final class StoredOverrides: Service {
         }
     }
 
-    /// Random, so that processes that started together do not poll together, and never longer than the interval.
+    /// The pause before the next poll: at most the interval, with jitter so that processes do not poll together.
     private var pause: Duration {
         let isAway = state.withLock { $0.isAway }
         let longest = isAway ? min(interval, Self.retryInterval) : interval

@@ -52,7 +52,7 @@ extension TenantOverrides {
     /// Tenants for which the store has something.
     package var storedTenants: [String] { Array(stored.keys) }
 
-    /// The document that the store gets for a tenant by an edit.
+    /// Computes the document to store for a tenant after an edit.
     ///
     /// - Parameters:
     ///   - current: The document that the store has.

@@ -7,8 +7,7 @@ struct MemoryBook {
         case none
         /// At 80 % memory use or more, large requests end.
         case short
-        /// At 90 % memory use or more, tenants that hold more than the average, and a 32nd of the process, get
-        /// nothing more.
+        /// At 90 % memory use or more, tenants above both the average and 1/32 of the process's memory get no more.
         case critical
         /// At 95 % memory use or more, no tenant gets more.
         case exhausted
@@ -21,7 +20,7 @@ struct MemoryBook {
         let use: MemoryUse
     }
 
-    /// A request that can be ended for the good of others.
+    /// A request that can be cancelled to free memory for others.
     struct Holder {
         let asker: Asker
         let end: @Sendable (MemoryShortage) -> Void
@@ -39,7 +38,7 @@ struct MemoryBook {
     }
 
     private static let processKey = "process.memory"
-    /// Ending a smaller request would not help the process.
+    /// The minimum size in bytes of a request that is worth cancelling to free memory.
     private static let largeRequest = 1 << 20
 
     private let processSize: Int
@@ -100,13 +99,13 @@ struct MemoryBook {
         if !asker.use.isWriting, let found = shortage(of: bytes, for: asker, in: nil) {
             return found
         }
-        // A small tenant is above the average too, in the moment after a large request has ended.
+        // Exempt small tenants, because they too can be above the average just after a large request has ended.
         guard pressure == .exhausted || whole.shares.amount(of: asker.tenant) >= processSize / 32
         else { return nil }
         return shortage(for: asker.tenant, from: .critical)
     }
 
-    /// Why a tenant has to give way to the whole process; nil if it does not.
+    /// Why a tenant is refused because of memory pressure in the whole process; nil if it is not.
     ///
     /// - Parameter level: The pressure from which tenants that hold more than the average are refused; from the
     ///   next level on, all are.
@@ -159,7 +158,7 @@ struct MemoryBook {
         return end(id, holder, processShortage(for: holder.asker.tenant, .limit))
     }
 
-    /// Whether a claim is small enough for its use, of which the tenant's other claims hold a notable part.
+    /// Whether the claim would fit the limit by itself, while the tenant's other claims hold a significant amount.
     func mayFitAlone(_ asker: Asker, held: Int, wanting bytes: Int) -> Bool {
         let others = uses[asker.use.rawValue].shares.amount(of: asker.tenant) - held
         return bytes <= limit(of: asker.use) - held && others > held / 8

@@ -41,7 +41,7 @@ package final class MemoryClaim: Sendable {
         held.add(bytes, ordering: .relaxed)
     }
 
-    /// Takes what the claim lacks of a size.
+    /// Grows the claim to at least `size` bytes.
     package func cover(_ size: Int) throws(MemoryShortage) { try take(size - self.size) }
 
     /// Counts bytes that cannot be refused; a negative number gives them back.
@@ -86,7 +86,7 @@ private final class BufferedClaim: MemorySource {
         do {
             try claim.take(bytes + step)
         } catch {
-            // The same request may succeed without the other requests, so it ends with that cause.
+            // End the request with this cause if it might succeed once other requests have finished.
             if error.refusal != .limit || error.mayFitAlone { claim.end?(error) }
             throw MemoryLimitExceeded(
                 name: error.key,

@@ -60,7 +60,7 @@ package final class MemoryLedger: Sendable {
         book.withLock { $0.add(bytes, for: .init(tenant: tenant, weight: weight, use: use)) }
     }
 
-    /// Why a tenant may not have more for a use whose growth is known only afterwards; nil if it may.
+    /// Why a tenant may not allocate more for a use whose growth is measured only afterwards; nil if it may.
     ///
     /// - Parameter limit: Replaces the limit of the use.
     package func shortage(

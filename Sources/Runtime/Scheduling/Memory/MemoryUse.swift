@@ -57,7 +57,7 @@ package enum MemoryUse: Int, CaseIterable, Sendable {
         }
     }
 
-    /// Whether it is a part of writing, for which the process rather ends queries than refuses it.
+    /// Whether the use belongs to the write path; the process cancels queries rather than refuse such memory.
     var isWriting: Bool { self == .samples || self == .incomingWrites || self == .writes }
 
     /// Whether one claim may exceed the limit while there is no other; the size of a request has a limit of its own.

@@ -59,7 +59,7 @@ package struct TenantShares {
     /// The amount that a tenant may hold while the others want no more than they hold now.
     package func share(of tenant: TenantID, weight: Int, limit: Int) -> Int {
         var (level, satisfiedCount) = (0, -1)
-        // Each round raises the share of a unit of weight by what the tenants below it leave.
+        // Each round redistributes, by weight, what the tenants below their share leave unused.
         while true {
             var (left, weights, count) = (limit, weight, 0)
             for (other, holding) in holdings where other != tenant {

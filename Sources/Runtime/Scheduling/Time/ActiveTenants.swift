@@ -6,7 +6,7 @@ struct ActiveTenants {
     /// When requests last changed from one tenant to another.
     private var changed: ContinuousClock.Instant?
 
-    /// Longer than the usual time between two scrapes.
+    /// How long other tenants must be inactive before one counts as alone; longer than a usual scrape interval.
     static let quietTime = Duration.seconds(90)
 
     /// Notes a request, and returns whether only its tenant has sent any lately.

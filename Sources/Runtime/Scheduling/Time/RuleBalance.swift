@@ -5,7 +5,7 @@ struct RuleBalance {
     /// The lead of the rules in nanoseconds; for tenants without an entry, the clients have the greatest lead.
     private var leads: [TenantID: Int64] = [:]
 
-    /// Neither side can save up more than this while the other one computes alone.
+    /// The maximum credit in nanoseconds that either side can accumulate while only the other one runs.
     static let greatestLead: Int64 = 20_000_000
 
     mutating func add(_ nanoseconds: Int64, of tenant: TenantID, byRule: Bool) {

@@ -14,9 +14,9 @@ package final class ScheduledQuery: EvaluationWorkers {
         var running = 0
         /// The time in nanoseconds up to which computation has been counted.
         var counted: Int64 = 0
-        /// Nanoseconds of all threads.
+        /// The total compute time of all threads, in nanoseconds.
         var computed: Int64 = 0
-        /// Nanoseconds that were not taken yet.
+        /// The compute time in nanoseconds that the scheduler has not collected yet.
         var untaken: Int64 = 0
 
         mutating func count(_ now: Int64) {
@@ -38,12 +38,12 @@ package final class ScheduledQuery: EvaluationWorkers {
     private let scheduler: Scheduler
     private let helpers: any EvaluationWorkers
     private let state = Mutex(State())
-    /// When to look whether somebody else waits; never while the query does not compute.
+    /// When to check next for waiting queries; `Int64.max` while this query is not running.
     private let nextLook = Atomic(Int64.max)
     private let sizeOfWork = Atomic(0)
     private let isSlowedDown = Atomic(false)
 
-    /// Samples of a query that computes for some ten milliseconds.
+    /// The sample count up to which a query counts as small; it takes some tens of milliseconds.
     private static let smallSize = 1 << 20
 
     init(
@@ -60,7 +60,7 @@ package final class ScheduledQuery: EvaluationWorkers {
 
     /// Runs the body on a thread of the pool when it is the query's turn, unless the task is cancelled before.
     ///
-    /// - Parameter size: About as many samples are processed; small queries go before others of the tenant.
+    /// - Parameter size: The approximate number of samples to process; a tenant's small queries run before its others.
     package func run<Value: Sendable>(
         on workers: any WorkerPool,
         size: Int = 0,
@@ -106,7 +106,7 @@ package final class ScheduledQuery: EvaluationWorkers {
         let more = scheduler.takeIdle(max(0, min(self.count, count) - 1), self)
         guard more > 0 else { return SerialWorkers().forEach(count, body) }
         let next = NextIndex()
-        // Each call has a core and leaves it, so that no thread has one while it waits for others.
+        // Each call releases its core when it ends, so that no thread holds a core while it waits for the others.
         helpers.forEach(1 + more) { [scheduler] _ in
             while let index = next.take(below: count) { body(index) }
             scheduler.leave(self)
@@ -135,7 +135,7 @@ package final class ScheduledQuery: EvaluationWorkers {
         }
     }
 
-    /// Counts a thread out.
+    /// Records that a thread has stopped computing.
     ///
     /// - Returns: The nanoseconds that the threads have computed since the last call of this or ``take()``.
     func stop() -> Int64 {

@@ -6,20 +6,20 @@ internal import Synchronization
 
 /// Lets as many threads of queries compute at the same time as there are cores.
 ///
-/// The others wait. The next time slice goes to the tenant that has computed the least lately; there to its rules or its
-/// clients, whichever have computed less, and among these to small queries. Queries that are slowed down come after all
-/// others. A long query yields to those of others when it checks whether it has to stop.
+/// The other threads wait. The next time slice goes to the tenant with the least recent compute time. Within a
+/// tenant it goes to rules or to client queries, whichever have used less, and small queries come first. Queries
+/// that are slowed down come after all others. A long query yields when it checks whether it has to stop.
 package final class Scheduler: Sendable {
     private struct Waiting {
         let query: ScheduledQuery
-        /// Whether a thread waits that has computed before.
+        /// Whether the waiter is a thread that yielded in the middle of its work.
         let isParked: Bool
         /// Called with false if the query was abandoned.
         let wake: @Sendable (Bool) -> Void
     }
 
     private struct State {
-        /// Cores on which no query computes; then nobody waits.
+        /// The number of idle cores; if there is one, nothing is waiting.
         var idle: Int
         /// The waiting work, in order of arrival.
         var waiting: [Waiting] = []
@@ -137,7 +137,7 @@ package final class Scheduler: Sendable {
         state.balance.add(time, of: query.tenant, byRule: query.isForRule)
     }
 
-    /// The first of those that wait with the lowest rank.
+    /// The index of the earliest waiter with the lowest rank.
     private func best(_ state: State) -> Int? {
         let ranks = state.waiting.map { rank($0.query, state) }
         return ranks.indices.min { ranks[$0] < ranks[$1] }

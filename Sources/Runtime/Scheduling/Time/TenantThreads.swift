@@ -20,7 +20,7 @@ package final class TenantThreads: Sendable {
     private let freeCount: Atomic<Int>
     private let use: TenantUse
     private let queue: Mutex<TenantQueue<Part>>
-    /// The threads whose part has not added another one yet, with its tenant.
+    /// The threads whose running part has not enqueued a successor yet, each with its tenant.
     private let withoutSuccessor = Mutex<[pthread_t: TenantID]>([:])
     private let active = Mutex(ActiveTenants())
 
@@ -56,9 +56,9 @@ package final class TenantThreads: Sendable {
     fileprivate func enqueue(_ job: UnownedJob, on executor: TenantExecutor) {
         use.begin(executor.tenant)
         queue.withLock { $0.add(Part(job: job, executor: executor), of: executor.tenant) }
-        // A part that adds another one mostly ends right after, and waking a thread takes longer than waiting for that.
+        // A part usually ends right after it enqueues a successor, so waiting for its thread is faster than waking another.
         guard !takeSuccessor(of: executor.tenant), let first = next() else { return }
-        // A pool that has stopped runs it on this thread: a task has to end.
+        // If the pool has stopped, the part runs on this thread, because every task has to finish.
         guard freeCount.subtract(1, ordering: .relaxed).oldValue > 0 else {
             freeCount.add(1, ordering: .relaxed)
             return spareThreads.submit { _ in self.run(first) }
@@ -85,7 +85,7 @@ package final class TenantThreads: Sendable {
         }
     }
 
-    /// Whether this thread runs a part of the tenant that adds another one for the first time.
+    /// Whether this thread is running a part of the tenant that has no successor yet; true only once per part.
     private func takeSuccessor(of tenant: TenantID) -> Bool {
         withoutSuccessor.withLock { threads in
             threads[pthread_self()] == tenant && threads.removeValue(forKey: pthread_self()) != nil

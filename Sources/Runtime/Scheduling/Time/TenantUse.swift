@@ -51,7 +51,7 @@ package final class TenantUse: Sendable {
         }
     }
 
-    /// Counts work out, and forgets tenants that are level with the others.
+    /// Records that a piece of work has ended, and forgets tenants that are level with the others.
     package func end(_ tenant: TenantID) {
         state.withLock { state in
             guard let active = state.active[tenant] else { return }

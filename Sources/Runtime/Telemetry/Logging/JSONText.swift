@@ -31,7 +31,7 @@ enum JSONText {
             return size > maxSize
         }
         let shown = end.map { text[..<$0] + "…" } ?? text
-        // Control characters of both kinds could command a terminal that shows the log.
+        // Both C0 and C1 control characters could control a terminal that shows the log.
         return shown.jsonQuoted { (0x7F...0x9F).contains($0.value) }
     }
 }

@@ -25,7 +25,7 @@ package enum OpenMetricsText {
         return text + "# EOF\n"
     }
 
-    /// A counter is declared without its `_total`; one that cannot be has no known type.
+    /// A counter is declared without its `_total` suffix; if that is not possible, its type is declared as unknown.
     private static func declaration(
         of family: MetricFamily,
         among names: Set<String>

@@ -22,7 +22,7 @@ extension CallerTrace {
         self = found
     }
 
-    /// The headers that tell this to another process, in both forms.
+    /// The headers that propagate this context to another process, in both W3C and B3 form.
     var headers: TraceHeaders {
         var headers = TraceHeaders()
         guard let trace = id?.description, let span = span?.sixteenDigits else { return headers }

@@ -8,7 +8,7 @@ final class LocalTrace: Sendable {
     /// The `tracestate` of the caller.
     let state: String
     let lane: TraceLane
-    /// The first span, and all that were asked for after it.
+    /// The number of spans requested in this trace, including the first.
     let spanCount = Atomic(1)
 
     /// Spans beyond this number are only counted.
@@ -22,7 +22,7 @@ final class LocalTrace: Sendable {
     }
 }
 
-/// Where a span is in its trace; its context has this, so that its children find it.
+/// The position of a span in its trace, stored in its context so that child spans can find their parent.
 struct SpanPlace: Sendable, ServiceContextKey {
     typealias Value = Self
 
@@ -93,10 +93,10 @@ package final class ProcessSpan: Tracing.Span {
         setStatus(SpanStatus(code: .error, message: "\(error)"))
     }
 
-    /// Engram's spans have no events; one that a library adds counts as cut.
+    /// Drops the event and counts it as a truncated value, because Engram's spans have no events.
     package func addEvent(_ event: SpanEvent) { trace?.tracer.losses.countCutValues(1) }
 
-    /// Like an event, a link counts as cut.
+    /// Drops the link and counts it as a truncated value.
     package func addLink(_ link: SpanLink) { trace?.tracer.losses.countCutValues(1) }
 
     package func end<Instant: TracerInstant>(at instant: @autoclosure () -> Instant) {

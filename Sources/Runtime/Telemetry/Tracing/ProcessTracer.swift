@@ -141,7 +141,7 @@ package final class ProcessTracer: Tracer {
             case .job(isRare: false): sampling.includes(span.trace)
             }
         guard isSampled else { return nil }
-        // The process that calls has applied its limit; a second one would leave gaps in its traces.
+        // The calling process has already applied its rate limit; a second limit would leave gaps in its traces.
         return first(span, of: start.tenant, after: caller, isLimited: start.cause != .call)
     }
 

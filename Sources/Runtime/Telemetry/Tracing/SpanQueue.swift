@@ -26,7 +26,7 @@ struct SpanQueue {
             let last = lanes[largest].popLast()
         {
             resize(largest, by: -last.size)
-            // An array keeps its memory, which all lanes together must not.
+            // Shrink a mostly empty lane; otherwise the unused capacity of all lanes could exceed the queue's limit.
             if lanes[largest].count < lanes[largest].capacity / 4 {
                 lanes[largest] = lanes[largest].map { $0 }
             }

@@ -1,7 +1,7 @@
 /// Traces that share a limit on their rate and a part of the queue: those of one tenant, name and cause.
 ///
-/// So a client that asks for a trace of each request takes nothing from other tenants or routes. The number of lanes is
-/// fixed, and two sources may meet in one.
+/// A client that requests a trace for every request thus cannot starve other tenants or routes. The number of lanes
+/// is fixed, so two sources may share one.
 struct TraceLane: Sendable, Equatable {
     static let count = 1024
 
