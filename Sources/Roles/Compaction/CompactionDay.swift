@@ -27,8 +27,7 @@ public struct CompactionDay: Sendable, Hashable {
         )
     }
 
-    /// Lets tenants take turns, so that a large one does not hold up the others: a day comes when the others have merged
-    /// as many bytes as its tenant up to then.
+    /// Interleaves the days of tenants by their merged bytes, so that a large tenant does not hold up the others.
     ///
     /// - Parameter days: The last one of each tenant comes first, as in the result.
     static func inTurns(_ days: [Self], sizes: [Self: Int]) -> [Self] {

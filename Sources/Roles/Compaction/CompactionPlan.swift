@@ -113,8 +113,8 @@ public struct CompactionPlan: Sendable, Equatable {
 
     /// The jobs of a day in the bucket; at most one.
     ///
-    /// Replaced objects stay for weeks. So late samples take along only as many bytes of the day as they have themselves,
-    /// and otherwise become a small block beside the others.
+    /// Replaced objects are kept for weeks. So late samples are merged only with as many bytes of the day as
+    /// they have themselves, and otherwise become a small block beside the others.
     private static func late(
         _ fresh: [BlockRecord],
         beside merged: [BlockRecord],
@@ -125,7 +125,7 @@ public struct CompactionPlan: Sendable, Equatable {
         guard fresh.count <= settings.maximumInputs else {
             return [.merge(smallest(settings.maximumInputs, of: fresh), level: windowLevel)]
         }
-        // Many small blocks are worth a little more.
+        // A few more bytes may be rewritten if the day has many small blocks.
         let spare = merged.count > lateCount ? min(smallSize, size(merged) / 16) : 0
         var left = isQuiet ? max(size(fresh), spare) : 0
         let taken = merged.sorted { ($0.size, $0.id) < ($1.size, $1.id) }

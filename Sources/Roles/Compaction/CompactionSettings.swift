@@ -27,13 +27,13 @@ public struct CompactionSettings: Sendable {
     public var maximumBlockSize = 128 << 20
     /// About how many bytes the decoded samples of a series may take in one block; more stay in several blocks.
     package var maximumSeriesSize = Int.max
-    /// The bytes that the directories of all merged blocks may take, and so may one series of one of these blocks.
+    /// The size limit in bytes for the directories of all input blocks, and separately for one series of one block.
     package var maximumInputSize = Int.max
     /// Called with the bytes by which the memory of a merge has grown, or shrunk if they are negative.
     package var noteMemory: @Sendable (Int, TenantID) -> Void = { _, _ in }
     /// Suspends a merge that has crashed the process twice.
     package var crashGuard = CrashGuard.none
-    /// Takes the new blocks of days that belong in a bucket; nil without one.
+    /// Uploads the new blocks of days that belong in a bucket; nil if there is no bucket.
     package var uploader: BlockUploader?
     /// The zstd level for pages of merged blocks.
     ///

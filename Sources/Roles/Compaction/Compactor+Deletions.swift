@@ -7,7 +7,7 @@ extension Compactor {
     /// merged with others.
     func delete(_ tally: PassTally) async throws {
         guard let deletions else { return }
-        // Each tenant would wait for a bucket that is unavailable.
+        // Without this flag, each tenant in turn would wait for an unavailable bucket.
         var isBucketAway = false
         for tenant in try await store.tenantsWithDeletions() {
             try Task.checkCancellation()

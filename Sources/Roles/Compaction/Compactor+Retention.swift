@@ -38,7 +38,7 @@ extension Compactor {
         try await store.releaseLease(lease)
     }
 
-    /// Records the policy, and plans with the earlier ones that still hold it back.
+    /// Records the policy, and makes a plan that also respects earlier policies whose delay is not over.
     private func plan(_ policy: RetentionPolicy, of tenant: TenantID) async throws -> RetentionPlan
     {
         guard let support = retentionSupport else {

@@ -15,7 +15,7 @@ struct DeletionPass {
     let settings: CompactionSettings
     let deletions: DeletionSupport
     let lease: Lease
-    /// Whether blocks in the bucket are left for the next pass, unless they can go unread.
+    /// Whether blocks in the bucket are left for the next pass, unless they can be removed without reading them.
     var isBucketAway = false
 
     /// The number of refusals by the bucket after which a pass reads no more blocks from it.

@@ -17,7 +17,7 @@ struct RetentionPlan: Sendable {
         /// The digest that a block is marked with after the step.
         var digest: Int64 { Set(expired.map(\.digest)).reduce(0, &+) }
 
-        /// A block with one of these marks has nothing to lose: the step removes no more than any single policy.
+        /// The marks of blocks that need no rewrite, because the step removes no more than any single policy.
         var finishedDigests: [Int64] { [digest] + expired.map(\.digest) }
     }
 

@@ -23,9 +23,9 @@ package struct RetentionSupport: Sendable {
 package enum RetentionEvent: Sendable, Equatable {
     /// A new policy removes more than an earlier one, from this time on; milliseconds since the Unix epoch.
     case pending(until: Int64)
-    /// A new policy has nothing to wait for, or its delay is over.
+    /// A new policy is in force, because it needs no delay or its delay is over.
     case inForce
-    /// An earlier policy is back within the delay.
+    /// An earlier policy was restored before the delay ended.
     case takenBack
     /// Blocks were written again without expired series, and have `size` bytes less.
     case removed(blocks: Int, samples: Int, size: Int)

@@ -25,7 +25,7 @@ package final class BlockUploader: Sendable {
     private let waitsForRight: Bool
     private let state = Mutex(State())
 
-    /// For this many milliseconds after a failure, work that can do without the bucket does not wait for it.
+    /// How long work that does not need the bucket avoids it after a failure, in milliseconds.
     private static let pause: Int64 = 60_000
 
     /// - Parameter waitsForRight: Whether work on blocks in the bucket fails while the database waits to become the
@@ -117,7 +117,7 @@ package final class BlockUploader: Sendable {
         try await BucketDescriber(bucket).describe(block, as: key)
     }
 
-    /// - Parameter waits: Whether to throw while the database waits for its right.
+    /// - Parameter waits: Whether to throw while the database waits to become the owner of the bucket.
     private func upload(_ block: NewBlock, waits: Bool) async throws -> NewBlock {
         let state = try await bucket.catalog.state()
         // The catalog keeps the bytes of a block that it has already.

@@ -9,7 +9,7 @@ package struct BucketDescriber: Sendable {
 
     package init(_ bucket: ManagedBucket) { self.bucket = bucket }
 
-    /// Writes the deletion requests that the bucket lacks, which takes no request to it if there is none.
+    /// Writes the deletion requests that the bucket lacks; if there are none, the bucket is not contacted.
     ///
     /// A database that waits to become the owner writes each as an ``UnconfirmedRequest`` before it throws.
     ///

@@ -1,7 +1,7 @@
 package import ClusterInterface
 internal import MetricsModel
 
-/// A bucket with its catalog, and what all work on the two needs of its process.
+/// A bucket with its catalog, and the settings and dependencies that all work on them shares.
 package struct ManagedBucket: Sendable {
     package let settings: MovingSettings
     package let catalog: any ObjectCatalog
@@ -58,7 +58,7 @@ package struct ManagedBucket: Sendable {
         else { return nil }
         do {
             let value = try await keeper.keep(lease) { try await work(lease) }
-            // Otherwise it ends by itself.
+            // If releasing fails, the lease expires by itself.
             try? await leases.releaseLease(lease)
             return value
         } catch {

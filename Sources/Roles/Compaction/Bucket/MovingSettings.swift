@@ -27,7 +27,7 @@ package struct MovingSettings: Sendable, Equatable {
     /// The latest end of a block that is due at a time; both in milliseconds since the Unix epoch.
     package func dueEnd(at now: Int64) -> Int64 { now - Int64(age / .milliseconds(1)) }
 
-    /// A sweep that did not finish is repeated sooner, and a database in a new term may have gone back.
+    /// Whether to sweep now; an unfinished sweep is repeated sooner, and a new term may have lost commits.
     package func isSweepDue(_ state: BucketState) -> Bool {
         guard let began = state.sweepBeganAge, state.isSweptInTerm else { return true }
         let hasFinished = state.sweepFinishedAge.map { $0 <= began } ?? false

@@ -43,7 +43,7 @@ struct ObjectDescription: BucketDocument, Equatable {
 
 /// Says that the samples of an object are in other objects, or were deleted or have expired.
 struct RetirementMark: BucketDocument, Equatable {
-    /// The keys of the objects that had the samples of its time then.
+    /// The keys of the objects that covered its time range when it was retired.
     let successors: [String]
 
     init(successors: [String]) { self.successors = successors }

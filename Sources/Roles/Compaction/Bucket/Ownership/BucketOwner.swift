@@ -106,7 +106,7 @@ package struct BucketOwner: Sendable {
             }
             switch step {
             case .stay(let right): return right
-            // A full bucket takes no mark, and its owner has to be able to empty it.
+            // A full bucket refuses the mark, but its owner must still be able to delete objects.
             case .renew(let mark):
                 try? await bucket.objects.put(mark.bytes, as: state.keys.ownerMark)
             case .claim(let mark):

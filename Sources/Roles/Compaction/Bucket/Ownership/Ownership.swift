@@ -85,7 +85,7 @@ struct Ownership: Equatable, Sendable {
         return watch(found, as: fresh, isSuccessor: found.database == former)
     }
 
-    /// Makes this database the owner at once, on the word of an operator.
+    /// Makes this database the owner at once, at an operator's request.
     mutating func takeOver(from found: OwnerMark?, as fresh: OwnerMark) -> OwnerMark {
         var mark = write(fresh, after: found)
         mark.generation += 1
@@ -93,7 +93,7 @@ struct Ownership: Equatable, Sendable {
         return mark
     }
 
-    /// Makes this database the successor of the owner, on the word of an operator, unless the owner proves to be alive.
+    /// Makes this database the owner's successor at an operator's request, unless the owner proves to be alive.
     mutating func succeed(_ found: OwnerMark?, as fresh: OwnerMark) {
         _ = takeOver(from: found, as: fresh)
         guard let found, fresh.time - found.time < found.silence else { return }

@@ -6,7 +6,7 @@ internal import MetricsModel
 /// It can run beside servers, and can be stopped and repeated: no block becomes live with samples that the bucket or the
 /// database knows to be deleted, and none is retired before its successors are live.
 package struct CatalogRecovery: Sendable {
-    /// How far the work is: a number from 0 to 1, and words.
+    /// Receives the progress: a fraction from 0 to 1, and a description.
     package typealias Progress = @Sendable (Double, String) -> Void
 
     let bucket: ManagedBucket
@@ -80,7 +80,7 @@ package struct CatalogRecovery: Sendable {
         var run = RecoveryRun(self, keys: keys, deletions: deletions, report: report)
         if !options.isDryRun, keys == state.keys { try await reclaim(state) }
         try await run.repeatDeletions(onProgress)
-        // Only now, because a repeated recovery would take the requests of the other store for those of this one.
+        // The keys are adopted last, or a repeated recovery would mistake the other store's requests for this store's.
         if !options.isDryRun, keys != state.keys { try await adopt(keys) }
         try await run.enterObjects(of: survey.blockCount, onProgress)
         report = run.report

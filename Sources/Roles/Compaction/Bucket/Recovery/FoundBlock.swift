@@ -2,7 +2,7 @@ internal import BlockFormat
 internal import ClusterInterface
 internal import MetricsModel
 
-/// The row of a block, as its object and its description tell it.
+/// The catalog row of a block, reconstructed from its object and its description.
 struct FoundBlock: Sendable {
     var block: NewBlock
     let description: ObjectDescription

@@ -21,7 +21,7 @@ struct RecoveredDeletions: Sendable {
     private typealias Listed = (store: String, name: String, key: String)
 
     let all: [Found]
-    /// The requests whose series this recovery brings back, or an interrupted one has.
+    /// The requests whose series are restored by this recovery or by an interrupted one.
     let broughtBack: [SeriesDeletion]
     private let byTenant: [TenantID: [Found]]
 

@@ -30,7 +30,7 @@ package struct RecoveryOptions: Sendable {
     /// The unconfirmed requests that get the opposite choice, by the names that the refusal lists.
     package var exceptions: [String] = []
     package var undescribed = Undescribed.leave
-    /// Tenants whose names the keys of undescribed objects do not spell.
+    /// Tenants to try for undescribed objects whose keys do not contain the tenant's name.
     package var tenants: [TenantID] = []
 
     package init() {}
@@ -45,11 +45,11 @@ package struct RecoveryReport: Sendable, Equatable {
     /// Deletion requests that the database lacked.
     package var deletionCount = 0
     package var entered = BlockTotal()
-    /// The times of their samples.
+    /// The time range of the samples in the recovered blocks.
     package var times: TimeRange?
     /// Blocks that deletions may concern; in a real run, those that have lost samples.
     package var rewrittenCount = 0
-    /// Blocks of the catalog that entered ones had replaced.
+    /// The number of blocks in the catalog that recovered blocks had replaced.
     package var replacedCount = 0
     /// Objects that are not needed, and are removed after the keeping time.
     package var releasedCount = 0

@@ -7,7 +7,7 @@ struct RecoveryRun {
     private let keys: ObjectKeys
     private let deletions: RecoveredDeletions
     private(set) var report: RecoveryReport
-    /// The blocks that this run has entered, or has entered what deletions left of them.
+    /// The blocks that this run has added to the catalog, whole or without their deleted samples.
     private var entered: Set<BlockID> = []
 
     private var bucket: ManagedBucket { recovery.bucket }

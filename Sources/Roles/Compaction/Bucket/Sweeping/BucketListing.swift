@@ -33,7 +33,7 @@ struct BucketListing {
     private var token: String?
     /// The prefixes that are left to list, beginning with the current one.
     private var prefixes: ArraySlice<String> = [""]
-    /// The pointers to folders that the list has had anyway.
+    /// The pointers to folders that the listing has already covered.
     private var needlessPointers: Set<ByteString> = []
     /// The last block of a page, of which the next page may have more.
     private var unfinished: Block?

@@ -127,7 +127,7 @@ package struct BucketSurvey {
         return unknown
     }
 
-    /// The store whose mark names another as a former one, or else that one itself.
+    /// The store whose owner mark names `other` as a former store, or else `other` itself.
     func heir(of other: OtherStore) -> OtherStore {
         others.first { $0.mark?.formerStores.contains(other.name) == true } ?? other
     }

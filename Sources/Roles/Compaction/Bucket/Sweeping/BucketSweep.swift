@@ -52,7 +52,7 @@ package struct BucketSweep: Sendable {
             } catch let error as ObjectStoreError
                 where state.awaitsFirstSweep && !bucket.settings.isReadOnly
             {
-                // Queries warn until the comparison is done, and a bucket that refuses writes allows it.
+                // Queries warn until the comparison is done, and it also works with a bucket that refuses writes.
                 _ = try? await sweep(state, isReadOnly: true)
                 throw error
             }
@@ -83,7 +83,7 @@ package struct BucketSweep: Sendable {
         report.isRestarted =
             try await catalog.beginSweep(name, found: lastSweep(state.keys), isOwner: isOwner)
             && isOwner
-        // A full bucket takes no name, and the next sweep knows the one that this one has found.
+        // A full bucket refuses the new name; the next sweep also accepts the name that this sweep found.
         if isOwner { try? await bucket.objects.put(Array(name.utf8), as: state.keys.sweepMark) }
         var (listing, survey) = (BucketListing(bucket.objects), BucketSurvey(bucket, state))
         var repairs = Repairs()
@@ -161,7 +161,7 @@ package struct BucketSweep: Sendable {
     private func removeSettledRequests(_ survey: BucketSurvey, _ state: BucketState) async throws {
         let listed = survey.unconfirmed.filter { state.keys.owns(store: $0.store) }
         guard !listed.isEmpty else { return }
-        // A full bucket takes nothing, and the requests stay then.
+        // If the bucket is full, this write fails and the requests are kept.
         try? await BucketDescriber(bucket).describeAll()
         var settled = Set(
             try await catalog.deletions(of: nil, overlapping: .all).map { ByteString($0.name) }
@@ -173,7 +173,7 @@ package struct BucketSweep: Sendable {
         }
         for (_, name, key) in listed {
             if !settled.contains(ByteString(name)) {
-                // A recovery reports one that cannot be read.
+                // An unreadable request is left for a recovery to report.
                 let request = try? await bucket.objects.document(UnconfirmedRequest.self, at: key)
                 guard request?.ownerTerm == state.database.term else { continue }
             }
@@ -181,7 +181,7 @@ package struct BucketSweep: Sendable {
         }
     }
 
-    /// Leaves to the next round of descriptions what is lost or has not been copied into a new bucket.
+    /// Removes stale marks, and has descriptions written again that are lost or were not copied into a new bucket.
     private func repair(_ repairs: Repairs, _ survey: BucketSurvey, _ keys: ObjectKeys) async throws
     {
         try await bucket.objects.delete(repairs.staleMarks)
@@ -194,7 +194,7 @@ package struct BucketSweep: Sendable {
         )
         for deletion in try await catalog.deletions(of: nil, overlapping: .all)
         where !listed.contains(ByteString(deletion.name)) {
-            // A full bucket takes nothing, and the next sweep tries again.
+            // If the bucket is full, this write fails and the next sweep tries again.
             guard (try? await BucketDescriber(bucket).describe(deletion, in: keys)) != nil else {
                 return
             }

@@ -9,7 +9,7 @@ package struct ObjectCheck: Sendable {
 
     package init(_ bucket: ManagedBucket) { self.bucket = bucket }
 
-    /// Checks the objects that are due, but at most twice the share of one round, so that those of an import are spread.
+    /// Checks the objects that are due, at most twice the average per round, to spread out the checks after an import.
     ///
     /// - Throws: `StoreError`, `ObjectStoreError`, `BlockElsewhere`.
     package func checkDueObjects() async throws -> [Damage] {
