@@ -1,13 +1,13 @@
 public import MetricsModel
 
-/// Work for long requests, which would hold up the short ones of other tenants.
+/// Scheduling of long requests, which would otherwise hold up the short requests of other tenants.
 extension Distributor {
-    /// A request of Prometheus has fewer bytes as it arrives, and takes some milliseconds at most.
+    /// The maximum size in bytes of an ordinary request, such as one from Prometheus, which takes a few milliseconds.
     private static let ordinarySize = 256 << 10
 
     /// Runs the work for a request on the threads that tenants share.
     ///
-    /// Only a request of ordinary size whose tenant is alone stays where it was called.
+    /// A request of ordinary size stays on the caller's thread if no other tenant is active.
     ///
     /// - Parameter size: Bytes of the request as it arrived.
     public func inTurn<Value>(

@@ -93,7 +93,7 @@ public struct WriteObstacle: Sendable, Equatable {
 
     /// Ingesters that have to acknowledge a write.
     public var needed: Int
-    /// Whether these have to be in different zones.
+    /// Whether the acknowledging ingesters have to be in different zones.
     public var countsByZone: Bool
     /// All ingesters on the ring.
     public var ingesterCount: Int

@@ -21,7 +21,7 @@ public final class Distributor: Sendable {
     let tracker: HATracker?
     /// Runs long work of a tenant; nil for the process' default executor.
     let executors: @Sendable (TenantID) -> (any TaskExecutor)?
-    /// Runs writes of ordinary size, which need not change threads while their tenant is alone.
+    /// Runs writes of ordinary size, which need not change threads while no other tenant is active.
     let shortWorkExecutors: @Sendable (TenantID) -> (any TaskExecutor)?
     package let ledger: MemoryLedger
     private let pool: WriteScratchPool
@@ -255,7 +255,7 @@ public final class Distributor: Sendable {
         let needed =
             max(tables, request.scratch.series.messageSize) + request.scratch.series.entrySize
         let labels = request.scratch.series.sideSize
-        // Tables and message never make a request too large to be accepted while there is no other.
+        // The charge for tables and message is capped, so that a request is accepted if it is the only one in flight.
         let more =
             labels + max(0, min(needed, settings.maximumInFlightBytes - body.count - labels) - size)
         guard more > 0 else { return ReceivedRequest(request, reservation) }
@@ -273,7 +273,7 @@ public final class Distributor: Sendable {
         return request
     }
 
-    /// Copies a part of a request, at the cost of its sender.
+    /// Copies a part of a request, and charges the memory to its sender.
     func receive(
         _ part: RequestPart,
         of whole: ReceivedRequest,
@@ -302,7 +302,7 @@ public final class Distributor: Sendable {
 
     /// The error for a write that memory does not allow now.
     ///
-    /// - Parameter what: Names what the limit of the use counts.
+    /// - Parameter what: The name of the limited quantity, for the message.
     package func overloaded(_ what: String, _ shortage: MemoryShortage) -> PushError {
         .overloaded(
             what: (shortage.use == nil ? "bytes of memory (process.memory)" : what) + shortage.note

@@ -10,8 +10,8 @@ public struct DistributorSettings: Sendable, Equatable {
     public var requestLimits = WriteRequestLimits()
     /// Bytes of all requests in flight, compressed and decompressed, until their last replica has answered.
     ///
-    /// A single larger request is accepted while there is no other. Tenants with less than their share may take a fourth
-    /// more; so it is for requests.
+    /// A single larger request is accepted while there is no other. Tenants with less than their share may
+    /// exceed the limit by a quarter; the same holds for the limit on requests.
     public var maximumInFlightBytes = 512 << 20
     /// Requests that are received and processed at the same time.
     public var maximumInFlightRequests = 2000
@@ -25,7 +25,7 @@ public struct DistributorSettings: Sendable, Equatable {
     public var maximumBackgroundWrites = 1024
     /// Series that are remembered as checked and sent, in two generations; 21 to 43 bytes for each that exists.
     ///
-    /// A tenant with more than half as many pays for its labels at each scrape.
+    /// If a tenant has more than half as many series, their labels are checked and sent again at each scrape.
     public var maximumKnownSeries = 32 << 20
     /// Series of tenants with relabelling rules whose new labels are remembered, in two generations; 32 to 64 bytes
     /// for each that exists.

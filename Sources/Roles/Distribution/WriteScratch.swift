@@ -40,7 +40,7 @@ struct ReceivedRequest: Sendable {
     var scratch: WriteScratch { decoded.scratch }
 }
 
-/// Memory that waits for the next request.
+/// A pool of decoding buffers that later requests reuse.
 final class WriteScratchPool: Sendable {
     /// Enough for the requests of a few dozen connections.
     private static let maximumCount = 64
@@ -50,7 +50,7 @@ final class WriteScratchPool: Sendable {
     private let maximumSize: Int
     private let free = Mutex<[WriteScratch]>([])
 
-    /// - Parameter maximumSize: Bytes of all memory that waits.
+    /// - Parameter maximumSize: The size limit of all idle buffers, in bytes.
     init(maximumSize: Int) { self.maximumSize = maximumSize }
 
     func take() -> WriteScratch {

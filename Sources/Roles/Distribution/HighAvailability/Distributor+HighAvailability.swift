@@ -47,7 +47,7 @@ extension Distributor {
         _ = try await readElectionRows(changedWithin: span, at: now)
     }
 
-    /// Does the same, and returns the rows.
+    /// Reads the elections in the store, and returns their rows.
     package func readElectionRows(
         changedWithin span: Duration?,
         at now: Int64
@@ -92,7 +92,7 @@ extension Distributor {
     /// Deletes the elections of HA clusters that have been silent for long.
     public func forgetSilentClusters() async throws {
         guard let tracker else { return }
-        // A while after every distributor has forgotten them.
+        // Rows are deleted a while after every distributor has forgotten their clusters.
         let time = Duration.milliseconds(tracker.settings.forgetMilliseconds + 60_000)
         _ = try await tracker.store.removeHAElections(silentFor: time)
     }

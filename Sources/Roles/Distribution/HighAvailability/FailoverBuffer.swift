@@ -118,8 +118,7 @@ enum BufferedSeries: Sendable {
     case decoded(DecodedRequest, size: Int)
     case compact(CompactSeries)
 
-    /// Series below which a request is always compacted: that is quick, and its decoded form may take far more memory
-    /// than it needs.
+    /// A request with fewer series is always compacted, because that is quick and may save a lot of memory.
     private static let fewSeries = 256
 
     /// - Parameter room: Bytes that may stay decoded.

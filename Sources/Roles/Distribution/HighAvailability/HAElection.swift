@@ -59,7 +59,7 @@ struct HAElection: Sendable, Equatable {
 
     let tenantCluster: HAClusterID
     private(set) var elected: Elected?
-    /// The last one to send comes last.
+    /// The replicas that have sent requests, the most recent sender last.
     private(set) var seen: [Seen] = []
 
     init(_ cluster: HAClusterID) { tenantCluster = cluster }
@@ -224,9 +224,9 @@ struct HAElection: Sendable, Equatable {
         return elected.version
     }
 
-    /// If the clock was set back, times in the future would keep a silent replica elected.
+    /// Adjusts the times after the clock was set back, because future times would keep a silent replica elected.
     ///
-    /// Requests that are decided at the same time may differ by a little.
+    /// The times of concurrent requests may differ slightly.
     private mutating func followClock(to now: Int64, by settings: HATrackerSettings) {
         guard let current = elected,
             Self.isMore(current.receivedAt, than: now, by: settings.failoverTimeoutMilliseconds)

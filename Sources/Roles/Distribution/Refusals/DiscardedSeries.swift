@@ -95,9 +95,9 @@ final class DiscardLog: Sendable {
         var size = 0
     }
 
-    /// Series of one tenant.
+    /// The maximum number of series for each tenant.
     static let maximumSeries = 100
-    /// Bytes of all entries, about.
+    /// The approximate size limit of all entries, in bytes.
     private let maximumSize: Int
     private let state = Mutex(State())
 

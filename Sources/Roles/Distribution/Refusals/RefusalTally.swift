@@ -23,7 +23,7 @@ struct RefusalTally: Sendable {
     static let quotedLength = 300
     /// Bytes of a series' labels in an example.
     static let describedLength = 1000
-    /// Examples of one request; the first one of each reason is kept beyond this number.
+    /// The maximum number of examples per request; the first one of each reason is kept beyond this number.
     private static let maximumExamples = 16
     /// Refusals of one request that are described to find examples.
     private static let maximumDescribed = 64

@@ -28,7 +28,7 @@ final class RefusalReports: Sendable {
 
     /// Milliseconds between two reports of the same kind.
     static let interval: Int64 = 60_000
-    /// Further tenants are reported together.
+    /// The maximum number of separate reports; further tenants are reported together.
     static let maximumCount = 1000
 
     private let entries = Mutex<[Key: Entry]>([:])
@@ -59,7 +59,7 @@ final class RefusalReports: Sendable {
         let due = entries.withLock { entries in
             let due = entries.filter { now >= $0.value.quietUntil }
             for (key, entry) in due {
-                // One minute without a refusal, and the next one is reported at once.
+                // After a minute without a refusal, the next one is reported at once.
                 guard entry.refused.requests > 0 else {
                     entries[key] = nil
                     continue

@@ -6,7 +6,7 @@ internal import Synchronization
 
 /// A series to which several senders write, so that its values jump between theirs.
 package struct SharedSeries: Sendable {
-    /// Takes the place of a reason among the refusals.
+    /// The label that the list of refusals shows instead of a reason.
     package static let label = "shared_series"
 
     package let tenant: TenantID
@@ -39,7 +39,7 @@ final class SharedSeriesWatch: Sendable {
         let span: SenderSpan
         /// Hashes of the recent senders, the last one at the end.
         let senders: [UInt64]
-        /// How many short-lived senders in a row have begun to count after the sample before.
+        /// The number of consecutive short-lived senders that began to count after the previous sample.
         let restarts: Int
         /// When the series was last queued for a comparison with other distributors.
         let queuedAt: Int64
@@ -89,7 +89,7 @@ final class SharedSeriesWatch: Sendable {
             if span.last &- span.first < Self.jobTime { restarts = known.restarts }
         }
         if let known, known.isRestarted(by: sample) { restarts = known.restarts + 1 }
-        // The sender before may have lived long while its series was not watched.
+        // The previous sender may have run for a long time while its series was not watched.
         if sample.period != known?.last.period { restarts = 0 }
         if abs(now - queuedAt) >= Self.comparisonInterval, queue(key, of: tenant) { queuedAt = now }
         let others = (known?.senders ?? []).filter { $0 != span.sender }.suffix(Self.maximumSenders)

@@ -28,7 +28,7 @@ public final class TenantTargets: RingView {
 
     /// Default limit on the tokens of all shards: 80 MB, or 2000 shards of four members.
     public static let defaultMaximumTokens = 1 << 22
-    /// Tokens that stand for the other memory of a shard.
+    /// A shard's fixed memory overhead, counted in tokens.
     private static let leastTokens = 32
 
     /// - Parameters:

@@ -223,7 +223,7 @@ extension WritePlan.Target {
                 batch.exemplarEnds.append(UInt32(batch.exemplars.count))
             }
         }
-        // All samples with a start may be in other rows.
+        // The rows of this batch may have no start timestamps.
         batch.startTimestamps.emptyIfUnknown()
         batch.histograms.startTimestamps.emptyIfUnknown()
     }
@@ -259,7 +259,7 @@ extension WritePlan.Target {
 /// Numbers sets of replicas in order of appearance; open addressing, because it is called for each series.
 private struct GroupNumbers {
     private var sets: [ReplicaSet] = []
-    /// The numbers plus one; 0 is a free place.
+    /// The group numbers plus one; 0 is a free slot.
     private var places = [UInt32](repeating: 0, count: 256)
 
     /// The number of the set; a new set gets the next number.

@@ -13,7 +13,7 @@ final class WriteProgress: Sendable {
         /// Whether the outcome is certain and the request may be answered.
         var isReleased = false
         var waiter: CheckedContinuation<Void, Never>?
-        /// Why the first replica failed, or one that lacks memory for the tenant.
+        /// The error of the first replica that failed, or of a replica that lacks memory for the tenant.
         var cause = ""
         var isTooLarge = false
     }

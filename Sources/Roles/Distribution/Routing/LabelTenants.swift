@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// The tenants that the labels of one sender have named lately, up to a limit.
 struct LabelTenants {
-    /// A tenant without samples counts for this long, in milliseconds.
+    /// How long a tenant without samples still counts towards the limit, in milliseconds.
     private static let memory: Int64 = 86_400_000
 
     private var lastTimes: [TenantID: Int64] = [:]

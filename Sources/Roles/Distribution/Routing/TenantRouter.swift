@@ -16,7 +16,7 @@ package final class TenantRouter: Sendable {
         fileprivate let now: Int64
     }
 
-    /// These take the place of a reason among the refusals.
+    /// The labels that the list of refusals shows instead of a reason.
     package static let tooManyTenants = "too_many_tenants"
     package static let noMemory = "ingester_memory"
     /// The parts of one request that are written at the same time.

@@ -54,7 +54,7 @@ final class KnownSeries: Sendable {
     }
 }
 
-/// Combines the slots of both.
+/// A mask of ingester slots; adding another mask forms the union.
 extension UInt64: RememberedValue {
     static var nothing: UInt64 { 0 }
 

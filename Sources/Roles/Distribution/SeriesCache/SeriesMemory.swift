@@ -4,7 +4,7 @@ internal import MetricsModel
 protocol RememberedValue: Equatable, Sendable {
     static var nothing: Self { get }
 
-    /// Adds new knowledge.
+    /// Merges another value into this one.
     mutating func add(_ other: Self)
 }
 

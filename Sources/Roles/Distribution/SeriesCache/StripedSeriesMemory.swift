@@ -32,7 +32,7 @@ final class StripedSeriesMemory<Value: RememberedValue>: Sendable {
         }
     }
 
-    /// How many entries a stripe may have that has some now.
+    /// The number of entries that a stripe may hold, given that it now holds `own`.
     private func room(besides own: Int) -> Int {
         let free = maximumEntries - count.load(ordering: .relaxed)
         let share = maximumEntries / max(1, stripesInUse.load(ordering: .relaxed))

@@ -85,7 +85,7 @@ extension Distributor {
     func requestLimits(of tenant: TenantID, _ limits: WriteLimits) -> WriteRequestLimits {
         var bounds = settings.requestLimits
         if !limits.keepsExemplars { bounds.maximumExemplars = 0 }
-        // Both read or change labels before the series are looked up.
+        // HA deduplication and relabelling read or change labels before the series are looked up.
         if limits.highAvailability == nil, limits.relabeling == nil {
             bounds.lookupSeed = TenantSeed(tenant)
         }

@@ -51,7 +51,7 @@ public final class PreparedWrite: Sendable {
     let metadataRefusals: RefusalTally
     /// Samples and native histograms received, refused ones included.
     let received: Int
-    /// Native histograms among them.
+    /// The number of native histograms in ``received``.
     let histogramCount: Int
     /// Exemplars received, refused ones included.
     let exemplarCount: Int
@@ -185,7 +185,7 @@ struct WriteColumns {
     var sampleEnds: [UInt32] = []
     var timestamps: [Int64] = []
     var values: [Double] = []
-    /// Empty if no sample has one.
+    /// The start timestamp of each sample; empty if no sample has one.
     var startTimestamps: [Int64] = []
     /// Filled only if the request has histograms.
     var histogramEnds: [UInt32] = []
