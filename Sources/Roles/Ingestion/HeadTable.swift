@@ -22,7 +22,7 @@ final class HeadTable: Sendable {
         var isClosed = false
         /// Timestamp of the newest sample in any head that was removed, in milliseconds.
         var newestForgotten = Int64.min
-        /// See ``flushedAt(of:)``; for heads that were removed, and for earlier runs.
+        /// The value of ``flushedAt(of:)`` for heads that were removed, and for earlier runs.
         var flushedAt = Int64.min
     }
 

@@ -29,7 +29,7 @@ public final class Ingester: IngesterClient {
     let senders: ShardedCache<Fingerprint, String>
     /// See ``setSeenRing(instances:departure:)``.
     let seenRing = Mutex((instances: Set<ByteString>(), departure: Int64.min))
-    /// The number of the ingester's start as a change; see ``SampleChange/number``.
+    /// The change number assigned to the ingester's start; see ``SampleChange/number``.
     let firstChange: UInt64
     /// The number of the latest change of any tenant.
     let latestChange: Atomic<UInt64>
@@ -182,7 +182,7 @@ public final class Ingester: IngesterClient {
         if !first.isAside {
             append.memoryRefusal = refusal(ofNewSeries: batch.tenant, weight: limits.tenantWeight)
         }
-        // A second is long for a flood of series, so `watchMemory` alone would be too late.
+        // `watchMemory` runs only once a second, which is too slow to stop a flood of new series.
         let isMeasured = first.memory.charge(batch, step: marks.step)
         var tenant = first
         defer { if isMeasured || tenant !== first { tenant.measure() } }

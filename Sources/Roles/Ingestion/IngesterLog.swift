@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import Synchronization
 internal import Telemetry
 
-/// The log of an ingester, with what writes, flushes and the replay have to agree on about it.
+/// The log of an ingester, with the state that writes, flushes and the replay share.
 final class IngesterLog: Sendable {
     let log: any SampleLog
     /// Decides whether records may be appended, and whether segments may be removed.

@@ -37,7 +37,7 @@ public struct IngestionSettings: Sendable {
     public var readConcurrency = 1
     /// Size in bytes at which a piece of a streamed answer is sent.
     public var pieceSize = PackedSeries.pieceSize
-    /// The ledger of the process; nil for one of the ingester alone.
+    /// The memory ledger of the process; nil gives the ingester its own.
     package var ledger: MemoryLedger?
     /// Suspends a flush that has crashed the process twice.
     package var crashGuard = CrashGuard.none

@@ -25,7 +25,7 @@ public enum MemberLife: Sendable, Equatable {
 
     public var takesWrites: Bool { self == .active || self == .replaying }
 
-    /// During the replay an answer would lack samples, and it is not known which segments are needed.
+    /// False during the replay, when a response would lack samples and the needed segments are not known.
     public var takesReads: Bool { self != .starting && self != .replaying }
 
     public var name: String {

@@ -113,7 +113,7 @@ final class TenantHead: Sendable {
     @discardableResult
     func measure() -> Int {
         let (size, overhead) = state.withReadLock { ($0.approximateSize, $0.head.flushOverhead) }
-        // Series with one sample grow by a third when they are cut. The remedy must not cause more refusals.
+        // Series with one sample grow by a third when they are cut; a flush to free memory must not cause more refusals.
         memory.set(max(0, size - overhead))
         return size
     }

@@ -8,7 +8,7 @@ internal import WriteAheadLog
 public struct RestoredLog: Sendable, Equatable {
     /// All records before this position are included.
     public let start: LogPosition
-    /// No record from this position on is included; of those in between, the ingester knows what is.
+    /// No record from this position on is included; the ingester tracks which records since ``start`` are.
     public let end: LogPosition
 }
 

@@ -94,7 +94,7 @@ struct InterruptedCheckpoint: Error, CustomStringConvertible {
     var description: String { "tenant \"\(tenant)\" was flushed while it was copied" }
 }
 
-/// One tenant on its way into a checkpoint.
+/// The state of copying one tenant into a checkpoint.
 struct CheckpointCopy: Sendable {
     private let tenant: TenantHead
     private let log: any SampleLog
@@ -162,7 +162,7 @@ struct CheckpointCopy: Sendable {
             let all = state.head.seriesNumbers
             let wanted = next..<min(next + Flusher.seriesPerSlice, all.upperBound)
             let (slice, size) = state.head.prefix(of: wanted, size: sliceSize)
-            // The record is there twice while it is written.
+            // The record is in memory twice while it is written.
             if size > sliceSize { try claim.cover(2 * size) }
             next = slice.upperBound
             isComplete = next == all.upperBound

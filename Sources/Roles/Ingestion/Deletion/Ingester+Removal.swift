@@ -40,7 +40,7 @@ extension Ingester {
     }
 
     private func freeMemory(of tenant: TenantHead) async {
-        // No series is idle since then, so this only rebuilds the label index, if most of it is unused.
+        // No series is idle since `.min`, so this only rebuilds the label index, if most of it is unused.
         tenant.state.withLock { $0.head.startRemovingSeries(idleSince: .min) }
         while tenant.state.withLock({ $0.head.continueFinishing(limit: Flusher.seriesPerSlice) }) {
             await Task.yield()

@@ -34,7 +34,7 @@ struct FlushBackoff: Equatable {
     struct Failing: Equatable {
         /// The time of the first failure, in milliseconds since the Unix epoch.
         var since: Int64
-        /// The error of the last one.
+        /// The error of the last failure.
         var cause: String
     }
 }

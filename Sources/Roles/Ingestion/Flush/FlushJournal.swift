@@ -168,7 +168,7 @@ struct FlushJournal {
             }.reversed()
     }
 
-    /// The smallest list with the same tenants and times, or more.
+    /// Merges losses into the shortest list that covers at least the same tenants and times.
     static func united(_ losses: [DataLoss]) -> [DataLoss] {
         var ranges: [TenantID?: TimeRange] = [:]
         for loss in losses {
@@ -237,7 +237,7 @@ struct FlushJournal {
         notes.traces[later - 1].losses = Self.united(earlier.losses + traces[later].losses)
     }
 
-    /// - Returns: The numbers of those that were kept.
+    /// - Returns: The numbers of the removed blocks whose bytes were kept.
     private mutating func remove(first count: Int) -> [UInt64] {
         let kept = entries.prefix(count).filter(\.isKept)
         keptSize -= kept.reduce(0) { $0 + $1.record.size }

@@ -52,7 +52,7 @@ public final class FlushKeeper: BlockStore {
     private let archive: any FlushArchive
     private let workers: any WorkerPool
     private let state: Mutex<State>
-    /// Notes that were read before a flush must not be saved after the mark that says that they lack it.
+    /// Serializes changes to the saved notes, so that outdated notes cannot undo the mark that they are incomplete.
     let changingNotes = FlushGate()
     private let keptSize = Gauge(
         label: "engram_ingester_kept_blocks_bytes",
@@ -224,7 +224,7 @@ public final class FlushKeeper: BlockStore {
     private func review(since known: StoreMark) async throws {
         let terms = try await history.progress(ofTerms: state.withLock { $0.journal.terms })
         if !known.isReached(by: terms) { try await noteWentBack() }
-        // Before the blocks, so that deleted samples are hidden when they come back.
+        // Deletions are repeated before blocks are stored again, so that deleted samples stay hidden.
         for deletion in state.withLock({ $0.journal.notes.deletions })
         where try await history.orderAgain(deletion) {
             state.withLock { $0.report.deletionsOrderedAgain.append(deletion) }
@@ -316,7 +316,7 @@ public final class FlushKeeper: BlockStore {
         }
     }
 
-    /// Keeps the next process from vouching for a block of which the disk has neither the bytes nor a trace.
+    /// Tells the next process that the notes are incomplete: the disk has neither the bytes nor a trace of some block.
     private func markNotesIncomplete() async {
         state.withLock { $0.saved.completeSince = nil }
         await useArchive { try $0.markNotesIncomplete() }

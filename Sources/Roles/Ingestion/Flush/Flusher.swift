@@ -131,7 +131,7 @@ struct Flusher: Sendable {
             guard let end = end(state, now) else { return nil }
             state.arrivals.cut(before: end)
             begun.takesAll = end == .max
-            // Also if nothing was stored, because finding that out takes a pass over all series.
+            // The schedule advances even if nothing was stored, because finding that out takes a pass over all series.
             if end < .max { state.schedule.cut(before: end) }
             guard state.head.startCut(id: id, before: end) else {
                 state.head.startRemovingSeries(idleSince: now - idleTime)

@@ -50,7 +50,7 @@ final class LogTrimmer: Sendable {
                     return
                 }
                 let entries = state.metadata.entries(before: needed)
-                // The current segment or a later one, because the record may go to a later one.
+                // Read before the append, so that the record is in this segment or a later one.
                 let segment = log.currentSegment
                 guard
                     let ticket = journal.note(

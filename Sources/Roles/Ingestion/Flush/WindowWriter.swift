@@ -77,7 +77,7 @@ struct WindowWriter {
         _ samples: SampleColumns
     ) {
         let exemplars = takeExemplars(of: fingerprint, near: samples)
-        // Values that do not compress are there three times at the end.
+        // Values that do not compress are in memory three times when the block is finished.
         memory += 600 + 2 * labels.key.count + 12 * samples.timestamps.count
         noteNames(of: labels)
         let size = builder.size

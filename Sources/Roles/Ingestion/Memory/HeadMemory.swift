@@ -27,7 +27,7 @@ final class HeadMemory: Sendable {
         return add(size) >= step
     }
 
-    /// Adds to the estimate, and returns all of it.
+    /// Adds to the estimate, and returns the new total.
     @discardableResult
     func add(_ size: Int) -> Int {
         claim.add(size)

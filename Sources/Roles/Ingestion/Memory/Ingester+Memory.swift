@@ -94,7 +94,7 @@ extension Ingester {
             guard !chosen.isEmpty else { break }
             let kept = share == 0 ? 0 : settings.blockDuration / share
             let part = await flusher.flush(chosen, isUrgent: true) { state, now in
-                // Cuts that wait for the store have to go first.
+                // Pending cuts have to be stored first.
                 guard state.pendingCuts.isEmpty else { return nil }
                 return share == 0 ? Int64.max : now - kept
             }

@@ -17,9 +17,9 @@ struct HeadRead: Sendable {
 
     /// Series that are checked while the lock is held.
     static let seriesPerSlice = 512
-    /// About as many bytes are copied in a slice, before they are charged.
+    /// The approximate number of bytes that a slice copies before they are charged.
     static let sliceSize = 1 << 20
-    /// Series for which another task is worth its cost: with the chunks of three hours, they take a millisecond to copy.
+    /// The number of series that justifies another task; with three hours of chunks, copying them takes a millisecond.
     private static func seriesPerTask(in range: TimeRange) -> Int {
         let hours = Double(range.end) / 3_600_000 - Double(range.start) / 3_600_000
         return Int(256 * 3 / min(max(hours, 3), 48))
@@ -118,7 +118,7 @@ struct HeadRead: Sendable {
         }
     }
 
-    /// Begins the search, with one part for each task that it is worth.
+    /// Begins the search, divided into as many parts as are worth a task of their own.
     func searchParts() -> [SeriesSearch] {
         let search = state.withReadLock { $0.head.search(request.matchers, request.range) }
         let count = min(concurrency, search.leftCount / Self.seriesPerTask(in: request.range))
@@ -181,7 +181,7 @@ struct HeadRead: Sendable {
             // Other requests on this thread do not wait for more than a slice.
             if !found.isEmpty { await Task.yield() }
             try Task.checkCancellation()
-            // Before the first slice too: with long labels, those of many reads would fill the memory.
+            // Check before the first slice too: with long labels, the first slices of many reads could fill the memory.
             if isLarge { try checkMemory() }
             let next = state.withReadLock { state -> [Found]? in
                 guard state.head.isCurrent(search) else { return nil }
@@ -196,7 +196,7 @@ struct HeadRead: Sendable {
 }
 
 extension Head {
-    /// The series of a slice that copies their labels.
+    /// The number of series in a slice that copies label sets.
     var labelSetsPerSlice: Int {
         min(1 + HeadRead.sliceSize / (1 + largestKeySize), HeadRead.seriesPerSlice)
     }

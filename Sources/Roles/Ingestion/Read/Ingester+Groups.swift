@@ -25,7 +25,7 @@ extension Ingester {
         }
     }
 
-    /// Copies the labels of groups; it stops early if the labels of the head have got other numbers.
+    /// Copies the labels of groups; it stops early if the head has renumbered its labels.
     private static func counts(
         of groups: [SeriesGroup],
         _ names: [UInt32?],
@@ -47,7 +47,7 @@ extension Ingester {
         }.counts
     }
 
-    /// Each group once, in the order of their first fingerprints, as an aggregation of the series has them.
+    /// Merges equal groups and sorts them by first fingerprint, the order that aggregating the series would give.
     private static func merged(_ parts: some Sequence<SeriesGroup>) -> [SeriesGroup] {
         var groups: [SeriesGroup] = []
         var indexes: [SeriesGroup.Values: Int] = [:]

@@ -97,7 +97,7 @@ extension Ingester {
         return try await wholeSince(tenant, departure: max(departure, ring.departure))
     }
 
-    /// No sample was further in the future than the tenant's limit allows.
+    /// The newest possible timestamp of samples received by a time, given the tenant's limit on future samples.
     private func newestTimestamp(of tenant: TenantID, receivedBy time: Int64) -> Int64 {
         let ahead = limits.limits(for: tenant).creationGracePeriodMilliseconds
         let (newest, overflows) = time.addingReportingOverflow(ahead)

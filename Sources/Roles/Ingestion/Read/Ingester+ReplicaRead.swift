@@ -79,7 +79,7 @@ extension Ingester {
         }
     }
 
-    /// Each series once; nil if they cannot be counted in this way.
+    /// The newest sample of each series; nil if the series cannot be counted in this way.
     private func newestSamples(
         _ request: SelectRequest,
         by labels: [String]

@@ -4,7 +4,7 @@ internal import HeadStorage
 internal import MetricsModel
 internal import Synchronization
 
-/// The older calls for samples, as other forms of the pages of ``Ingester/read(_:_:)``.
+/// The older calls for reading samples, which convert the pages of ``Ingester/read(_:_:)``.
 extension Ingester {
     public func select(_ request: SelectRequest) async throws -> [SelectedSeries] {
         // A series comes twice if the search had to begin again.

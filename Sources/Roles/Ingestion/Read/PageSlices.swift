@@ -9,7 +9,7 @@ struct PageSlices {
     private let request: SelectRequest
     private let content: ItemContent
     private let pieceSize: Int
-    /// Series that were asked for by name and are left; nil if there is a search.
+    /// The remaining series that were requested by fingerprint; nil if there is a search.
     private var wanted: ArraySlice<Fingerprint>?
     private var search: SeriesSearch?
     /// Candidates of the next slice.
@@ -22,13 +22,13 @@ struct PageSlices {
     /// Holds the bytes of a slice that has a very large series.
     private var claim: MemoryClaim?
 
-    /// How far the search has come; nil if there is none, or if it is too early to say so again.
+    /// The progress of the search; nil if there is no search, or if the next report is not due yet.
     var progress: ReplicaPiece? {
         guard isPause, !isFinished, let search else { return nil }
         return .progress(total - search.leftCount, of: total)
     }
 
-    /// Other requests on this thread wait for about a millisecond; a yield takes as long as a small slice.
+    /// Whether to yield now, which happens about once a millisecond because a yield takes as long as a small slice.
     private var isPause: Bool { sliceCount > 0 && sliceCount.isMultiple(of: 4) }
 
     /// Whether more series are left than a slice can have.

@@ -58,7 +58,7 @@ extension Ingester {
 
     /// Ends the replay; from now on the ingester accepts reads and writes if its state allows it.
     public func finishReplay(_ outcome: ReplayOutcome) {
-        // A write during the replay may have taken a copy of the last run for its own.
+        // A write during the replay may have counted a sample as new although the last run had stored it.
         if heads.all.contains(where: { $0.state.withReadLock { !$0.loggedTwice.isEmpty } }) {
             repeated.withLock { $0.forget() }
         }

@@ -14,7 +14,7 @@ struct ReplayedReferences {
     private static let pageBits: UInt32 = 10
     private static let pageSize = 1 << Int(pageBits)
 
-    /// Removes all references, because they are valid for one segment only.
+    /// Maps a reference to a series; a new segment first clears all references, which are valid for one segment only.
     mutating func define(_ reference: UInt32, _ series: SeriesReference?, in segment: UInt64) {
         if segment != self.segment {
             self.segment = segment
@@ -53,7 +53,7 @@ struct ReplayedReferences {
         return number == 0 ? nil : SeriesReference(number: number - 1)
     }
 
-    /// Follows series that have got new numbers.
+    /// Updates the mapping for series that were renumbered.
     mutating func follow(_ moved: [SeriesReference: SeriesReference]) {
         guard !moved.isEmpty else { return }
         pages = pages.map { page in

@@ -30,7 +30,7 @@ struct BatchAppend {
     var tickets: [LogTicket] = []
     /// The samples that the last slice has stored.
     private(set) var stored: NewSamples
-    /// The keys of those that it has found there already.
+    /// The keys of the samples that the last slice found already stored.
     private(set) var repeated: [UInt64] = []
     /// The next row, and how many of its floats and histograms are done.
     private var next = (row: 0, floats: 0, histograms: 0)

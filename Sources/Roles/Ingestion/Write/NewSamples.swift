@@ -32,7 +32,7 @@ struct NewSamples {
         self.series.append(series.number)
     }
 
-    /// - Parameter series: By the number of the sample; known for all of these.
+    /// - Parameter series: The series of each sample, by sample number; not nil for any of `samples`.
     mutating func add(_ samples: Range<Int>, of series: [SeriesReference?]) {
         addRun(samples)
         self.series.append(addingCapacity: samples.count) { numbers in
@@ -97,7 +97,7 @@ struct NewSamples {
     ) {
         var created = created[...]
         head.introduce(series, in: segment) { series, head in
-            // The head would have to put the key together again.
+            // The key from the batch is preferred, because the head would have to rebuild it.
             let key =
                 created.first?.series == series
                 ? batch.keys[batch.keyRange(ofRow: created.removeFirst().row)]

@@ -1,6 +1,6 @@
 /// How many samples a tenant has stored lately, and the newest one.
 struct RecentSamples {
-    /// Milliseconds.
+    /// The length of a counting span, in milliseconds.
     private static let span: Int64 = 60_000
 
     /// The timestamp of the newest sample since the start of the process or in its log, in milliseconds since the Unix
@@ -30,7 +30,7 @@ struct RecentSamples {
 
     mutating func noteNewest(_ time: Int64) { newest = max(newest, time) }
 
-    /// Samples in a second: those of the current span, and the part of those before that a whole span needs.
+    /// Samples per second in a sliding window: the current span plus a proportional part of the previous one.
     func rate(at now: Int64) -> Double {
         var current = self
         current.advance(to: now)

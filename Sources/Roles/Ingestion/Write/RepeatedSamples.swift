@@ -31,7 +31,7 @@ struct RepeatedSamples {
         series.low &+ UInt64(bitPattern: timestamp)
     }
 
-    /// Names a write that is about to begin.
+    /// Returns a receipt that identifies a write that is about to begin.
     mutating func makeReceipt() -> UInt64 {
         if !keys.isEmpty { keys[Int(position % Self.capacity)] = 0 }
         position += 1
@@ -59,7 +59,7 @@ struct RepeatedSamples {
         counts[reading.receipt] = count
         let first = counts.keys.reduce(reading.receipt, min)
         extend(&reading, from: first)
-        // Only the write that has made the copy has not found it.
+        // Every write except the one that created the copy has recorded it as a duplicate.
         let found = reading.positions[key]?.count { $0 >= first } ?? 0
         if counts.values.reduce(0, +) > found { return true }
         releaseCount += 1

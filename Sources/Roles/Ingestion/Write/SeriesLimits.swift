@@ -6,9 +6,9 @@ internal import MetricsModel
 ///
 /// Each ingester of the tenant's shard has its share of a limit on the whole cluster.
 struct SeriesLimits {
-    /// Series of the tenant; `Int.max` for no limit.
+    /// The maximum number of series of the tenant; `Int.max` for no limit.
     private let ofTenant: Int
-    /// Series of each metric; `Int.max` for no limit.
+    /// The maximum number of series of each metric; `Int.max` for no limit.
     private let ofMetric: Int
     private let labelSets: LabelSetLimits
     private let share: RingShare
