@@ -1,12 +1,12 @@
 public import ClusterInterface
 
-// Names that programs use which were written against an earlier release. They carry no attribute: inside this target
-// they would shadow the types themselves, and every use would be a warning.
+// Aliases for programs that were written against an earlier release. They have no deprecation attribute:
+// inside this target they shadow the types themselves, so every use would be a warning.
 
-/// Is in ClusterInterface.
+/// An alias of the type in ClusterInterface.
 public typealias IngesterDirectory = ClusterInterface.IngesterDirectory
 
-/// Is in ClusterInterface.
+/// An alias of the type in ClusterInterface.
 public typealias ReadSet = ClusterInterface.ReadSet
 
 extension Querier {

@@ -79,7 +79,7 @@ extension Querier {
     ///
     /// - Parameters:
     ///   - matchers: A series has to match all of them; none selects every series.
-    ///   - limit: Most entries of each ranking.
+    ///   - limit: The maximum number of entries of each ranking.
     /// - Throws: ``QueryError``.
     public func seriesStatistics(
         of tenants: TenantSet,
@@ -97,7 +97,7 @@ extension Querier {
 
     /// The number of values of each label.
     ///
-    /// - Parameter limit: Most names in the list; totals include all names.
+    /// - Parameter limit: The maximum number of names in the list; totals include all names.
     /// - Throws: ``QueryError``.
     public func labelNameCounts(
         of tenants: TenantSet,
@@ -115,7 +115,7 @@ extension Querier {
 
     /// The number of series for each value of some labels.
     ///
-    /// - Parameter limit: Most values listed per label; counts include all values.
+    /// - Parameter limit: The maximum number of values listed per label; counts include all values.
     /// - Throws: ``QueryError``.
     public func labelValueCounts(
         _ names: [String],

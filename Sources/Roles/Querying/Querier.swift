@@ -97,7 +97,7 @@ public final class Querier: Sendable {
         )
     }
 
-    /// Takes the parts of other queriers.
+    /// The client through which other queriers hand parts of their queries to this one.
     package var partTaker: some QuerierClient {
         PartTaker(gate: gate, admission: admission, fetch: fetch)
     }
@@ -143,7 +143,7 @@ public final class Querier: Sendable {
         }.value
     }
 
-    /// Changing threads takes longer than writing a response of so many bytes, which is about a millisecond.
+    /// The largest response that is written without switching threads, in bytes; it takes about a millisecond.
     private static let smallResponseSize = 512 << 10
 
     private func run(_ request: QueryRequest, _ read: TenantRead) async throws -> QueryResult {
@@ -152,7 +152,7 @@ public final class Querier: Sendable {
         var result = try await stages.run(query)
         if request.isTraced {
             result.trace = read.trace.withLock { $0 }
-            // Afterwards, so that the estimate does not fill the caches for the query.
+            // The estimate runs after the query, so that it does not warm the caches for it.
             result.trace?.tree = try await Self.estimatedTree(of: query.plan, read)
         }
         result.warnings += await read.takeWarnings()
@@ -188,7 +188,7 @@ public final class Querier: Sendable {
         gate.register.cancel(id, if: isAllowed)
     }
 
-    /// What the last requests cost, the most expensive texts first.
+    /// The costs of recent requests by query text, the most expensive first.
     public func costs(where isShown: (TenantSet) -> Bool) -> [QueryCost] {
         gate.register.costs(where: isShown)
     }
@@ -218,7 +218,7 @@ public final class Querier: Sendable {
         await gate.lossWarnings(for: tenants, in: ranges)
     }
 
-    /// Makes a response again, with its reads alone, if it does not fit beside the other requests of its tenant.
+    /// Retries a response with its reads running alone, if it does not fit in memory beside the tenant's other requests.
     package func repeatingIfCrowded<Value>(
         _ respond: () async throws -> Value
     ) async throws -> Value {

@@ -21,7 +21,7 @@ public struct QueryRequest: Sendable {
     public var allowsPartial: Bool
     /// Whether a rule needs the answer: rules and clients of a tenant share a querier equally.
     public var isForRule = false
-    /// Whether results that are kept from earlier queries may be used; the answer is the same.
+    /// Whether the results cache may be used; the answer is the same either way.
     public var usesKeptResults = true
 
     public init(

@@ -15,11 +15,11 @@ final class QueryingMetrics: Sendable {
         case cardinality
         case services
         case remoteRead = "remote_read"
-        /// Of a query that another querier has divided.
+        /// A part of a query that another querier has divided.
         case part
     }
 
-    /// What has become of a part that another querier was given.
+    /// The outcome of a part that was sent to another querier.
     enum PartOutcome {
         case delivered
         case takenBack

@@ -12,13 +12,13 @@ public struct QueryingSettings: Sendable {
     public var defaultSubqueryStep: Int64 = 60_000
     /// The longest time of a query, including its wait.
     public var timeout: Int64 = 120_000
-    /// Most samples that one query may hold in memory.
+    /// The maximum number of samples that one query may hold in memory.
     public var maximumSamples = 50_000_000
-    /// Most bytes that one query may hold in memory.
+    /// The maximum number of bytes that one query may hold in memory.
     public var maximumQueryMemory = 4 << 30
-    /// Most bytes that all queries together may hold in memory.
+    /// The maximum number of bytes that all queries together may hold in memory.
     public var maximumMemory = 8 << 30
-    /// Most exemplars in one answer.
+    /// The maximum number of exemplars in one answer.
     public var maximumExemplars = 100_000
     /// Bytes of pages that are kept for later queries.
     ///
@@ -28,25 +28,27 @@ public struct QueryingSettings: Sendable {
     ///
     /// There may be a few copies of them, and a single series may have more.
     package var readPartSize = 4 << 20
-    /// Most queries that run at the same time; others wait.
+    /// The maximum number of queries that run at the same time; others wait.
     public var maximumConcurrent = 20
-    /// Most queries of one tenant that wait, if its own limit in ``limits`` is not smaller; further ones are refused.
+    /// The maximum number of queries of one tenant that wait, if its own limit in ``limits`` is not smaller;
+    /// further ones are refused.
     public var maximumWaiting = Int.max
-    /// Most threads of the worker pool that wait in the middle of a query while another tenant's is computed.
+    /// The maximum number of threads of the worker pool that wait in the middle of a query while another
+    /// tenant's is computed.
     ///
     /// The pool needs these threads in addition to one for each core.
     public var maximumParked = 0
     /// Where the queries of a tenant run, so that they do not hold up other tenants; nil for the default executor.
     public var executors: @Sendable (TenantID) -> (any TaskExecutor)? = { _ in nil }
-    /// The account of the process, which ``executors`` add to as well; nil for one of the querier alone.
+    /// The usage account of the process, which ``executors`` add to as well; nil gives the querier its own.
     package var use: TenantUse?
-    /// The ledger of the process; nil for one of the querier alone.
+    /// The memory ledger of the process; nil gives the querier its own.
     package var ledger: MemoryLedger?
     /// The limits of tenants on their queries.
     public var limits = LimitsTable()
     /// Older samples are left out of answers, even if their blocks still exist.
     public var retention = Retention.forever
-    /// Knows pending changes of retention, and the bytes of all tenants; nil if nothing does.
+    /// The store of pending retention changes and of the sizes of all tenants; nil if there is none.
     package var retentionStore: (any RetentionStore)?
     /// The losses of samples that answers warn of; nil if none are recorded.
     public var losses: LossCopy?
@@ -55,13 +57,13 @@ public struct QueryingSettings: Sendable {
 
     /// The zone whose ingesters are asked to send samples; empty for any.
     package var zone = ""
-    /// How long what the store says of blocks and deletions may be used again; zero if each query reads it.
+    /// How long the catalog's blocks and deletions are cached; zero if each query reads them.
     package var catalogCacheTime = Duration.zero
     /// The queriers that take parts of large queries; nil if none do.
     package var peers: QuerierPeers?
-    /// A query is large if it reads more samples; a series counts as a hundred more.
+    /// The number of samples above which a query is large; each series counts as a hundred additional samples.
     package var largeQuerySize = 20_000_000
-    /// If blocks have fewer series that may match, these are counted by reading them as usual.
+    /// The minimum number of candidate series in blocks for the counting fast path; fewer are read as usual.
     package var fewestCounted = 10_000
     /// Samples of this age may be in a bucket, where each read takes tens of milliseconds; nil without a bucket.
     package var bucketAge: Int64?
@@ -73,7 +75,7 @@ public struct QueryingSettings: Sendable {
     /// Called for each request that has ended.
     public var onFinished: @Sendable (FinishedQuery) -> Void = { _ in }
 
-    /// Most series that one request about cardinality may count, with about 40 bytes of memory each.
+    /// The maximum number of series that one request about cardinality may count, with about 40 bytes of memory each.
     public var maximumCountedSeries = 10_000_000
 
     public init() {}

@@ -2,7 +2,7 @@ package import ClusterInterface
 internal import MetricsModel
 
 extension TenantSet {
-    /// The smallest limit of the tenants; nil if none has one, which is what 0 means.
+    /// The smallest limit of the tenants, where 0 means no limit; nil if none has a limit.
     package func smallest<Value: BinaryInteger>(
         _ limit: KeyPath<TenantLimits, Value>,
         in limits: LimitsTable

@@ -15,7 +15,7 @@ public struct TenantSet: Sendable, Equatable {
     public static let label = "__tenant_id__"
     /// The name under which a series' own label of that name is shown.
     static let originalLabel = "original___tenant_id__"
-    /// Most tenants of one query; each of them is read separately.
+    /// The maximum number of tenants of one query; each of them is read separately.
     public static let maximumCount = 64
 
     public init(_ tenant: TenantID) {

@@ -5,7 +5,7 @@ internal import PromQL
 
 /// Counts very many series without building their labels or decoding their samples.
 extension BlockReader {
-    /// Whether ``count(_:in:by:into:_:_:)`` takes the time range, and at least so many series may match.
+    /// Whether ``count(_:in:by:into:_:_:)`` supports the time range, and at least `fewest` series may match.
     func canCount(_ request: SelectRequest, atLeast fewest: Int) async throws -> Bool {
         guard SummarySlot.times.contains(request.range.start),
             SummarySlot.times.contains(request.range.end),
@@ -19,7 +19,7 @@ extension BlockReader {
 
     /// Adds the newest sample of each matching series in some blocks, reading a few parts of them at a time.
     ///
-    /// - Parameter labels: The names of those that series are grouped by.
+    /// - Parameter labels: The names of the labels that series are grouped by.
     func count(
         _ request: SelectRequest,
         in blocks: [LocatedBlock],

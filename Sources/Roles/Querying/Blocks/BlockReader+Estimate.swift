@@ -7,7 +7,7 @@ internal import PromQL
 struct StoredEstimate: Sendable {
     /// The series that match.
     var series: Set<Fingerprint> = []
-    /// Series of metrics that may match, if labels would be too much to read.
+    /// The series count of metrics that may match, in blocks whose labels are too large to read.
     ///
     /// A series counts once per block.
     var untriedSeriesCount = 0
@@ -25,7 +25,7 @@ struct StoredEstimate: Sendable {
 }
 
 extension BlockReader {
-    /// Most stored bytes of label pages that are read of one block.
+    /// The maximum stored size in bytes of the label pages that are read from one block.
     private static var maximumLabelSize: Int { 32 << 20 }
     /// The bytes of a fingerprint in a set, including its free space.
     private static var setEntrySize: Int { 40 }

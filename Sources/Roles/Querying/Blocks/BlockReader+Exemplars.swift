@@ -6,7 +6,7 @@ internal import PromQL
 extension BlockReader {
     /// Exemplars of the matching series, from all blocks that may have some in the range.
     ///
-    /// - Parameter limit: Most exemplars, including duplicates; more are an error.
+    /// - Parameter limit: The maximum number of exemplars, including duplicates; more are an error.
     func exemplars(
         _ request: SelectRequest,
         limit: Int,
@@ -87,7 +87,7 @@ extension BlockReader {
 }
 
 extension SelectRequest {
-    /// The request for the blocks that may have exemplars of this one; they are stored with samples near their time.
+    /// The request widened to all blocks that may hold its exemplars, which are stored with samples near their time.
     var nearExemplars: SelectRequest {
         guard !range.isEmpty else { return self }
         var near = self

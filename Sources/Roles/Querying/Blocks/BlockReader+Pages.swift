@@ -26,12 +26,12 @@ struct PageDemand: Sendable {
     let block: LocatedBlock
     let pages: [NeededPage]
 
-    /// In stored bytes.
+    /// The stored size of the pages, in bytes.
     var size: Int { pages.reduce(0) { $0 + $1.range.count } }
 }
 
 extension BlockReader {
-    /// Most stored bytes of one fetch, unless a single block needs more.
+    /// The maximum number of stored bytes of one fetch, unless a single block needs more.
     static var fetchSize: Int { 32 << 20 }
 
     /// Groups of blocks that are fetched together.
@@ -176,7 +176,7 @@ extension BlockReader {
     /// Stored bytes that are not checked yet.
     private struct Fetched {
         let bytes: [[[UInt8]]]
-        /// Puts those from the store into the local cache; damaged ones would stay there after a repair.
+        /// Puts bytes from the store into the local cache after they are checked, so that damaged bytes are never cached.
         var keepChecked: () -> Void = {}
     }
 

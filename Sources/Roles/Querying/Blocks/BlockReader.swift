@@ -16,7 +16,7 @@ struct BlockReader: Sendable {
     let pages: PageCache
     let answers: LabelAnswerCache
     let workers: any EvaluationWorkers
-    /// About as many bytes of label pages are opened together.
+    /// The approximate number of bytes of label pages that are opened together.
     var stepSize: Int
 
     /// - Parameters:
@@ -73,7 +73,7 @@ struct BlockReader: Sendable {
         return try await load(found, found.map(\.series), memory: memory, check: check)
     }
 
-    /// Those of a block's series that have a sample in a range; reads only their timestamps.
+    /// The series of a block that have a sample in a range; reads only their timestamps.
     func series(
         _ series: [BlockSeries],
         of block: LocatedBlock,
@@ -111,7 +111,7 @@ struct BlockReader: Sendable {
     /// The same selections with the samples of some of their series.
     ///
     /// - Parameters:
-    ///   - wanted: These series, for each of the selections.
+    ///   - wanted: The series to load, for each selection.
     ///   - memory: See ``select(_:memory:check:)``.
     func load(
         _ found: [StoredSelection],
@@ -178,7 +178,7 @@ struct BlockReader: Sendable {
         }
     }
 
-    /// The first of these label sets in sorted order; only a few label pages are in memory at a time.
+    /// The first matching label sets in sorted order; only a few label pages are in memory at a time.
     private func firstSeries(
         _ count: Int,
         _ request: SelectRequest,

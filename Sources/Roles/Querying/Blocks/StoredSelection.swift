@@ -12,9 +12,9 @@ final class StoredSelection: Sendable {
     let series: [BlockSeries]
     /// The label tables of the series.
     let tables: BlockTables
-    /// Nil before any were loaded.
+    /// The samples; nil until they are loaded.
     private let samples: BlockSamples?
-    /// Where the samples of series are that have nothing but plain floats; nil for the others.
+    /// The position of the samples of each series that has only plain floats; nil for other series.
     private let floats: [FloatPosition?]
     /// The longest slots of the block's summaries that the query can use; nil if it needs all samples.
     let summarySlot: SummarySlot?
@@ -94,7 +94,7 @@ final class StoredSelection: Sendable {
     }
 
     private static let samplesPerKept = 32
-    /// The samples of most of a day at intervals of 30 s.
+    /// The minimum number of samples for using a summary's pairs: most of a day at intervals of 30 s.
     private static let fewestForPairs = 2000
     /// Omitting samples saves time only if a series has this many floats for each edge; a histogram counts as two.
     private static let samplesPerEdge = 16
@@ -109,14 +109,14 @@ final class StoredSelection: Sendable {
         return tables.hasLabels(in: .temporality) ? nil : times
     }
 
-    /// Asks the processor for the position of a series' samples or summary, and perhaps for its labels.
+    /// Prefetches the position of a series' samples or summary, and optionally its labels.
     func prefetchPosition(_ index: Int, withLabels: Bool) {
         if !summarized.isEmpty { summarized.prefetch(index) }
         if !floats.isEmpty { floats.prefetch(index) }
         if withLabels { series.prefetch(index) }
     }
 
-    /// Does the same for its first bytes; best some time after the position.
+    /// Prefetches the first bytes of a series; call it some time after prefetching the position.
     func prefetchBytes(_ index: Int) {
         if !summarized.isEmpty, let position = summarized[index] { return position.prefetch() }
         if !floats.isEmpty, let floats = floats[index] { samples?.prefetch(floats) }
@@ -144,7 +144,7 @@ final class StoredSelection: Sendable {
         return true
     }
 
-    /// Does the same from the samples, for the edges of one query.
+    /// Summarizes a series from its samples, for the edges of one query.
     ///
     /// - Parameter windows: If they are short, it is quicker to decode all samples in them.
     func summarize(
@@ -238,7 +238,7 @@ final class StoredSelection: Sendable {
 }
 
 extension SampleColumns {
-    /// Removes those of the floats from an index on that are outside of a range; they have no start timestamps yet.
+    /// Removes the floats outside of a range, starting at an index; they have no start timestamps yet.
     ///
     /// - Returns: How many of them are left.
     fileprivate mutating func keepFloats(in range: TimeRange, from start: Int) -> Int {

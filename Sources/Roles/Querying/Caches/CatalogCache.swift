@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import Scheduling
 
-/// Keeps for a moment what the store has said of a tenant's blocks and deletions; see `docs/design/catalog.md`.
+/// Briefly caches a tenant's blocks and deletions from the catalog; see `docs/design/catalog.md`.
 final class CatalogCache: Sendable {
     private struct Key: Hashable {
         let tenant: TenantID
@@ -37,7 +37,7 @@ final class CatalogCache: Sendable {
 
     /// - Parameters:
     ///   - lifetime: Shorter than ``ReplicaRead/flushNoticeTime``.
-    ///   - size: Most bytes of all entries together.
+    ///   - size: The maximum number of bytes of all entries together.
     init(lifetime: Duration, size: Int, clock: any Clock<Duration>, in ledger: MemoryLedger) {
         precondition(
             lifetime < .milliseconds(ReplicaRead.flushNoticeTime),

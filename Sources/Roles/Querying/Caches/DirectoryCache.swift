@@ -16,7 +16,7 @@ struct DirectoryCache: Sendable {
     private let cache: ShardedCache<Key, BlockDirectory>
 
     /// - Parameters:
-    ///   - limit: Most bytes of all directories together.
+    ///   - limit: The maximum number of bytes of all directories together.
     ///   - shardCount: Each shard may hold an equal part.
     init(limit: Int, shardCount: Int = 4, in ledger: MemoryLedger? = nil) {
         cache = ShardedCache(

@@ -8,7 +8,7 @@ internal import Telemetry
 ///
 /// Blocks never change, so an entry is never outdated.
 struct LabelAnswerCache: Sendable {
-    /// What a block is asked.
+    /// A label query on one block, used as the cache key.
     struct Question: Sendable {
         fileprivate let key: Key
         fileprivate let matchers: [LabelMatcher]
@@ -46,14 +46,14 @@ struct LabelAnswerCache: Sendable {
 
     private let cache: ShardedCache<Key, [String]>
 
-    /// - Parameter limit: Most bytes of all answers and questions together.
+    /// - Parameter limit: The maximum number of bytes of all answers and questions together.
     init(limit: Int, in ledger: MemoryLedger? = nil) {
         cache = ShardedCache(limit: limit, metrics: CacheMetrics(cache: "labels"), in: ledger)
     }
 
     subscript(question: Question) -> [String]? { cache[question.key] }
 
-    /// Adds an answer, unless its read has ended while values were tested.
+    /// Adds an answer, unless its matchers were interrupted, which may have left it incomplete.
     func insert(_ answer: [String], for question: Question) {
         guard !question.matchers.contains(where: \.wasInterrupted) else { return }
         var size = question.key.matchers.reduce(256 + answer.sizeInList) { $0 + $1.size }

@@ -8,7 +8,7 @@ internal import Telemetry
 struct MetricSizeCache: Sendable {
     private let cache: ShardedCache<DirectoryCache.Key, [Int]>
 
-    /// - Parameter limit: Most bytes of all entries together.
+    /// - Parameter limit: The maximum number of bytes of all entries together.
     init(limit: Int, in ledger: MemoryLedger) {
         cache = ShardedCache(limit: limit, metrics: CacheMetrics(cache: "sizes"), in: ledger)
     }

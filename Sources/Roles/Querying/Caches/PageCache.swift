@@ -4,7 +4,7 @@ internal import MetricsModel
 internal import Scheduling
 internal import Telemetry
 
-/// Caches pages of blocks, checked and decompressed, and for longer what is in their labels.
+/// Caches checked and decompressed pages of blocks, and longer-lived filters of their labels.
 ///
 /// Blocks never change, so an entry is never outdated.
 struct PageCache: Sendable {
@@ -16,11 +16,12 @@ struct PageCache: Sendable {
     }
 
     private let cache: ShardedCache<Key, OpenPage>
-    /// Filters of label pages; they take so little that they are still there when the pages are not.
+    /// Filters of label pages, which are small enough to stay cached after the pages are evicted.
     private let filters: ShardedCache<Key, LabelPageFilter>
 
     /// - Parameters:
-    ///   - limit: Most bytes of all pages together; 0 disables the cache. Filters get an eighth of that in addition.
+    ///   - limit: The maximum number of bytes of all pages together; 0 disables the cache. Filters get an
+    ///     eighth of that in addition.
     ///   - shardCount: Each shard may hold an equal part. By default there are as many shards as leave room for some
     ///     pages in each.
     init(limit: Int, shardCount: Int? = nil, in ledger: MemoryLedger? = nil) {

@@ -13,7 +13,7 @@ package struct CardinalityReader: Sendable {
     ///
     /// - Parameters:
     ///   - matchers: A series has to match all of them; none selects every series.
-    ///   - limit: Most entries of each ranking.
+    ///   - limit: The maximum number of entries of each ranking.
     /// - Throws: ``QueryError``.
     package func seriesStatistics(
         of tenants: TenantSet,
@@ -49,7 +49,7 @@ package struct CardinalityReader: Sendable {
 
     /// The number of values of each label.
     ///
-    /// - Parameter limit: Most names in the list; totals include all names.
+    /// - Parameter limit: The maximum number of names in the list; totals include all names.
     /// - Throws: ``QueryError``.
     package func labelNameCounts(
         of tenants: TenantSet,
@@ -70,7 +70,7 @@ package struct CardinalityReader: Sendable {
 
     /// The number of series for each value of some labels.
     ///
-    /// - Parameter limit: Most values listed per label; counts include all values.
+    /// - Parameter limit: The maximum number of values listed per label; counts include all values.
     /// - Throws: ``QueryError``.
     package func labelValueCounts(
         _ names: [String],

@@ -21,7 +21,7 @@ struct CardinalityTally {
     private static let chargeSize = 1 << 20
 
     /// - Parameters:
-    ///   - maximumSeries: Most series; more are an error.
+    ///   - maximumSeries: The maximum number of series; more are an error.
     ///   - memory: Accounts for the memory of the tally.
     init(maximumSeries: Int, memory: MemoryAccount) {
         self.maximumSeries = maximumSeries

@@ -6,14 +6,14 @@ internal import Synchronization
 package struct MetricUses: Sendable, Equatable {
     /// A metric without a time was not used since then, in milliseconds since the Unix epoch.
     package let since: Int64
-    /// By name of the metric.
+    /// The time of the last use, by metric name.
     package let times: [ByteString: Int64]
 }
 
 /// Remembers when queries last asked for metrics.
 ///
-/// Selectors that would match a metric with any name, such as `{job="api"}`, do not count: whoever counts all series needs
-/// none of them.
+/// Selectors that would match a metric with any name, such as `{job="api"}`, do not count, because such a
+/// query does not depend on any particular metric.
 final class MetricUse: Sendable {
     private enum Use: Hashable {
         case name(ByteString)
@@ -31,7 +31,7 @@ final class MetricUse: Sendable {
     }
 
     private struct Uses {
-        /// Earlier uses may have been forgotten.
+        /// The time before which uses may have been forgotten.
         var since: Int64
         var times: [Use: Int64] = [:]
         var size = 0
@@ -103,7 +103,7 @@ final class MetricUse: Sendable {
         return MetricUses(since: all.map(\.since).max() ?? .min, times: times)
     }
 
-    /// A name that only matchers for any metric match.
+    /// A probe name that detects matchers which accept any metric.
     private static let unknownMetric = "a metric that does not exist"
 
     private static func uses(in selector: [LabelMatcher]) -> [Use] {

@@ -8,7 +8,7 @@ internal import PromQL
 /// A deletion ends at the time of its request, and most label queries reach beyond that. So the ranges alone do not
 /// decide: the series has to be looked for in the times that the deletions leave.
 extension Fetcher {
-    /// What a list has to leave out of some blocks.
+    /// The rules for the series that a label query has to omit from some blocks.
     func listRules(
         _ request: SelectRequest,
         _ known: [SeriesDeletion],
@@ -17,7 +17,7 @@ extension Fetcher {
         try await rules(request, known, blocks).hiding(listCutoffs(request))
     }
 
-    /// The series of ingesters that are not hidden, sorted; with a limit, at least so many of the first ones.
+    /// The sorted series of ingesters that are not hidden; with a limit, at least the first `limit` of them.
     func visibleRecentSeries(
         _ request: SelectRequest,
         _ rules: DeletionRules
@@ -29,7 +29,7 @@ extension Fetcher {
         }
     }
 
-    /// Those of the series of ingesters that have samples which are not hidden; call it before the blocks are read.
+    /// The series from ingesters that have visible samples; call it before the blocks are read.
     ///
     /// - Parameter all: The sorted answer to the request.
     func undeleted(
@@ -68,9 +68,9 @@ extension Fetcher {
         return all.filter(kept.contains)
     }
 
-    /// Asks the ingesters for ever more of their first series.
+    /// Asks the ingesters for their first series, raising the limit until `choose` has enough.
     ///
-    /// - Parameter choose: Returns nil if it needs more, which it may not if it has got all.
+    /// - Parameter choose: Returns nil if it needs more series; it must not return nil once it has all of them.
     private func firstRecentSeries(
         _ request: SelectRequest,
         choose: (_ found: [Labels], SelectRequest, _ isAll: Bool) async throws -> [Labels]?
@@ -88,7 +88,7 @@ extension Fetcher {
         }
     }
 
-    /// Matchers for a few labels that all of some series have, so that a check costs little more than they do.
+    /// Matchers for a few labels that all the given series share, so that a check reads few other series.
     private static func commonMatchers(of series: [Labels]) throws -> [LabelMatcher] {
         try series[0].pairs.prefix(32)
             .map { try LabelMatcher(name: $0.name, operation: .equal, value: $0.value) }
@@ -99,7 +99,7 @@ extension Fetcher {
 }
 
 extension BlockReader {
-    /// Those of a block's series that have samples in a range which are not hidden.
+    /// The series of a block that have visible samples in a range.
     func undeleted(
         _ all: [BlockSeries],
         of block: LocatedBlock,

@@ -30,7 +30,7 @@ public final class DeletionCopy: Sendable {
         }
     }
 
-    /// Most bytes of selectors, over all tenants.
+    /// The maximum number of bytes of selectors, over all tenants.
     static let maximumSize = 64 << 20
 
     private let state = Mutex<State?>(nil)

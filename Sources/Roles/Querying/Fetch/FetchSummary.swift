@@ -6,7 +6,7 @@ struct FetchSummary: Sendable {
     /// See ``SizedSource/size``.
     var sampleCount = 0
     var warnings: [String] = []
-    /// Whether an ingester did not answer, which was not necessary.
+    /// Whether an ingester that the quorum did not need has failed to respond.
     var lacksIngester = false
 
     mutating func add(_ other: FetchSummary) {
@@ -20,7 +20,7 @@ struct FetchSummary: Sendable {
 /// Which series of a plan are fetched; selectors are named by their index, and the others get no series.
 enum FetchScope: Sendable {
     case all
-    /// All, unless these selectors turn out to be large.
+    /// All series, unless these selectors turn out to be large.
     case probing(Set<Int>, SizeProbe)
     case shards(SeriesShards, of: Set<Int>)
     case allBut(Set<Int>)

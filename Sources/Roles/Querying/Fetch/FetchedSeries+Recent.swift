@@ -25,7 +25,7 @@ extension FetchedSeries {
             guard chunk.minTime > newest,
                 try Self.decodeValues(of: page.view(of: chunk), into: &values, &times)
             else { return false }
-            // A longer series is read in the way that charges for it.
+            // A longer series takes the path that charges for its memory.
             guard values.count <= Self.maximumSamplesPerChunk / 8 else { return false }
             newest = chunk.maxTime
         }
@@ -57,7 +57,7 @@ extension FetchedSeries {
                 try merge.add { bytes = try Self.decode(page.view(of: chunk), needed, into: &$0) }
             } else {
                 var samples = SampleColumns()
-                // A merge copies them.
+                // The size is doubled because a merge copies the samples.
                 bytes = try 2 * Self.decode(page.view(of: chunk), needed, into: &samples)
                 rest.add(samples)
             }
@@ -71,7 +71,7 @@ extension FetchedSeries {
     /// After so many chunks with late samples, the rest of a series is merged in a balanced way.
     private static let fewOverlaps = 4
 
-    /// Our chunks have far fewer samples.
+    /// The maximum number of samples in a chunk, far more than Engram writes.
     ///
     /// A chunk with more is damaged.
     private static let maximumSamplesPerChunk = 1 << 20

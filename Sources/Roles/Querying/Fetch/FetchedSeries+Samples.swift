@@ -42,15 +42,15 @@ extension FetchedSeries {
         var values = NeededValues.all
         /// If there are any, floats outside of them may be left out.
         var windows: SampleWindows?
-        /// nil if it needs to know nothing of the samples that summaries omit.
+        /// The fact that the reader needs about the samples that summaries omit; nil if it needs none.
         var fact: SummaryFact?
         var mayOmit = true
     }
 
-    /// So many parts are prefetched together.
+    /// The number of parts that are prefetched together.
     private static let prefetchCount = 16
 
-    /// Lets the waits for the memory of the next parts overlap, because they are not read in the order of their blocks.
+    /// Prefetches the next parts so that their cache misses overlap, because they are not read in block order.
     private func prefetch(from first: Int) {
         let next = first..<min(first + Self.prefetchCount, parts.count)
         for number in next where Int(parts[number].place) < stored.count {

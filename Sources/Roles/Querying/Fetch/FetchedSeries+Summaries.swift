@@ -52,7 +52,7 @@ extension FetchedSeries {
     private struct NeededSamples {
         /// For each series, whether its stored summary may be read.
         var allowsSummary: [Bool]
-        /// Covers these samples of all series.
+        /// The time range that covers the needed samples of all series.
         var time: TimeRange
         /// Whether a series with only floats in the block has histograms elsewhere.
         var hasMixedKinds = false

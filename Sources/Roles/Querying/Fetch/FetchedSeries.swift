@@ -11,7 +11,7 @@ struct FetchedSeries: SizedSource {
     /// A series in one block or ingester.
     struct Part {
         let fingerprint: Fingerprint
-        /// Blocks come first, oldest first, then the pages of ingesters.
+        /// The index of the source: blocks come first, oldest first, then the pages of ingesters.
         let place: Int32
         let index: Int32
 
@@ -35,7 +35,7 @@ struct FetchedSeries: SizedSource {
     /// Whether samples may be omitted only from series with exact sums.
     var needsSums = false
     private let recent: SeriesPages
-    /// The items of the pages in `recent`, where they are.
+    /// Pointers to the items of the pages in `recent`.
     ///
     /// Threads that read series through the arrays would all the time change the same reference counts, and wait for
     /// each other. The arrays do not move, because `recent` keeps them and never changes.
@@ -48,7 +48,7 @@ struct FetchedSeries: SizedSource {
     private let ends: [Int]
     private let rename: (@Sendable (Labels) -> Labels)?
     let isCancelled: @Sendable () -> Bool
-    /// Is charged for long series while they are decoded.
+    /// The account that is charged for long series while they are decoded.
     let memory: MemoryAccount
     /// See ``SizedSource``.
     let size: Int
@@ -108,7 +108,7 @@ struct FetchedSeries: SizedSource {
     /// The number of float samples that a native histogram counts as.
     private static let histogramSize = 32
 
-    /// The same series, of which some can be read: their samples in blocks are loaded, and no others.
+    /// The same series, with the samples in blocks loaded for only some of them.
     func loading(
         _ indices: [Int],
         from blocks: BlockReader,

@@ -5,7 +5,7 @@ internal import PromQL
 extension Fetcher {
     /// Exemplars of the matching series in the range, sorted by labels and then by time, without duplicates.
     ///
-    /// - Parameter limit: Most exemplars from one ingester or from all blocks; more are an error.
+    /// - Parameter limit: The maximum number of exemplars from one ingester or from all blocks; more are an error.
     func exemplars(_ request: SelectRequest, limit: Int) async throws -> [SelectedExemplars] {
         let near = request.nearExemplars
         let known = try await deletions(near)
@@ -51,7 +51,7 @@ extension Fetcher {
 }
 
 extension SelectedExemplars {
-    /// About how many bytes they take in a list.
+    /// The approximate size in bytes of the series and its exemplars in a list.
     var sizeInList: Int { exemplars.reduce(labels.sizeInList) { $0 + $1.labels.sizeInList } }
 
     /// The exemplars that are neither deleted nor expired; nil if there are none.

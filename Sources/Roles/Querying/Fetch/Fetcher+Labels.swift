@@ -42,7 +42,7 @@ extension Fetcher {
         return try await reader.labelValues(name, request, memory: lists)
     }
 
-    /// The answers of ingesters, for each time between two cutoffs.
+    /// The labels from ingesters, for each time range between two retention cutoffs.
     private func visibleRecentLabels(
         _ name: String?,
         _ request: SelectRequest,
@@ -58,7 +58,7 @@ extension Fetcher {
                 found.append(try await recentLabels(name, part).answer)
                 continue
             }
-            // Only whole label sets tell what is hidden, and the last of them may have the first value.
+            // Hidden series can only be recognized by whole label sets, and the last series may have the first value.
             (part.limit, fetcher.lists) = (nil, lists.part())
             var texts = LabelTexts(of: name, limit: request.limit, in: lists)
             for labels in try await fetcher.visibleRecentSeries(part, deleted).answer
@@ -186,7 +186,7 @@ extension Fetcher {
         return answer
     }
 
-    /// - Parameter keep: Chooses among some of the matching series.
+    /// - Parameter keep: Filters a batch of the matching series.
     private func texts(
         _ name: String?,
         _ request: SelectRequest,
@@ -206,7 +206,7 @@ extension Fetcher {
 }
 
 extension TimeRange {
-    /// A range inside and one around the part that overlaps another; both stay the same while that moves a little.
+    /// The overlap with another range, rounded inwards and outwards, so that it is stable while that range moves a little.
     fileprivate func rounded(part other: TimeRange) -> (inner: TimeRange, outer: TimeRange) {
         let part = intersection(other)
         guard !part.isEmpty, start > .min / 4, end < .max / 4 else { return (part, part) }

@@ -10,7 +10,7 @@ final class AnswerNotes: Sendable {
 
     var all: [String] { notes.withLock { $0.map(\.text) } }
 
-    /// Whether an ingester did not answer, which was not necessary.
+    /// Whether an ingester that the quorum did not need has failed to respond.
     var lacksIngester: Bool { isIncomplete.load(ordering: .relaxed) }
 
     func noteMissingIngester() { isIncomplete.store(true, ordering: .relaxed) }
@@ -99,7 +99,7 @@ extension Fetcher {
                 "\(cause); without it no samples can be answered yet, because ingesters or this querier "
                 + "have started, or ingesters have left, a short time ago"
         }
-        // The text has no fractions, and an earlier second would be refused again.
+        // Round up, because the text has whole seconds and an earlier time would be refused again.
         let first = PartialAnswer.text(time + 999)
         return
             "\(cause); without it only samples from \(first) on can be answered, "

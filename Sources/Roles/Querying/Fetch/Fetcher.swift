@@ -15,11 +15,11 @@ struct Fetcher: Sendable {
     var senders = SenderChoice(zone: "", clock: ContinuousClock())
     /// nil if each query reads the store.
     var catalogCache: CatalogCache?
-    /// Those whose samples a query needs here.
+    /// The series shards that this querier reads.
     var shards = SeriesShards.all
-    /// nil if a query needs all samples.
+    /// How the query can use summaries; nil if it needs all samples.
     var summaryUse: SummaryUse?
-    /// Ends the fetch if the query turns out to be large; nil if it stays here in any case.
+    /// Ends the fetch if the query turns out to be large; nil if this querier runs it whatever its size.
     var probe: SizeProbe?
     /// The store of tenants' deletions; nil if there are none.
     var deletions: (any DeletionStore)?
@@ -27,9 +27,9 @@ struct Fetcher: Sendable {
     var knownDeletions: [SeriesDeletion] = []
     /// A copy of the deletions for answers without the store; nil if such answers are not allowed.
     var deletionCopy: DeletionCopy?
-    /// Its rules hide samples; the caller leaves out the times before the longest period.
+    /// The retention whose rules hide samples; the caller omits the times before the longest period.
     var retention = Retention.forever
-    /// Knows which blocks have lost their expired series; nil if nothing does.
+    /// The store that records which blocks are free of expired series; nil if there is none.
     var retentionStore: (any RetentionStore)?
     /// Collects notes on answers that were given without the store.
     var notes: AnswerNotes?
@@ -215,6 +215,6 @@ struct Fetcher: Sendable {
 }
 
 extension Labels {
-    /// About how many bytes they take in a list of series, and once more in the response.
+    /// The approximate size in bytes of the labels in a list of series, plus their copy in the response.
     var sizeInList: Int { 2 * key.count + 80 }
 }

@@ -1,7 +1,7 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Collects the values of a label, or the names of all.
+/// Collects the values of one label, or the names of all labels.
 struct LabelTexts {
     private let name: String?
     private let memory: MemoryAccount
@@ -19,7 +19,7 @@ struct LabelTexts {
 
     mutating func add(_ labels: Labels) throws {
         guard let name else {
-            // Most series have the names of the one before.
+            // Most series have the same label names as the previous one.
             guard !labels.hasNames(of: exchange(&previous, with: labels)) else { return }
             for pair in labels.pairs { try add(text: pair.name) }
             return

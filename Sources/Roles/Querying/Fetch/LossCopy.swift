@@ -66,8 +66,9 @@ public final class LossCopy: Sendable {
         var losses = try await store.unacknowledgedLosses()
         let gone = Set(self.losses).subtracting(losses)
         if !gone.isEmpty {
-            // The database may have gone back and lost these records. Of an acknowledged loss, this changes nothing.
-            // A recovery removes the loss of unknown objects, and a sweep finds it again if it is still true.
+            // The database may have gone back and lost these records. Recording an acknowledged loss again
+            // changes nothing. A recovery removes the loss of unknown objects, and a sweep finds it again if
+            // it is still true.
             for loss in self.losses where gone.contains(loss) && loss.cause != .objectsUnknown {
                 try await store.record(loss)
             }

@@ -13,7 +13,7 @@ struct SeriesCounts: Sendable {
     struct Part: Sendable {
         /// Sorted by bucket.
         fileprivate let rows: [CountedRow]
-        /// The first row of each bucket, and finally their number.
+        /// The index of the first row of each bucket, followed by the total number of rows.
         fileprivate let starts: [Int]
         fileprivate let groups: [Labels]
 
@@ -51,7 +51,7 @@ struct SeriesCounts: Sendable {
         }
     }
 
-    /// What all parts have of one series; ages are in milliseconds.
+    /// The state of one series, merged over all parts; ages are in milliseconds.
     private struct Series {
         let fingerprint: Fingerprint
         var group = CountedRow.stale
@@ -60,13 +60,13 @@ struct SeriesCounts: Sendable {
         var lowestAge = Int32.max
         var highestAge = Int32.max
 
-        /// nil if it is not known whether the marker is newer.
+        /// Whether the newest sample is not a staleness marker; nil if that is not known.
         var isPresent: Bool? { highestAge < markerAge ? true : lowestAge > markerAge ? false : nil }
     }
 
     private static let bucketCount = 256
 
-    /// Each with the numbers of its groups in `labels`.
+    /// The parts, each with the indices of its groups in `labels`.
     private var parts: [(part: Part, numbers: [UInt32])] = []
     private var labels: [Labels] = []
     private var numbers: [Labels: UInt32] = [:]
@@ -81,8 +81,7 @@ struct SeriesCounts: Sendable {
         parts.append((part, own))
     }
 
-    /// The groups in the order of their first fingerprints, as an aggregation of the series has them; nil if it is not
-    /// known of some series whether its newest sample is a staleness marker.
+    /// The groups, sorted by first fingerprint as in an aggregation; nil if the staleness of some series is not known.
     func groups(on workers: any EvaluationWorkers) -> [GroupCount]? {
         let last = Fingerprint(high: .max, low: .max)
         let totals = Mutex<[(first: Fingerprint, count: Int)]>(

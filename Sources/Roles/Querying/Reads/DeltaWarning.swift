@@ -2,7 +2,7 @@ internal import MetricsModel
 internal import PromQL
 internal import Synchronization
 
-/// Notices deltas among series that leave for another store, which would take them for totals.
+/// Detects delta series in an export, because another store would mistake them for cumulative totals.
 final class DeltaWarning: Sendable {
     private let hasDeltas = Atomic(false)
 

@@ -12,7 +12,7 @@ struct LabelPages {
         var pages: ArraySlice<NeededPage>
         /// Matching series of the last pages, in the order of the block.
         var series: ArraySlice<BlockSeries> = []
-        /// The bytes that each of them takes as a label set; shared values take far less in a page.
+        /// The size in bytes of each series as a label set; shared values take far less in a page.
         var sizes: [Int] = []
         /// Accounts for these pages.
         var memory: MemoryAccount?
@@ -73,8 +73,8 @@ struct LabelPages {
     /// Labels of the blocks that may have matching series, oldest block first.
     ///
     /// - Parameters:
-    ///   - size: Bytes of the labels that are taken together, about; and four times those of pages as they are stored,
-    ///     unless one page of each block has more.
+    ///   - size: The approximate size in bytes of the labels that are taken together. The stored pages have a
+    ///     quarter of this size, unless one page of each block is larger.
     ///   - memory: Accounts for the pages in memory.
     init(
         _ request: SelectRequest,

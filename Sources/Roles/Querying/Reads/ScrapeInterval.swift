@@ -10,7 +10,7 @@ struct ScrapeInterval {
 
     /// How far back samples are looked at, in milliseconds.
     private static let observedTime: Int64 = 600_000
-    /// Most series whose samples are looked at.
+    /// The maximum number of series whose samples are looked at.
     private static let observedSeries = 50
 
     /// - Returns: Milliseconds; nil without recent samples.

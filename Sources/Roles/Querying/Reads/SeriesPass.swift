@@ -4,7 +4,7 @@ internal import PromQL
 
 /// Goes through the series of one tenant in the order of their labels.
 struct SeriesPass {
-    /// What is the same for all of its series.
+    /// The parameters that all series of a pass share.
     struct Frame {
         let tenant: TenantID
         let range: TimeRange
@@ -16,9 +16,9 @@ struct SeriesPass {
     }
 
     let frame: Frame
-    /// From ingesters; nil if only blocks are read.
+    /// The series from ingesters; nil if only blocks are read.
     var recent: SortedSeries?
-    /// From blocks; nil if only ingesters are read.
+    /// The series from blocks; nil if only ingesters are read.
     var stored: LabelPages?
 
     /// The next series, without the samples that blocks have of them; nil at the end.

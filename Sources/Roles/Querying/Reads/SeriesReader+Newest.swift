@@ -19,8 +19,8 @@ package struct NewestSample: Sendable {
 extension SeriesReader {
     /// Reads the newest sample of each series that matches any of the selectors, sorted by name, kind and labels.
     ///
-    /// Series without a recent sample are left out, those that have ended, and those without a name. Only
-    /// a part of the others is in memory at a time.
+    /// Series are omitted if they have no recent sample, have ended, or have no name. Only a part of the
+    /// others is in memory at a time.
     ///
     /// - Parameters:
     ///   - now: Milliseconds since the Unix epoch.
@@ -68,7 +68,7 @@ extension SeriesReader {
         return warnings + deltas.texts(advice: "federate a recorded rate instead")
     }
 
-    /// Names before those of all other labels; series are sorted by their values first.
+    /// Label names that sort before all others, so that series are sorted by their values first.
     private static let firstLabel = "\u{1}"
     private static let secondLabel = "\u{2}"
 }

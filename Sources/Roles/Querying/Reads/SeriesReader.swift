@@ -46,7 +46,7 @@ package struct SeriesReader: Sendable {
         return warnings + deltas.texts(advice: "query them with sum_over_time instead of increase")
     }
 
-    /// Begins a read, which ends as a query does.
+    /// Begins a read with the same deadline and cancellation as a query.
     func reading(
         _ kind: QueryingMetrics.Kind,
         _ tenants: TenantSet,
@@ -93,7 +93,7 @@ package struct SeriesReader: Sendable {
         )
     }
 
-    /// What the series of a pass are, which decides what is counted for the limits.
+    /// The kind of series in a pass, which decides what counts towards the limits.
     enum SeriesContent {
         /// Each series once, with all of its samples.
         case whole
@@ -112,7 +112,7 @@ package struct SeriesReader: Sendable {
         var pass = pass
         var seriesCount = 0
         while true {
-            // Gives back what the series take.
+            // A separate account releases the memory of these series afterwards.
             let memory = read.running.memory.part()
             guard
                 let series = try await pass.next(

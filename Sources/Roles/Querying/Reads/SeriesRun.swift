@@ -9,7 +9,7 @@ struct SeriesRun: Sendable {
         case stored(any ScratchFile, Range<Int>)
     }
 
-    /// The size at which a piece ends; of a run that is read, one piece is in memory.
+    /// The size at which a piece ends; a reader holds one piece of its run in memory.
     static let pieceSize = 16 << 10
 
     private var pieces: [Piece] = []
@@ -79,7 +79,7 @@ struct SeriesRun: Sendable {
 }
 
 extension Fingerprint {
-    /// That of series which are sorted by labels.
+    /// The placeholder fingerprint of series that are sorted by labels.
     static let none = Fingerprint(high: 0, low: 0)
 }
 

@@ -17,7 +17,7 @@ final class SeriesSorter: Sendable {
         var file: (any ScratchFile)?
     }
 
-    /// Most runs that are merged at the same time.
+    /// The maximum number of runs that are merged at the same time.
     static let maximumRuns = 256
     /// Copies of a series in memory while it is sorted: in its page, in the run, and once more its labels.
     private static let copyCount = 3
@@ -118,7 +118,7 @@ final class SeriesSorter: Sendable {
 }
 
 extension SampleColumns {
-    /// Most floats of a chunk.
+    /// The maximum number of floats of a chunk.
     private static let chunkSize = 4096
 
     fileprivate var encodedChunks: [EncodedChunk] {

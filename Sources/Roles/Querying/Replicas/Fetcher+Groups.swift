@@ -21,7 +21,7 @@ extension Fetcher {
             let asked = try await withReaders(of: request.tenant) {
                 try await allowing(nil).recentGroups(request, by: labels, $0, memory)
             }
-            // After the ingesters, so that a sample that is flushed meanwhile is found at least once.
+            // Blocks are read after the ingesters, so that a sample that is flushed meanwhile is found at least once.
             guard let found = asked.answer else { return nil }
             let count = try await blocks(after: asked).seriesCount(request)
             if let count {
@@ -33,7 +33,7 @@ extension Fetcher {
                 groups = found
             }
         } catch QueryError.unavailable, QueryError.storeAway, is StoreError {
-            // Only samples can be answered without the store, or in part.
+            // Only the path that reads samples can answer without the store, or with a partial result.
             return nil
         }
         try memory.charge(groups.reduce(0) { $0 + $1.labels.key.count + Self.groupSize })

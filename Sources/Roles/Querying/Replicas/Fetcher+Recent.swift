@@ -38,7 +38,7 @@ extension Fetcher {
     /// Lists of label sets, which may have some in common.
     private func seriesLists(_ request: SelectRequest) async throws -> Asked<[[Labels]]> {
         try await withReaders(of: request.tenant) { readers in
-            // Each ingester sends other first series, so their digests say nothing.
+            // With a limit, each ingester sends a different subset of series, so their digests cannot be compared.
             if readers.members.count > 1, request.limit == nil,
                 let asked = try await compare(
                     ReplicaRead.Content.labelSets,

@@ -6,7 +6,7 @@ internal import PromQL
 extension Fetcher {
     private typealias Answers = [Int: ReplicaReads.Answer]
 
-    /// Most series that one call names.
+    /// The maximum number of series that one call names.
     private static let maximumNamed = 1 << 16
 
     /// The series of some ingesters, and what the digests of the others add to them.
@@ -26,7 +26,7 @@ extension Fetcher {
         return asked
     }
 
-    /// The series of the only ingester; nil if it does not know the read.
+    /// The series of the only ingester; nil if it does not support this call.
     ///
     /// - Parameter memory: Accounts for the result.
     func readAlone(
@@ -51,7 +51,7 @@ extension Fetcher {
         return asked
     }
 
-    /// The pieces of each ingester that answers; nil if one does not know the read.
+    /// The pieces of each ingester that answers; nil if one does not support this call.
     func readAll(
         _ read: ReplicaRead,
         _ readers: ReadSet,
@@ -123,7 +123,7 @@ extension Fetcher {
         return asked(SeriesPages(PackedSeries.merge(sent.series.pages, later)), readers, answers)
     }
 
-    /// Fetches series by their fingerprints; members without any answer at once.
+    /// Fetches series by their fingerprints; members from which none are needed return at once.
     private func fetch(
         _ wanted: [Int: [Fingerprint]],
         _ read: @escaping @Sendable (ReplicaRead.Detail) -> ReplicaRead,
@@ -142,7 +142,7 @@ extension Fetcher {
         }.answers
     }
 
-    /// Asks all members, with more patience for those that send series.
+    /// Asks all members, and waits longer for those that send series.
     private func ask(
         _ readers: ReadSet,
         sending: Set<Int>,

@@ -5,7 +5,7 @@ internal import MetricsModel
 extension PackedSeries {
     typealias Item = (piece: PackedSeries, index: Int)
 
-    /// Appends what several checked items have of one series, each distinct chunk once.
+    /// Appends the chunks of several checked items of one series, without duplicates.
     mutating func append(merging items: [Item]) {
         append(labels: (items[0].piece, items[0].index), chunks: Self.distinctChunks(items))
     }

@@ -7,13 +7,13 @@ internal import MetricsModel
 struct ReplicaComparison {
     private typealias Digest = (fingerprint: Fingerprint, checksum: UInt64)
 
-    /// Of the series that the querier has.
+    /// The checksums of the series that the querier has.
     private var held: Set<UInt64> = []
-    /// By member, the series that it has in another form than the querier.
+    /// For each member, the series whose bytes differ from the querier's.
     private var open: [(member: Int, digests: [Digest])] = []
     private var round = 0
 
-    /// So few series are fetched from all of their ingesters at once, which saves a round if samples are arriving.
+    /// Up to this many series are fetched from all their replicas at once, which saves a round if samples are arriving.
     private static let fewSeries = 64
 
     /// - Parameters:

@@ -64,7 +64,7 @@ enum ReplicaCounts {
         return sorted()
     }
 
-    /// The same for answers with the same series, of which the same ones are stale, in any order.
+    /// An order-independent checksum of an answer's series and of which of them are stale.
     private static func checksum(_ answer: [NewestSamples]) -> UInt64 {
         var sum: UInt64 = 0
         for piece in answer {

@@ -5,7 +5,7 @@ internal import Synchronization
 
 /// Why all ingesters stop answering a read, although none has failed.
 enum ReadAbort: Error {
-    /// One of them needs the calls that all versions know.
+    /// An ingester supports only the older calls.
     case unsupported
     /// The query is so large that other queriers get parts of it.
     case tooLarge
@@ -16,7 +16,7 @@ final class ReplicaReads: Sendable {
     /// The whole answer of one ingester.
     struct Answer: Sendable {
         var pieces: [ReplicaPiece] = []
-        /// Those of the pieces, counted while they were in the processor's cache.
+        /// The series of the pieces, counted while they were in the processor's cache.
         var series = SeriesPages()
         var hasFlushedLately = false
 
@@ -36,7 +36,7 @@ final class ReplicaReads: Sendable {
         var deadline: Duration?
     }
 
-    /// A sender that is not needed may be silent for so long; it has far more to do than those that send digests.
+    /// How long a sender that is not needed may be silent; sending series is far more work than sending digests.
     private static let longestSilence = Duration.milliseconds(250)
 
     private let seed: TenantSeed
@@ -78,7 +78,7 @@ final class ReplicaReads: Sendable {
         if let failure = state.withLock({ $0.failure }) { throw failure }
     }
 
-    /// Call it when more is asked for.
+    /// Restarts the silence timer; call it before requesting more series.
     func beginRound() { state.withLock { $0.heardAt = elapsed() } }
 
     /// How much longer senders are waited for although others have answered: while they send, and at most ten times

@@ -25,10 +25,10 @@ final class SenderChoice: Sendable {
 
     /// The members of one failure domain, which have each series at most once.
     ///
-    /// It is one in which all answer, if there is one; of these, one in the querier's zone; and else each in turn.
+    /// Domains whose members all answer are preferred, then those in the querier's zone; ties are broken round-robin.
     func senders(among readers: ReadSet) -> Set<Int> {
         let members = readers.members
-        // Then no series has two copies.
+        // If no failure is tolerated, no series has two copies, so all members have to send.
         guard readers.tolerated > 0 else { return Set(members.indices) }
         let (turn, avoided) = state.withLock { state in
             state.turn += 1
@@ -54,7 +54,7 @@ final class SenderChoice: Sendable {
         return Set(members.indices.filter { members[$0].domain == domain })
     }
 
-    /// Chooses others for a while.
+    /// Avoids these ingesters as senders for a while.
     func avoid(_ instances: [String]) {
         guard !instances.isEmpty else { return }
         let until = elapsed() + Self.avoidedTime

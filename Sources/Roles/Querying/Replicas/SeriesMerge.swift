@@ -29,7 +29,7 @@ struct SeriesMerge {
         }
     }
 
-    /// Most pieces of an ingester that wait for the others.
+    /// The maximum number of pieces of an ingester that wait for the others.
     static let maximumPieces = 4
     /// Bytes of a page of merged series.
     private static let pageSize = 1 << 20
@@ -107,7 +107,7 @@ struct SeriesMerge {
         }
     }
 
-    /// Merges all series whose turn it certainly is.
+    /// Merges all series before which no stream can still send another.
     mutating func advance() {
         while let next = next() {
             same.removeAll(keepingCapacity: true)

@@ -132,7 +132,7 @@ final class SeriesStreams: Sendable {
         }
     }
 
-    /// The time until ``endPassingOn()`` is no wait for slow ingesters.
+    /// Takes the pages for the sorter; the time until ``endPassingOn()`` does not count as waiting for slow ingesters.
     private func beginPassingOn(all: Bool) -> [PackedSeries] {
         state.withLock { state in
             guard state.failure == nil, !state.isPassingOn else { return [] }

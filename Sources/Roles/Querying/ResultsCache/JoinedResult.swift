@@ -4,11 +4,11 @@ internal import PromQL
 /// Joins the results of consecutive parts of a range query.
 struct JoinedResult {
     private var series: [QueryResult.ResultSeries] = []
-    /// The places of all series; nil until one is not where it was in the part before.
+    /// The index of each series; nil as long as all parts have their series in the same positions.
     private var places: [Labels: Int]?
     private var warnings: [ByteString] = []
     private var infos: [ByteString] = []
-    /// The latest of each subject: the numbers are about some of the steps.
+    /// The latest info of each subject that contains numbers; these numbers cover only some of the steps.
     private var infosWithNumbers: [ByteString: String] = [:]
     /// Whether parts have different infos.
     private var infosDiffer = false
@@ -66,7 +66,7 @@ struct JoinedResult {
 
     /// Whether a single evaluation of all parts has the same infos, apart from numbers.
     ///
-    /// A cached result has those of all steps that were evaluated with it.
+    /// A cached result has the infos of all steps that were evaluated with it.
     var hasCertainInfos: Bool { !infosDiffer && (infos.isEmpty || hasOwnInfos) }
 
     private mutating func add(_ part: [QueryResult.ResultSeries]) {
@@ -96,7 +96,7 @@ struct JoinedResult {
         }
     }
 
-    /// The place of a series; a new one comes after all others.
+    /// The index of a series; a new series is appended.
     private mutating func place(of labels: Labels) -> Int {
         var places =
             places.take()

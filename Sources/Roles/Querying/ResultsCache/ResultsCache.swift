@@ -25,15 +25,15 @@ struct ResultsCache: Sendable {
         var storeRevision = 0
         /// For each selector, the digest of the series that retention rules hide; empty if they hide none.
         var expired: [Int64] = []
-        /// Whether the result may lack steps, because the query did.
+        /// Whether the result may lack steps, because its query covered only part of the piece.
         var isPart = false
     }
 
     private let cache: ShardedCache<Key, PartialResult>
-    /// The most bytes for the results of one query, so that many queries have room.
+    /// The maximum number of bytes for the results of one query, so that many queries have room.
     private let maximumSize: Int
 
-    /// - Parameter size: Most bytes of all results.
+    /// - Parameter size: The maximum number of bytes of all results.
     init(size: Int, in ledger: MemoryLedger? = nil) {
         maximumSize = size / 8
         cache = ShardedCache(

@@ -11,7 +11,7 @@ struct RetentionView {
     private static let margin: Int64 = 60_000
 
     private let oldest: Int64
-    /// For each selector; nil if rules hide nothing of it.
+    /// The cutoffs of each selector; nil for a selector of which rules hide nothing.
     private let cutoffs: [RetentionCutoffs?]
 
     init(_ retention: Retention, of tenant: TenantID, selectors: [[LabelMatcher]]) {

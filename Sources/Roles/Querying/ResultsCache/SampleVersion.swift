@@ -5,7 +5,7 @@ internal import MetricsModel
 struct SampleVersion {
     /// The version of the samples in one time range.
     ///
-    /// Samples that come, leave memory or are deleted give another one, and none comes back.
+    /// The version changes when samples arrive, leave memory or are deleted, and an old version never recurs.
     struct Part: Hashable {
         let blocks: [BlockID]
         /// The latest change in each ingester; see ``SampleChange/number``.
@@ -16,7 +16,7 @@ struct SampleVersion {
 
     private let blocks: [BlockRecord]
     private let deletions: [SeriesDeletion]
-    /// For each ingester, the latest change last.
+    /// The changes in each ingester, the latest last.
     private let changes: [[SampleChange]]
 
     init(blocks: [BlockRecord], deletions: [SeriesDeletion], changes: [[SampleChange]]) {
@@ -25,7 +25,7 @@ struct SampleVersion {
         self.changes = changes
     }
 
-    /// Nil if the version will probably change soon, or if samples may disappear without another one.
+    /// The version of a range; nil if it will probably change soon, or if samples may disappear without changing it.
     func part(_ range: TimeRange) -> Part? {
         // Where the latest samples were stored, more are likely to follow.
         let isGrowing = changes.contains { $0.count > 1 && $0.last?.range.overlaps(range) == true }
@@ -43,8 +43,7 @@ struct SampleVersion {
 extension Fetcher {
     /// The version of a tenant's samples; nil if it is not known.
     ///
-    /// If samples change after the call, results get a version that never comes back. So they are not used, and never
-    /// wrong.
+    /// If samples change after the call, results are cached under a version that never recurs, so they are never used.
     func version(of tenant: TenantID, _ range: TimeRange) async -> SampleVersion? {
         do {
             let readers = try await currentReaders(of: tenant)
@@ -60,7 +59,7 @@ extension Fetcher {
                 changes: changes.answer
             )
         } catch {
-            // The query itself says what is wrong.
+            // The query itself reports the error.
             return nil
         }
     }

@@ -5,7 +5,7 @@ struct StepPieces: Sendable, Equatable {
     struct Piece: Sendable, Equatable {
         /// The first and the last step of the query, in milliseconds.
         var steps: ClosedRange<Int64>
-        /// Those of a query that has all steps after one multiple, up to the next one.
+        /// The first and the last step of a query that covers the whole piece.
         var whole: ClosedRange<Int64>
 
         var isWhole: Bool { steps == whole }
@@ -16,17 +16,16 @@ struct StepPieces: Sendable, Equatable {
     private static let minute: Int64 = 60_000
     static let day = 1440 * minute
     static let usualReach = 120 * minute
-    /// Each piece takes time, whatever it has.
+    /// The maximum number of pieces, because each has a fixed cost.
     private static let maximumCount: Int64 = 400
-    /// For shorter ranges, looking for cached results takes about as long as to compute them.
+    /// The shortest range that is cached; for shorter ones, a lookup takes about as long as the evaluation.
     private static let shortestKept = 60 * minute
-    /// The most pieces that are shorter than a day: more would leave less to compute at the end of a query, but all have to
-    /// be joined.
+    /// The maximum number of pieces shorter than a day; more would leave less to compute, but more to join.
     ///
     /// So a query over 6, 12 or 24 hours has 24 of them.
     private static let mostShort: Int64 = 25
 
-    /// The pieces whose results are kept; nil if it is not worth it.
+    /// The pieces whose results are cached; nil if caching is not worthwhile.
     ///
     /// Their duration depends only on the length of the range, so a query whose range has moved has the same ones.
     static func cached(start: Int64, end: Int64, step: Int64) -> StepPieces? {
@@ -56,7 +55,7 @@ struct StepPieces: Sendable, Equatable {
         StepPieces(start: start, end: end, step: step, duration: length * day, shortest: day / 2)
     }
 
-    /// The fewest days of a piece; nil if the times are too large.
+    /// The minimum length of a piece in days; nil if the times are too large.
     ///
     /// A piece has at least two steps. If these need more than the usual two hours before them, it is four times as long
     /// as that, so that few samples are read twice.

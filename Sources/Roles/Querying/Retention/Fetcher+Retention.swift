@@ -23,7 +23,7 @@ extension Fetcher {
             ? cutoffs : nil
     }
 
-    /// Those of some blocks that are past a cutoff, and that compaction has not marked as free of these series.
+    /// The blocks that are past a cutoff, and that compaction has not marked as free of expired series.
     func mayHaveExpiredSeries(
         _ blocks: [BlockRecord],
         _ request: SelectRequest

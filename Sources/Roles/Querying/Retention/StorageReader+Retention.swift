@@ -10,11 +10,11 @@ package struct RetentionPreview: Sendable {
         /// Series that lose samples.
         package var seriesCount = 0
         package var sampleCount = 0
-        /// Bytes: of each metric the part that these samples have.
+        /// The size in bytes, estimated from these samples' share of each metric.
         package var size = 0
     }
 
-    /// For each rule, and last for all other series.
+    /// The loss for each rule, followed by the loss for all other series.
     package var losses: [Loss]
     /// Whether there were too many series to count them all.
     package var hasMoreSeries = false
@@ -24,14 +24,14 @@ package struct RetentionPreview: Sendable {
 
 /// A change of retention that hides samples, and does not remove them yet.
 package struct PendingRetention: Sendable {
-    /// The policies that still keep them; never empty.
+    /// The earlier policies that still keep the samples; never empty.
     package let earlier: [RetentionHistory.Earlier]
     /// Whether a compactor has seen the change; otherwise its delay has not begun, and the times are the earliest.
     package let isRecorded: Bool
 }
 
 extension StorageReader {
-    /// nil if the policy removes all that it does not keep.
+    /// The pending change of retention; nil if no earlier policy delays a removal.
     ///
     /// - Throws: ``QueryError``.
     package func pendingChange(
@@ -92,7 +92,7 @@ extension StorageReader {
         }.value
     }
 
-    /// Most series whose samples are in memory at a time.
+    /// The maximum number of series whose samples are in memory at a time.
     private static let seriesPerStep = 2048
 
     private func count(
@@ -174,7 +174,7 @@ private struct LossTally {
     private var known: Set<Fingerprint> = []
     /// For each metric of the current block, one past its last row.
     private var endRows: [Int64] = []
-    /// For each of them, the bytes of one sample.
+    /// For each metric of the current block, the size of one sample in bytes.
     private var sampleSizes: [Double] = []
 
     init(_ cutoffs: RetentionCutoffs, maximumSeries: Int) {

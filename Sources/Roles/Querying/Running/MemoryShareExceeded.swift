@@ -4,7 +4,7 @@ internal import Scheduling
 public struct MemoryShareExceeded: Error, Sendable, Equatable, CustomStringConvertible {
     /// The tenant's share while others run queries, in bytes.
     public let share: Int
-    /// Whether the other requests are above all those of the same tenant.
+    /// Whether the competing requests are mainly the same tenant's, so that the query may fit if it runs alone.
     let mayFitAlone: Bool
     private let cause: String
 

@@ -2,7 +2,7 @@ internal import Synchronization
 
 /// Ends a query, at its time limit or because the client went away.
 final class QueryDeadline: Sendable {
-    /// A time of `now`.
+    /// The deadline on the clock of `now`.
     let end: Duration
     private let now: @Sendable () -> Duration
     private let isCancelled = Atomic(false)
@@ -11,7 +11,7 @@ final class QueryDeadline: Sendable {
 
     private let waitedForBucket = Atomic(false)
 
-    /// That of the query whose task this is.
+    /// The deadline of the query that the current task belongs to.
     @TaskLocal static var current: QueryDeadline?
 
     /// - Parameter now: Reads the time since any fixed start.
@@ -25,7 +25,7 @@ final class QueryDeadline: Sendable {
 
     func cancel() { isCancelled.store(true, ordering: .relaxed) }
 
-    /// Ends the query for the good of others.
+    /// Ends the query with an error, to protect other requests.
     func refuse(_ error: any Error) {
         reason.withLock { $0 = $0 ?? error }
         cancel()

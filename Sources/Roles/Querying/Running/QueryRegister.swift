@@ -13,21 +13,21 @@ public struct ActiveQuery: Sendable {
     public let queued: Duration?
     /// How long its evaluation has computed, on all cores.
     public let computed: Duration
-    /// About as many samples are read.
+    /// The approximate number of samples that it reads.
     public let samples: Int
-    /// In bytes.
+    /// The memory that it holds, in bytes.
     public let memory: Int
 }
 
 /// A request that has ended.
 public struct FinishedQuery: Sendable {
     public let subject: QuerySubject
-    /// With the time that it waited for other queries.
+    /// The total duration, including the wait for other queries.
     public let duration: Duration
     public let queued: Duration
     public let computed: Duration
     public let samples: Int
-    /// The most bytes at the same time.
+    /// The peak memory in bytes.
     public let memory: Int
 }
 
@@ -51,7 +51,7 @@ final class QueryRegister: Sendable {
         var nextID = 1
         var active: [Int: Entry] = [:]
         var finished: [FinishedQuery] = []
-        /// Where the next one is written once `finished` is full.
+        /// The index that is overwritten next once `finished` is full.
         var next = 0
     }
 
@@ -102,7 +102,7 @@ final class QueryRegister: Sendable {
         ledger.add(times * (512 + subject.textSize), of: subject.tenants.tenants[0], for: .history)
     }
 
-    /// The oldest first.
+    /// The running and waiting requests, oldest first.
     var active: [ActiveQuery] {
         state.withLock { $0.active }.sorted { $0.key < $1.key }
             .map { $0.value.query.snapshot(id: $0.key) }
@@ -119,7 +119,7 @@ final class QueryRegister: Sendable {
         return true
     }
 
-    /// The texts that took the most time to compute first.
+    /// The costs by query text, the highest compute time first.
     func costs(where isShown: (TenantSet) -> Bool) -> [QueryCost] {
         var costs: [Text: QueryCost] = [:]
         for query in state.withLock({ $0.finished }) where isShown(query.subject.tenants) {

@@ -9,7 +9,7 @@ internal import Traffic
 /// The answer of a read, with what it may lack.
 package struct ReadAnswer<Value: Sendable>: Sendable {
     package var value: Value
-    /// Tells of lost samples, of ingesters that did not answer, and of a store that is away.
+    /// Warnings about lost samples, ingesters that did not answer, and an unavailable store.
     package var warnings: [String]
     /// Keeps the memory of the read charged while the response is written.
     var memory: MemoryAccount?
@@ -33,16 +33,16 @@ final class ReadGate: Sendable {
     /// Limits how many queries of rules run at the same time, apart from those of clients, so that neither wait for the
     /// others.
     private let ruleLimiter: ConcurrencyLimiter
-    /// The same for parts of the queries of other queriers, whose own queries may wait for this one.
+    /// A separate limiter for parts from other queriers, whose own queries may be waiting for this querier.
     private let partLimiter: ConcurrencyLimiter
     private let scheduler: Scheduler
     private let deadlines: DeadlineWatch
 
-    /// Work on a response that has not taken longer goes on even if memory is short.
+    /// Work on a response continues for this long even if memory is short.
     private static let shortWork = Duration.milliseconds(10)
     /// How often a request runs at most; responses of earlier ones may still hold memory during its second attempt.
     private static let maximumAttempts = 4
-    /// Whether the response to the request has not fitted before.
+    /// Whether the request is being retried because its response did not fit in memory.
     @TaskLocal private static var isRepeated = false
 
     init(
@@ -127,7 +127,7 @@ final class ReadGate: Sendable {
         }
     }
 
-    /// Runs a request again, with its reads alone, if its response does not fit beside the other requests of its tenant.
+    /// Retries a request with its reads running alone, if its response does not fit beside the tenant's other requests.
     func repeatingIfCrowded<Value>(_ respond: () async throws -> Value) async throws -> Value {
         var attempt = 1
         while true {
@@ -141,7 +141,7 @@ final class ReadGate: Sendable {
         }
     }
 
-    /// What an answer that has read these time ranges may lack for good, or show although it is deleted.
+    /// Warnings that an answer over these time ranges may lack lost samples, or may show deleted ones.
     func lossWarnings(for tenants: TenantSet, in ranges: [TimeRange]) async -> [String] {
         // The bucket has the deletions of recent days too.
         let doubt = settings.bucketAge == nil ? nil : await settings.bucketDoubt()
@@ -208,7 +208,7 @@ final class ReadGate: Sendable {
     ) async throws -> ReadAnswer<Value> {
         let handle = TaskHandle<ReadAnswer<Value>>()
         let read = makeRead(subject, attempt.deadline, partial) { handle.cancel() }
-        // Those with a query have to be parsed first.
+        // Requests with a query have to be parsed before this check.
         if !subject.hasQuery {
             try read.applyRejections(reading: TimeRange(start: subject.start, end: subject.end))
         }
@@ -236,7 +236,7 @@ final class ReadGate: Sendable {
         _ partial: PartialAnswer?,
         cancel: @escaping @Sendable () -> Void
     ) -> TenantRead {
-        // Whoever asks for the data of several tenants is counted as the first of them.
+        // A request for several tenants is charged to the first of them.
         let tenant = subject.tenants.tenants[0]
         let claim = ledger.claim(of: tenant, for: .queries) { shortage in
             deadline.refuse(Self.error(for: shortage))
@@ -312,7 +312,7 @@ final class ReadGate: Sendable {
 }
 
 extension QueryError {
-    /// An error of the scheduler or of a memory account as one of a query; any other stays as it is.
+    /// Converts an error of the scheduler or of a memory account into a query error; other errors are unchanged.
     fileprivate static func replacingScheduling(_ error: any Error) -> any Error {
         if let error = error as? MemoryLimitExceeded {
             return QueryError.evaluation(.outOfMemory(error))

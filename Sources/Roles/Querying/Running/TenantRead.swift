@@ -55,7 +55,7 @@ final class TenantRead: Sendable {
         return selections(matchers, in: range, fetcher)
     }
 
-    /// The same with the samples that retention only hides so far, for requests about what is stored.
+    /// The selections including samples that retention hides but has not removed, for requests about what is stored.
     func storedSelections(_ matchers: [LabelMatcher], in range: TimeRange) -> [TenantSelection] {
         var fetcher = fetcher
         fetcher.retention = .forever
@@ -189,7 +189,7 @@ final class TenantRead: Sendable {
 
     func start() { begin.withLock { $0 = age } }
 
-    /// About as many samples are read; 0 until that is known.
+    /// The approximate number of samples that the request reads; 0 until that is known.
     var samples: Int { sampleCount.load(ordering: .relaxed) }
 
     func willRead(_ samples: Int) { sampleCount.add(samples, ordering: .relaxed) }
@@ -201,7 +201,7 @@ final class TenantRead: Sendable {
 
     /// Runs long work in the time slices of the tenant; it calls ``giveWay()`` often.
     ///
-    /// - Parameter size: About as many samples are processed; small work goes before other work of the tenant.
+    /// - Parameter size: The approximate number of samples; small work goes before other work of the tenant.
     func compute<Value: Sendable>(
         size: Int = 0,
         _ work: @escaping @Sendable () throws -> Value

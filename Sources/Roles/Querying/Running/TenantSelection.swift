@@ -9,7 +9,7 @@ struct TenantSelection: Sendable {
     /// How the samples for a query are fetched.
     struct Options {
         var shards = SeriesShards.all
-        /// nil if the query needs all samples.
+        /// How the query can use summaries; nil if it needs all samples.
         var summaryUse: SummaryUse?
         /// Ends the fetch if the query turns out to be large.
         var probe: SizeProbe?
@@ -19,7 +19,7 @@ struct TenantSelection: Sendable {
         var partial: PartialAnswer?
     }
 
-    /// Its range begins within the tenant's retention.
+    /// The request, with its range clamped to the tenant's retention.
     private var request: SelectRequest
     private let fetcher: Fetcher
     /// Samples before this time are left out; nil keeps all.

@@ -1,6 +1,6 @@
 internal import Telemetry
 
-/// What the span of a query says about it.
+/// The attributes of a query's span.
 extension TraceSpan {
     func describe(_ subject: QuerySubject) {
         set("engram.query.kind", subject.measured.rawValue)

@@ -25,7 +25,9 @@ struct PartTaker: QuerierClient {
         }.value
     }
 
-    /// Queriers learn of a change one after the other, and the one that asks may cache the result.
+    /// Checks that the calling querier has the same retention.
+    ///
+    /// Changes reach queriers at different times, and the caller may cache the result.
     private func checkRetention(of part: QueryPart) throws {
         guard part.retention != gate.settings.retention.digest(of: part.request.tenants) else {
             return

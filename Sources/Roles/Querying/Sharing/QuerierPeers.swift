@@ -23,13 +23,13 @@ package final class QuerierPeers: Sendable {
     private struct State {
         var name = ""
         var peers: [Peer] = []
-        /// Until when queriers that failed get nothing, as time since the start.
+        /// The time until which each failed querier is avoided, as time since the start.
         ///
-        /// By tenant, because a part also fails or is slow if its tenant asks for too much.
+        /// It is tracked per tenant, because a part also fails or is slow if its tenant asks for too much.
         var avoided: [Avoided: Duration] = [:]
     }
 
-    /// Most queriers that work on one query.
+    /// The maximum number of queriers that work on one query.
     private static let maximumCount = 16
     private static let avoidedTime = Duration.seconds(10)
 
@@ -46,7 +46,7 @@ package final class QuerierPeers: Sendable {
         elapsed = Fetcher.stopwatch(clock)
     }
 
-    /// - Parameter name: That of this querier.
+    /// - Parameter name: The name of this querier.
     package func replace(_ peers: [Peer], beside name: String) {
         state.withLock { state in
             state.name = name
@@ -81,7 +81,7 @@ package final class QuerierPeers: Sendable {
         }
     }
 
-    /// Gives a querier nothing of a tenant for a while.
+    /// Stops sending a tenant's parts to a querier for a while.
     func avoid(_ peer: Peer, for tenant: TenantID, because cause: String) {
         guard !isAvoided(peer, for: tenant) else { return }
         let until = elapsed() + Self.avoidedTime

@@ -3,9 +3,9 @@ internal import PromQL
 
 /// What one querier asks another to compute: some steps of a query, or its aggregations over some series.
 struct QueryPart: Sendable {
-    /// With its lookback.
+    /// The request, with the lookback delta resolved.
     var request: QueryRequest
-    /// nil for all series, and then the whole expression.
+    /// The shards to aggregate; nil to evaluate the whole expression over all series.
     var shards: SeriesShards?
     /// Whether a rule of the tenant slows the query down.
     var isSlow: Bool
@@ -13,9 +13,9 @@ struct QueryPart: Sendable {
     var retention: Int64
 }
 
-/// What a ``QueryPart`` has come to.
+/// The result of a ``QueryPart``.
 struct PartResult: Sendable {
-    /// Of a part without shards.
+    /// The result of a part without shards.
     var steps: QueryResult?
     var aggregates = PartialAggregates()
     var fetched = FetchSummary()

@@ -18,7 +18,7 @@ final class SharedWork: Sendable {
     /// How often it is checked whether a part is late.
     private static let lookInterval = Duration.milliseconds(100)
 
-    /// With nil for this querier.
+    /// The queriers that share the query; nil stands for this querier.
     let team: [Peer?]
     private let stage: ShardStage
     private let peers: QuerierPeers

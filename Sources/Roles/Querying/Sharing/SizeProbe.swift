@@ -2,7 +2,7 @@ internal import Synchronization
 
 /// Ends the fetch of a query as soon as it is known to be large.
 final class SizeProbe: Sendable {
-    /// Beside its samples, a series takes as long as so many samples.
+    /// The fixed cost of a series, counted in samples.
     private static let seriesWeight = 100
 
     private let limit: Int

@@ -102,7 +102,8 @@ struct EvaluationStage: Sendable {
         )
     }
 
-    /// Most samples that are evaluated on the thread that fetched them, which takes about half a millisecond.
+    /// The maximum number of samples that are evaluated on the thread that fetched them, which takes about
+    /// half a millisecond.
     private static let smallSize = 16_384
 
     /// Whether the evaluation will surely be short: one step, few samples, and a text of ordinary length.

@@ -27,7 +27,7 @@ struct FetchStage: Sendable {
     let settings: QueryingSettings
     /// Limits how many queries fetch series at the same time; more would only make each other wait.
     let limiter: ConcurrencyLimiter
-    /// The same for fetches that may wait for a bucket; others must not wait for them.
+    /// A separate limiter for fetches that may wait for a bucket, so that they do not hold up the others.
     private let bucketLimiter: ConcurrencyLimiter
     private let admission: AdmissionStage
     private let evaluation = EvaluationStage()
@@ -43,7 +43,7 @@ struct FetchStage: Sendable {
         try await finish(query, try await fetch(query, .all))
     }
 
-    /// Does the same, unless some selectors turn out to be large; the result is then nil.
+    /// Fetches and evaluates a query in this querier; nil if the given selectors turn out to be large.
     func run(_ query: PlannedQuery, unlessLarge selectors: Set<Int>) async throws -> QueryResult? {
         let probe = SizeProbe(limit: settings.largeQuerySize)
         let fetched = try await probe.whileSmall {
@@ -58,7 +58,7 @@ struct FetchStage: Sendable {
     /// The caller counts what was fetched, because another querier may compute the same part meanwhile.
     func compute(_ query: PlannedQuery, _ shards: SeriesShards?) async throws -> PartResult {
         var query = query
-        // A large query saves nothing by it, and its result may be cached.
+        // A large query gains nothing from the catalog cache, and its result may be cached.
         query.usesCatalogCache = false
         let scope = shards.map {
             FetchScope.shards($0, of: ShardedAggregations(query.plan).selectors)

@@ -78,7 +78,7 @@ struct ResultsCacheStage: Sendable {
         _ pieces: ArraySlice<StepPieces.Piece>,
         _ keys: ArraySlice<ResultsCache.Key?>
     ) throws {
-        // The matchers of a read that has to end select nothing.
+        // Interrupted matchers select nothing, so the result of a cancelled read must not be cached.
         try query.read.check()
         // A warning may say that the answer was given without the store.
         guard result.warnings.isEmpty, !query.read.lacksIngester,

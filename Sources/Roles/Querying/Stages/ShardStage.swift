@@ -27,7 +27,7 @@ struct ShardStage: Sendable {
         return ShardedAggregations(query.plan).selectors
     }
 
-    /// nil if the query has to be computed here as a whole, which also tells what is wrong with it.
+    /// Evaluates the query in shards; nil if it has to run here as a whole, which also reports its errors.
     private func splitBySeries(
         _ query: PlannedQuery,
         _ selectors: Set<Int>

@@ -71,7 +71,7 @@ struct SplitStage: Sendable {
         return pieces.allSatisfy { $0.reach <= longest } ? (pieces, length) : nil
     }
 
-    /// nil if the pieces stay here: if they are small, or if there are so few that each is better divided by series.
+    /// The work to share with other queriers; nil if the pieces are small, or so few that sharding by series is better.
     private func sharedWork(for pieces: [PlannedQuery]) async throws -> SharedWork? {
         // Another querier would not know that a single tenant of a pattern gets its label.
         guard pieces.count > 1, case let set = pieces[0].request.tenants,
@@ -97,7 +97,7 @@ struct SplitStage: Sendable {
         _ work: SharedWork
     ) async throws -> QueryResult {
         try piece.read.check()
-        // By its date, so that a piece meets the same cache each time.
+        // The querier is chosen by the piece's date, so that a piece hits the same cache each time.
         let date = Int(((piece.request.end - 1) / (length * StepPieces.day)).magnitude)
         let part = try await work.compute(piece, nil, on: work.team[date % work.team.count])
         try shards.fetch.count(part.fetched, of: piece)
@@ -106,7 +106,7 @@ struct SplitStage: Sendable {
         return result
     }
 
-    /// How many pieces may be in memory in place of one, by the labels in the blocks of one of them.
+    /// The number of pieces that can be evaluated together, estimated from the labels in the blocks of one piece.
     private func fittingCount(of pieces: [PlannedQuery], length: Int64) async throws -> Int {
         let most = Self.together.days / Int(length)
         guard most > 1, pieces.count >= most else { return 1 }
@@ -198,7 +198,7 @@ extension PlannedQuery {
 }
 
 extension QueryTimings {
-    /// Turns the sums of pieces that ran at the same time into shares of the time that has passed.
+    /// Scales down the summed durations of concurrent pieces to the elapsed time.
     fileprivate mutating func shorten(to elapsed: Duration) {
         guard evalTotal > elapsed else { return }
         let factor = elapsed / evalTotal

@@ -11,7 +11,7 @@ struct MetricSizes {
     /// The label pages in which a metric begins or ends, in the order of the block.
     let neededPages: [NeededPage]
     private let block: LocatedBlock
-    /// For each metric.
+    /// The label pages of each metric.
     private let labelPages: [[NeededPage]]
 
     private var metrics: [BlockMetric] { block.directory.metrics }
@@ -46,7 +46,7 @@ struct MetricSizes {
             default: continue
             }
         }
-        // Timestamps, which the series of a scrape have in common, exemplars, and all other sections.
+        // The rest is shared out: the timestamps that series have in common, exemplars, and all other sections.
         Self.share(max(0, Double(block.record.size) - sizes.reduce(0, +)), by: samples, &sizes)
         return Self.rounded(sizes, toSum: block.record.size)
     }

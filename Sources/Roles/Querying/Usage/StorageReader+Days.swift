@@ -2,7 +2,7 @@ internal import ClusterInterface
 package import MetricsModel
 internal import PromQL
 
-/// Tells readers of all samples where to look.
+/// Lists the days that may have samples, for clients that read all samples.
 extension StorageReader {
     /// One UTC day of a tenant.
     package struct Day: Sendable, Equatable {

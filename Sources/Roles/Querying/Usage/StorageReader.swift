@@ -4,28 +4,28 @@ package import MetricsModel
 internal import PromQL
 internal import Scheduling
 
-/// What blocks have of some tenants.
+/// The storage that some tenants use in blocks.
 package struct MetricUsage: Sendable {
     package struct Metric: Sendable, Equatable {
         package let name: String
         package var sampleCount = 0
-        /// Bytes.
+        /// The size in bytes.
         package var size = 0
     }
 
     package var tenants: [StorageUsage] = []
-    /// The largest first, then by name; together they have the bytes of the tenants.
+    /// The metrics, largest first and then by name; their sizes add up to the tenants' total.
     package var metrics: [Metric] = []
 }
 
-/// Tells who has the bytes of the store.
+/// Reports the storage use of tenants and metrics.
 ///
 /// A block belongs to the time of its first sample, so ranges that follow each other count it once.
 package struct StorageReader: Sendable {
     let gate: ReadGate
     let metricSizes: MetricSizeCache
 
-    /// Most blocks whose directories and label pages are read together.
+    /// The maximum number of blocks whose directories and label pages are read together.
     private static let blocksPerStep = 32
 
     /// The bytes of each metric.
