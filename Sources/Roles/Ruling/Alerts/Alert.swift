@@ -11,7 +11,7 @@ public struct Alert: Sendable, Equatable, Codable {
         case inactive
     }
 
-    /// Identify the alert within its rule; with `alertname`.
+    /// The labels that identify the alert within its rule, including `alertname`.
     public var labels: Labels
     public var annotations: TextMap
     /// The value of the element; 0 for a histogram.
@@ -25,7 +25,7 @@ public struct Alert: Sendable, Equatable, Codable {
     public var resolvedAt: Int64?
     /// When it was last handed over to be sent.
     public var sentAt: Int64?
-    /// What the webhooks have taken that were there while it fired; nil until it fires.
+    /// The receipts of the webhooks that were configured while the alert fired; nil until it fires.
     var receipts: [WebhookReceipt]?
     /// Whether several tenants had rules when it began to fire; its labels stay the same until it ends.
     var hasTenantLabel: Bool?
@@ -33,7 +33,7 @@ public struct Alert: Sendable, Equatable, Codable {
     /// The annotation that says why an alert goes on firing although its rule does not find it.
     static let heldAnnotation = "engram_held"
 
-    /// Tells the alert from earlier ones with the same labels.
+    /// The start time, which distinguishes the alert from earlier ones with the same labels.
     var startsAt: Int64 { firedAt ?? activeAt }
 
     init(_ draft: AlertDraft, activeAt: Int64) {

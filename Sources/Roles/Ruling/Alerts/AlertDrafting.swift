@@ -6,17 +6,17 @@ internal import PromQL
 ///
 /// It pauses whenever a template needs the result of a query.
 struct AlertDrafting: Sendable {
-    /// The most steps and bytes of all expansions, as ``TemplateBudget`` counts them.
+    /// The maximum number of steps and bytes of all expansions, as ``TemplateBudget`` counts them.
     static let maximumSteps = 20_000_000
     static let maximumBytes = 512 << 20
-    /// The most different queries that the templates run.
+    /// The maximum number of different queries that the templates run.
     static let maximumQueryCount = 100
-    /// The most bytes of these queries and their results.
+    /// The maximum number of bytes of these queries and their results.
     static let maximumAnswerSize = 64 << 20
 
-    /// One for each element that is done.
+    /// The drafts of the elements that are expanded so far.
     private(set) var drafts: [AlertDraft] = []
-    /// What ``answer(_:)`` has to be called for before the expansion can go on.
+    /// The query whose result has to be passed to ``answer(_:)`` before the expansion can continue.
     private(set) var neededQuery: String?
 
     private let rule: Rule
@@ -135,7 +135,7 @@ struct AlertDrafting: Sendable {
     }
 
     private mutating func count(_ budget: TemplateBudget) throws(RuleFault) {
-        // Also an empty template takes time.
+        // Even an empty template takes time.
         steps += 1 + budget.steps
         bytes += budget.bytes
         guard steps <= Self.maximumSteps else {
@@ -153,7 +153,7 @@ struct AlertDrafting: Sendable {
         throw Self.fault("query more than \(Self.maximumAnswerSize) bytes")
     }
 
-    /// About the memory of a series as an element of an answer.
+    /// The approximate size in bytes of a series in a query result.
     private static func size(of series: SampledSeries) -> Int {
         series.labels.key.count + LargeTexts.sizeOfEntry * (series.labels.count + 2)
             + TemplateValue(series.value).size

@@ -6,13 +6,13 @@ public struct AlertList: Sendable, Equatable, Codable {
     /// How long resolved alerts are remembered, in milliseconds.
     static let resolvedRetention: Int64 = 15 * 60_000
 
-    /// The most alerts of ``undelivered``.
+    /// The maximum number of alerts of ``undelivered``.
     static let maximumUndelivered = 1000
 
     /// Sorted by labels.
     public private(set) var alerts: [Alert] = []
 
-    /// Alerts that have left ``alerts`` before a webhook has taken their end, oldest first; nil if there are none.
+    /// Alerts that left ``alerts`` before a webhook received their resolution, oldest first; nil if there are none.
     private(set) var undelivered: [Alert]?
 
     public init() {}
@@ -20,17 +20,17 @@ public struct AlertList: Sendable, Equatable, Codable {
     /// Pending and firing alerts.
     public var active: [Alert] { alerts.filter { $0.state != .inactive } }
 
-    /// As ``LargeTexts`` counts it.
+    /// The excess size of the alerts' texts; see ``LargeTexts``.
     var excess: Int { Self.excess(of: alerts) }
 
     /// Takes the result of an evaluation.
     ///
     /// - Parameters:
     ///   - hold: The alerts that go on firing although they are not in the result.
-    ///   - limit: The most active alerts; 0 for no limit.
-    ///   - room: For the texts of all alerts, also of those that have ended.
+    ///   - limit: The maximum number of active alerts; 0 for no limit.
+    ///   - room: The size limit for the texts of all alerts, including resolved ones.
     ///   - time: The evaluation time.
-    ///   - earlier: Since when alerts have been active that are new here.
+    ///   - earlier: The activation times of alerts that were active elsewhere before.
     /// - Throws: If two elements have the same labels, or if there are too many or too large alerts. Nothing has
     ///   changed then.
     mutating func update(
@@ -111,14 +111,14 @@ public struct AlertList: Sendable, Equatable, Codable {
         return alerts.contains { $0.state == .firing && !found.contains($0.labels) }
     }
 
-    /// Decides for firing alerts what has to be known before they are sent.
+    /// Sets the webhook receipts and the tenant label of firing alerts before they are sent.
     mutating func prepareSending(to webhooks: [String], hasSeveralTenants: Bool) {
         for index in alerts.indices where alerts[index].state == .firing {
             let known = alerts[index].receipts ?? []
             alerts[index].receipts = webhooks.map { webhook in
                 known.first { $0.webhook == webhook } ?? WebhookReceipt(webhook: webhook)
             }
-            // One that an earlier release has sent keeps its labels, too.
+            // An alert that an earlier release has sent keeps its labels, too.
             alerts[index].hasTenantLabel =
                 alerts[index].hasTenantLabel ?? (hasSeveralTenants && alerts[index].sentAt == nil)
         }
@@ -140,7 +140,7 @@ public struct AlertList: Sendable, Equatable, Codable {
         return due
     }
 
-    /// Notes what webhooks have taken.
+    /// Records the delivery receipts of webhooks.
     ///
     /// - Returns: Whether anything has changed.
     mutating func take(_ receipts: [Labels: [AlertReceipt]]) -> Bool {
@@ -175,9 +175,9 @@ public struct AlertList: Sendable, Equatable, Codable {
 
 /// The alerts of a rule that do not end, because samples are missing.
 struct AlertHold {
-    /// For people who get the alert.
+    /// The explanation for the recipients of the alert.
     var reason: String
-    /// nil for all that fire.
+    /// The labels of the held alerts; nil for all firing alerts.
     var alerts: Set<Labels>?
 
     func reason(for alert: Labels) -> String? { alerts?.contains(alert) ?? true ? reason : nil }

@@ -14,12 +14,12 @@ public struct AlertNotification: Sendable, Equatable {
     public var generatorURL: String
     /// Whether the alert was never handed over before.
     var isNew: Bool
-    /// What webhooks have taken, as far as the ruler knows.
+    /// The delivery receipts of webhooks, as far as the ruler knows them.
     var receipts: [WebhookReceipt]
     /// The labels that identify the alert within its rule.
     var ownLabels: Labels
 
-    /// About the bytes that it takes in a queue; the link is shared by all alerts of a rule.
+    /// The approximate size in bytes in a queue; the link is shared by all alerts of a rule.
     var size: Int {
         labels.size + annotations.size + ownLabels.key.count
             + LargeTexts.sizeOfEntry * (labels.count + annotations.count + 8)

@@ -10,7 +10,7 @@ package protocol AlertSink: Sendable {
     /// Drops the waiting alerts of groups that another process evaluates now; it sends them from their stored state.
     func forget(_ groups: Set<RuleGroupKey>)
 
-    /// What webhooks have taken since the last call.
+    /// The delivery receipts of webhooks since the last call.
     func takeReceipts() -> [AlertReceipt]
 
     /// Why alerts of a tenant are not delivered, without anything that only operators may see; nil if they are.

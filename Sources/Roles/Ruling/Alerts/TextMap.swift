@@ -14,7 +14,7 @@ public struct TextMap: Sendable, Hashable {
     /// The bytes of all names and texts.
     let size: Int
 
-    /// Of pairs with the same name, the last one counts.
+    /// Creates a map from pairs; if a name occurs twice, the last pair wins.
     public init(_ pairs: some Sequence<(String, String)>) {
         var entries = pairs.map { Entry(name: ByteString($0), text: ByteString($1)) }
         if zip(entries, entries.dropFirst()).contains(where: { $0.name >= $1.name }) {

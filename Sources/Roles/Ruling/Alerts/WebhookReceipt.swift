@@ -1,9 +1,9 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// What a webhook has taken of an alert; stored with the alert, so that no process sends it again.
+/// The state of an alert that a webhook has accepted; stored with the alert, so that no process sends it again.
 struct WebhookReceipt: Sendable, Equatable, Codable {
-    /// In the order in which a webhook gets them.
+    /// The delivery states, in the order in which a webhook goes through them.
     enum Status: Int, Sendable, Codable {
         case nothing
         case firing
@@ -13,7 +13,7 @@ struct WebhookReceipt: Sendable, Equatable, Codable {
     /// One of ``RulingSettings/webhooks``.
     var webhook: String
     var status = Status.nothing
-    /// When it was last taken, in milliseconds since the Unix epoch.
+    /// When the webhook last accepted the alert, in milliseconds since the Unix epoch.
     var takenAt: Int64 = 0
 
     init(webhook: String) { self.webhook = webhook }
@@ -23,7 +23,7 @@ struct WebhookReceipt: Sendable, Equatable, Codable {
     }
 }
 
-/// A receipt on its way back to the state of its alert.
+/// A webhook's receipt that has yet to be recorded in the state of its alert.
 package struct AlertReceipt: Sendable {
     let group: RuleGroupKey
     let labels: Labels

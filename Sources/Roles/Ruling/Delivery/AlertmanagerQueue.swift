@@ -1,6 +1,6 @@
 internal import ClusterInterface
 
-/// The alerts of a tenant that one Alertmanager has not taken yet: of each alert only the newest state.
+/// The alerts of a tenant that one Alertmanager has not accepted yet, with only the newest state of each.
 struct AlertmanagerQueue: ReceiverQueue {
     private struct Entry {
         var alert: AlertNotification
@@ -11,9 +11,9 @@ struct AlertmanagerQueue: ReceiverQueue {
 
     let receiver = "an Alertmanager"
 
-    /// Bytes; beyond them the oldest alerts are dropped.
+    /// The size in bytes above which the oldest alerts are dropped.
     var capacity: Int
-    /// By labels.
+    /// The queued alerts, by their labels.
     private var entries: [TextMap: Entry] = [:]
     /// The labels of all entries, oldest first.
     private var order: ArraySlice<TextMap> = []
@@ -54,7 +54,7 @@ struct AlertmanagerQueue: ReceiverQueue {
 
     mutating func finish(_ batch: AlertBatch, _ outcome: BatchOutcome, at now: Int64) {
         guard outcome != .failed else { return }
-        // Those that are not at the front any more were dropped meanwhile.
+        // Alerts that are no longer at the front were dropped meanwhile.
         for alert in batch.alerts where order.first == alert.labels {
             order.removeFirst()
             guard let entry = entries[alert.labels], entry.alert == alert else {

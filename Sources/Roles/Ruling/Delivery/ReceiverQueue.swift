@@ -5,7 +5,7 @@ internal import ClusterInterface
 /// Alerts stay in the queue while they are sent, and at most one batch is under way. Times are milliseconds since the
 /// Unix epoch.
 protocol ReceiverQueue: Sendable {
-    /// What takes the alerts, for messages: "a webhook".
+    /// The kind of receiver, for messages: "a webhook".
     var receiver: String { get }
     /// The alerts that wait.
     var count: Int { get }
@@ -23,7 +23,7 @@ protocol ReceiverQueue: Sendable {
     /// The alerts that have waited longest; nil if none wait.
     func batch(atMost count: Int, at now: Int64) -> AlertBatch?
 
-    /// Takes what has become of the last batch.
+    /// Records the outcome of the last batch.
     mutating func finish(_ batch: AlertBatch, _ outcome: BatchOutcome, at now: Int64)
 
     /// See ``AlertSink/forget(_:)``.
@@ -34,13 +34,13 @@ protocol ReceiverQueue: Sendable {
 }
 
 enum QueueLimits {
-    /// The most bytes of one queue; about 100,000 ordinary alerts.
+    /// The maximum number of bytes of one queue; about 100,000 ordinary alerts.
     static let capacity = 64 << 20
     /// The bytes that one queue may always have, so that the few alerts of a tenant go out whatever others do.
     static let leastCapacity = 64 << 10
     /// How long after its end an alert still waits, in milliseconds.
     static let maximumAge: Int64 = 86_400_000
-    /// The most alerts of one request.
+    /// The maximum number of alerts of one request.
     static let maximumBatchSize = 256
 }
 
@@ -64,10 +64,10 @@ enum DropReason: String, Sendable, CaseIterable {
     case queueFull = "queue_full"
     case refused
     case expired
-    /// Alertmanager has heard of it only as resolved.
+    /// The alert ended before delivery, so Alertmanager received it only as resolved.
     case ended
 
-    /// Follows "because".
+    /// The reason as a clause that follows "because" in a message.
     var text: String {
         switch self {
         case .queueFull: "too many waited"

@@ -13,7 +13,7 @@ struct TenantQueues: Sendable {
         var queue: any ReceiverQueue
         var memory: MemoryClaim
         var batchSize = QueueLimits.maximumBatchSize
-        /// The lowest is next.
+        /// The position in the round-robin order; the lowest is next.
         var turn: Int
         var failure: Failure?
         var lastDrop: (reason: DropReason, time: Int64)?
@@ -27,14 +27,14 @@ struct TenantQueues: Sendable {
         var retryAt: Int64
     }
 
-    /// The most requests at the same time; the HTTP client keeps as many connections to a server.
+    /// The maximum number of requests at the same time; the HTTP client keeps as many connections to a server.
     static let maximumRequests = 8
     /// The waits of a tenant whose requests fail.
     private static let backoff = Backoff(first: .milliseconds(500), longest: .seconds(15))
     /// How long a tenant is shown that alerts were dropped, in milliseconds.
     private static let dropMemory: Int64 = 900_000
 
-    /// Without alerts; the queue of each tenant begins as a copy.
+    /// An empty queue, which is copied for each new tenant.
     private let empty: any ReceiverQueue
     private let ledger: MemoryLedger
     private var lanes: [TenantID: Lane] = [:]
@@ -56,7 +56,7 @@ struct TenantQueues: Sendable {
     /// Since when the receiver takes no alerts of some tenant; nil if it takes all.
     var failingSince: Int64? { waiting.compactMap { lanes[$0]?.failure?.since }.min() }
 
-    /// The same alerts, for a receiver that takes the place of this one.
+    /// A copy of the queued alerts, for a receiver that replaces this one.
     var inherited: TenantQueues {
         var copy = self
         (copy.sending, copy.reports) = ([:], [])
@@ -139,7 +139,7 @@ struct TenantQueues: Sendable {
 
     /// A request has failed, and is tried again after a wait.
     ///
-    /// - Parameter cause: For the tenant.
+    /// - Parameter cause: The error text that the tenant sees.
     /// - Returns: Whether it is the first failure in a row.
     mutating func failed(
         _ batch: AlertBatch,

@@ -1,12 +1,12 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// What a webhook does not know yet of the alerts of a tenant: one message for each rule name.
+/// The alerts of a tenant that a webhook has yet to receive, in one message for each rule name.
 ///
 /// A webhook is told that an alert fires, then that it is resolved, each once, and again after ``repeatInterval`` while it
 /// fires. Rules hand over the same alerts much more often, with the receipts that they have stored.
 struct WebhookQueue: ReceiverQueue {
-    /// One time that an alert fires.
+    /// Identifies one firing of an alert.
     private struct Key: Hashable {
         let labels: TextMap
         let startsAt: Int64
@@ -46,15 +46,15 @@ struct WebhookQueue: ReceiverQueue {
         var turn = 0
     }
 
-    /// How often firing alerts are sent again; that of Alertmanager's default.
+    /// How often firing alerts are sent again; the same as Alertmanager's default.
     static let repeatInterval: Int64 = 4 * 3_600_000
-    /// How long after their end rules hand alerts over.
+    /// How long rules keep handing over an alert after it is resolved.
     private static let retention = AlertList.resolvedRetention
 
     let receiver = "a webhook"
     /// Identifies the webhook in receipts.
     private let webhook: String
-    /// Bytes; beyond them new alerts are dropped, until a rule hands them over again.
+    /// The size in bytes above which new alerts are dropped, until a rule hands them over again.
     var capacity: Int
     private var rules: [ByteString: Rule] = [:]
     private(set) var size = 0
@@ -71,7 +71,7 @@ struct WebhookQueue: ReceiverQueue {
 
     mutating func add(_ alerts: [AlertNotification], of group: RuleGroupKey) {
         for alert in alerts {
-            // Without a receipt, the alert has ended before there was this webhook.
+            // If there is no receipt, the alert ended before this webhook was configured.
             let stored = alert.receipts.first { $0.webhook == webhook }
             guard stored != nil || !alert.isResolved else { continue }
             add(
@@ -113,7 +113,7 @@ struct WebhookQueue: ReceiverQueue {
         count += 1
     }
 
-    /// The news of a rule, and then its other alerts that fire.
+    /// The undelivered alerts of one rule, followed by its other firing alerts.
     func batch(atMost count: Int, at now: Int64) -> AlertBatch? {
         let waiting = rules.lazy.filter { !$0.value.news.isEmpty }
         guard
@@ -152,7 +152,7 @@ struct WebhookQueue: ReceiverQueue {
             let key = Key(alert)
             guard var entry = rule.entries[key], entry.isWaiting else { continue }
             guard outcome == .taken else {
-                // It comes again when its rule hands it over.
+                // The alert is queued again when its rule next hands it over.
                 remove(key, from: &rule)
                 report.drop(.refused)
                 continue
@@ -179,7 +179,7 @@ struct WebhookQueue: ReceiverQueue {
         let gone = removeAll { entry in
             let age = now - entry.alert.endsAt
             guard entry.isWaiting else { return age > Self.retention }
-            // Nothing is known any more of a firing alert that is not handed over again.
+            // A firing alert that is not handed over again expires, because its state is unknown.
             return age > (entry.alert.isResolved ? QueueLimits.maximumAge : 0)
         }
         for entry in gone where entry.hasNews { report.drop(.expired) }

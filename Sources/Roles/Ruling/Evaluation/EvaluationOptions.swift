@@ -14,7 +14,7 @@ public struct EvaluationOptions: Sendable {
     /// Whether the recording of a metric may have stopped, during an outage or just after it; nil at other times.
     public var mayLackRecording: (@Sendable (ByteString) -> Bool)?
     public var hasSeveralTenants = false
-    /// Is charged for the alerts and series of the group; nil if they have no limit.
+    /// The claim that is charged for the alerts and series of the group; nil if they have no limit.
     var memory: MemoryClaim?
 
     public init() {}

@@ -41,18 +41,18 @@ enum LargeTexts {
 
     static func excess(size: Int) -> Int { max(0, size - ordinarySize) }
 
-    /// That of an alert.
+    /// The excess of an alert.
     static func excess(_ labels: Labels, _ annotations: TextMap) -> Int {
         excess(size: labels.key.count + annotations.size + sizeOfEntry * annotations.count)
     }
 
-    /// That of each series of a recording rule; only what the rule adds counts.
+    /// The excess of each series of a recording rule; only the labels that the rule adds count.
     static func excess(ofRecording rule: Rule) -> Int {
         let labels = rule.labels.reduce(0) { $0 + size(name: $1.name, text: $1.text) }
         return excess(size: rule.name.utf8.count + labels)
     }
 
-    /// That of everything that a rule remembers.
+    /// The excess of a rule's whole state.
     static func excess(of rule: Rule, _ state: RuleState) -> Int {
         rule.kind == .recording
             ? state.written.count * excess(ofRecording: rule) : state.alerts.excess

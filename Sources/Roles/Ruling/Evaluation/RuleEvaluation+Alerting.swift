@@ -26,7 +26,7 @@ extension RuleEvaluation {
                 try await result(of: rule.expression, at: sampleTime).elements
             )
         }
-        // That our own recording is absent is no news about the tenant.
+        // A gap in our own recording says nothing about the tenant, so it raises no new alerts.
         if let hold, hold.alerts == nil { drafts.removeAll { !active.contains($0.labels) } }
         try state.alerts.update(
             with: drafts,
@@ -87,7 +87,7 @@ extension RuleEvaluation {
         }
     }
 
-    /// Since when alerts have been active that another group, or a Prometheus server, has evaluated until now.
+    /// The activation times of alerts that another group, or a Prometheus server, has evaluated until now.
     private func earlierAlerts() async -> [Labels: Int64] {
         guard rule.pendingTime > 0 else { return [:] }
         let query = "ALERTS_FOR_STATE{alertname=\(QuotedText.quote(rule.name))}"

@@ -2,13 +2,13 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
 
-/// Tells results that have ended from those whose samples have not come yet.
+/// Distinguishes results that have ended from results whose samples have not arrived yet.
 ///
 /// Prometheus has no need for this, because it scrapes. Here a sender may be away, or its writes may be refused.
 extension RuleEvaluation {
     /// Why the result of a rule cannot be trusted to be complete.
     struct MissingSamples {
-        /// For people who get an alert.
+        /// The explanation for the recipients of an alert.
         var reason: String
         /// The result when the last samples came; nil if that is not known.
         var lastResult: [SampledSeries]?

@@ -3,7 +3,7 @@ internal import MetricsModel
 
 /// Recording rules.
 extension RuleEvaluation {
-    /// The most labels that a recording rule adds; the time for adding them grows with their square.
+    /// The maximum number of labels that a recording rule adds; the time for adding them grows with their square.
     static let maximumRecordedLabelCount = 1000
 
     /// Writes the results; while samples are missing it writes nothing, and catches up when they have come.

@@ -20,7 +20,7 @@ extension RuleFileReader {
         warnings.append(RuleProblem(reason, at: node.position))
     }
 
-    /// A name of the file for a message.
+    /// Quotes a name from the file for a message.
     static func quote(_ name: String) -> String { QuotedText.quote(MessageLimits.excerpt(name)) }
 
     /// The entries of a mapping; reports unknown names.

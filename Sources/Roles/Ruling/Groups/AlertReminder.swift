@@ -11,12 +11,12 @@ struct AlertReminder: Sendable {
 
     /// Whether the process before may have left alerts unsent.
     private var isTakenOver = false
-    /// Firing alerts are not sent before.
+    /// The earliest time at which firing alerts are sent.
     private var quietUntil: Int64 = 0
 
     init() {}
 
-    /// For a group that another process has evaluated until now.
+    /// Creates the reminder of a group that another process has evaluated until now.
     init(takingOver state: GroupState, at now: Int64, _ settings: RulingSettings) {
         isTakenOver = true
         // Its alerts may have ended long ago, and must not page again.

@@ -5,7 +5,7 @@
 ///
 /// Times are milliseconds since the Unix epoch.
 struct BacklogWait: Sendable {
-    /// Something that has to move on.
+    /// A source of samples that has to catch up.
     private struct Source {
         private var last: (position: Int64, time: Int64)?
 
@@ -47,7 +47,7 @@ struct BacklogWait: Sendable {
         recordings.renewPatience(at: now)
     }
 
-    /// Takes how far the sources have come.
+    /// Records the progress of the sources.
     ///
     /// - Parameters:
     ///   - recordedUntil: The earliest next evaluation time of the groups whose recordings are read; nil if there are none.

@@ -5,11 +5,11 @@ public struct DueGroup: Sendable {
     public let key: RuleGroupKey
     public let partition: HeldPartition
     public let group: RuleGroup
-    /// That of the last evaluation, adapted to the group.
+    /// The state after the last evaluation, adapted to the current rules of the group.
     public let state: GroupState
     /// The evaluation times that have passed, in order; never empty.
     public let times: [Int64]
-    /// Evaluation times before them that are too old to be made up for.
+    /// The number of earlier evaluation times that are too old to catch up on.
     public let missedCount: Int
     /// Whether the store is told before the evaluation, so that a death of the process counts against the group.
     ///

@@ -3,9 +3,9 @@ public struct EvaluatedGroup: Sendable {
     /// The name of its file, or the namespace in the configuration API.
     public var namespace: String
     public var group: RuleGroup
-    /// Adapted to the group.
+    /// The evaluation state, adapted to the current rules of the group.
     public var state: GroupState
-    /// Milliseconds.
+    /// The evaluation interval in milliseconds.
     public var interval: Int64
 
     public init(namespace: String, group: RuleGroup, state: GroupState, interval: Int64) {

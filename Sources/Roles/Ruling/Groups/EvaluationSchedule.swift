@@ -27,7 +27,7 @@ public struct EvaluationSchedule: Sendable, Equatable {
     ///
     /// - Parameters:
     ///   - last: The last evaluation, perhaps of a schedule with another interval.
-    ///   - oldest: Evaluations before this time are not made up for.
+    ///   - oldest: Missed evaluations before this time are skipped.
     public func due(
         after last: Int64,
         at now: Int64,

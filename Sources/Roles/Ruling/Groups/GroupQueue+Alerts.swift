@@ -5,7 +5,7 @@ internal import MetricsModel
 extension GroupQueue {
     /// The alerts that are to be sent without an evaluation.
     ///
-    /// - Parameter isHeld: Whether this worker may speak for a partition now.
+    /// - Parameter isHeld: Whether this worker holds a partition now.
     mutating func takeReminders(
         at now: Int64,
         if isHeld: (HeldPartition) -> Bool
@@ -70,7 +70,7 @@ extension GroupQueue {
         }
     }
 
-    /// Notes what webhooks have taken.
+    /// Records the delivery receipts of webhooks.
     mutating func take(_ receipts: [AlertReceipt]) {
         for (key, receipts) in Dictionary(grouping: receipts, by: \.group) {
             entries[key]?.receipts += receipts
@@ -78,7 +78,7 @@ extension GroupQueue {
         }
     }
 
-    /// Shows in the states of groups with alerts why these are not delivered.
+    /// Records delivery errors in the states of groups that have alerts.
     mutating func note(deliveryErrors error: (TenantID) -> String?) {
         for (key, entry) in entries where !running.contains(key) {
             let text = entry.state.hasAlerts ? error(key.tenant) : nil

@@ -38,7 +38,7 @@ extension GroupQueue {
         return (entries[key]?.backlog != nil, hasBecomeLate)
     }
 
-    /// Lets all groups of a tenant wait: one that is due only when the samples are there may still lack recordings.
+    /// Makes all groups of a tenant wait, because even a group that is due after the samples arrive may lack recordings.
     private mutating func beginWait(of tenant: TenantID) {
         for key in entries.keys where key.tenant == tenant && entries[key]?.backlog == nil {
             entries[key]?.backlog = BacklogWait()

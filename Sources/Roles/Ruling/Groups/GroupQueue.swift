@@ -1,7 +1,7 @@
 public import ClusterInterface
 public import MetricsModel
 
-/// The rule groups of all tenants, and when those are due that this worker evaluates.
+/// The rule groups of all tenants, and the schedule of the groups that this worker evaluates.
 ///
 /// Times are milliseconds since the Unix epoch.
 public struct GroupQueue: Sendable {
@@ -12,13 +12,13 @@ public struct GroupQueue: Sendable {
     /// Its evaluations are not repeated; the next ones wait until they are due by the clock of this worker.
     static let clockTolerance: Int64 = 60_000
 
-    /// From this many seconds on, storing a state twice adds little to an evaluation.
+    /// The duration from which an evaluation counts as long, so that storing its state twice adds little.
     private static let longEvaluationSeconds = 1.0
 
     let settings: RulingSettings
     /// All groups in force, whoever evaluates them.
     private(set) var groups: [RuleGroupKey: RuleGroup] = [:]
-    /// When those of the store were written.
+    /// The time at which each stored group was written.
     private var storedAt: [RuleGroupKey: Int64] = [:]
     /// The groups of each tenant that record a metric, by its name.
     private(set) var recorders: [TenantID: [ByteString: Set<RuleGroupKey>]] = [:]
@@ -49,7 +49,7 @@ public struct GroupQueue: Sendable {
 
     // MARK: Groups and partitions
 
-    /// Puts groups in force in place of all that there are.
+    /// Replaces all groups.
     ///
     /// - Parameter storedAt: When groups were written to the store; those of files are missing.
     public mutating func replaceGroups(
@@ -88,7 +88,7 @@ public struct GroupQueue: Sendable {
 
     /// Gives up all partitions that are not among these.
     ///
-    /// - Returns: Those that are new, which are to be passed to ``begin(_:with:at:)``.
+    /// - Returns: The new partitions, which have to be passed to ``begin(_:with:at:)``.
     public mutating func keep(_ current: Set<HeldPartition>) -> Set<HeldPartition> {
         partitions = partitions.filter { current.contains($0.value) }
         entries = entries.filter { partitions[$0.value.partition.number] == $0.value.partition }
@@ -98,7 +98,7 @@ public struct GroupQueue: Sendable {
 
     /// Begins to evaluate the groups of partitions.
     ///
-    /// - Parameter states: What their evaluation remembers, by whichever worker.
+    /// - Parameter states: The stored states of the groups, from whichever worker evaluated them.
     /// - Returns: The groups that are set aside, with their states.
     @discardableResult
     public mutating func begin(
@@ -188,7 +188,7 @@ public struct GroupQueue: Sendable {
 
     /// Lets alerting rules that have moved to another group, or whose group was renamed, keep their alerts.
     ///
-    /// - Parameter states: What the evaluations of all groups of the tenant remember, also of those that are gone.
+    /// - Parameter states: The states of all groups of the tenant, including removed groups.
     public mutating func takeOverAlerts(
         of tenant: TenantID,
         from states: [RuleGroupKey: GroupState]
@@ -210,8 +210,9 @@ public struct GroupQueue: Sendable {
     /// Each is taken by nobody else until ``end(_:)`` is called.
     ///
     /// - Parameters:
-    ///   - count: The most groups that are evaluated at the same time while a tenant has more than one. A tenant without a
-    ///     running evaluation does not wait for others, up to four times as many.
+    ///   - count: The maximum number of groups that are evaluated at the same time while a tenant has more
+    ///     than one. A tenant without a running evaluation does not wait for others, up to four times as
+    ///     many.
     ///   - mayBegin: Whether this worker may evaluate a partition now.
     public mutating func takeDue(
         at now: Int64,
@@ -284,7 +285,7 @@ public struct GroupQueue: Sendable {
         )
     }
 
-    /// Takes what an evaluation remembers.
+    /// Records the state after an evaluation.
     public mutating func evaluated(_ due: DueGroup, _ state: GroupState, at now: Int64) {
         guard var entry = entries[due.key], entry.partition == due.partition else { return }
         // The group may have changed meanwhile.

@@ -1,4 +1,4 @@
-/// Whether a group may be evaluated: not after it has ended processes, and not after its tenant was deleted.
+/// Whether a group may be evaluated: not after it has crashed processes, and not after its tenant was deleted.
 ///
 /// Both last until the group changes.
 struct GroupStanding: Sendable, Equatable, Codable {
@@ -15,7 +15,7 @@ struct GroupStanding: Sendable, Equatable, Codable {
 }
 
 extension GroupState {
-    /// After so many deaths in a row a group is set aside.
+    /// The number of consecutive crashes after which a group is suspended.
     public static let maximumDeathCount = 2
 
     /// Whether the group is not evaluated any more because processes died during its evaluations.
@@ -77,7 +77,7 @@ extension GroupState {
     /// - Parameter latestSlot: The last evaluation time up to now. The time while a group was stopped is not caught up on.
     mutating func take(_ version: GroupVersion, at now: Int64, latestSlot: Int64) {
         guard let old = standing else {
-            // Deletions from before the group was known here are none of its business.
+            // Tenant deletions from before the group was known here do not affect it.
             standing = GroupStanding(version: version, since: max(now, version.storedAt ?? now))
             return
         }

@@ -1,6 +1,6 @@
 internal import ClusterInterface
 
-/// Decides which groups may begin their first evaluation in a process, so that a death is blamed on the right one.
+/// Decides which groups may begin their first evaluation in a process, so that a crash is blamed on the right one.
 ///
 /// A suspect is a group that was under way when the last process died. Suspects go first and one at a time, while other
 /// groups that this process has not evaluated yet wait. Groups that it has evaluated are not held up.

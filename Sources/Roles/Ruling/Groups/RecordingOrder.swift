@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// The order in which the past of recording rules can be computed: each after those whose results it reads.
+/// The order in which recording rules can be backfilled: each after the rules whose results it reads.
 public struct RecordingOrder: Sendable {
     /// Rules that read their own results, directly or through each other.
     public struct Cycle: Error, CustomStringConvertible {
@@ -16,7 +16,7 @@ public struct RecordingOrder: Sendable {
     /// Positions of the rules.
     public let positions: [Int]
 
-    /// - Parameter rules: In the order of their file, which counts among rules that do not read each other.
+    /// - Parameter rules: The rules in file order, which is kept among rules that do not read each other.
     /// - Throws: ``Cycle``.
     public init(_ rules: [Rule]) throws(Cycle) {
         let needed = rules.map { rule in

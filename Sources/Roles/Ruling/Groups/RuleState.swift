@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// What the evaluation of a rule remembers.
+/// The state that a rule keeps between evaluations.
 public struct RuleState: Sendable, Equatable, Codable {
     public enum Health: String, Sendable, Codable {
         case unknown
@@ -23,9 +23,9 @@ public struct RuleState: Sendable, Equatable, Codable {
     /// The clock when the last evaluation began, in milliseconds since the Unix epoch; nil before the first one.
     public internal(set) var evaluatedAt: Int64?
     public internal(set) var evaluationSeconds = 0.0
-    /// What the last evaluation was computed from.
+    /// The number of samples that the last evaluation read.
     public internal(set) var samplesRead = 0
-    /// Evaluations that failed since the rule is there.
+    /// The number of failed evaluations since the rule was created.
     public internal(set) var failureCount = 0
     public internal(set) var alerts = AlertList()
     /// nil if the last evaluation found series, or none were needed.
@@ -38,7 +38,7 @@ public struct RuleState: Sendable, Equatable, Codable {
     var waitingSince: Int64?
     /// The last evaluation time at which an outage had stopped a recording that the rule reads.
     var lackedRecordingAt: Int64?
-    /// Whether the last evaluation failed for a cause that passes.
+    /// Whether the last evaluation failed with a transient error.
     var wasUnavailable: Bool?
 
     init(_ rule: Rule) {

@@ -8,7 +8,7 @@ public struct RulingSettings: Sendable {
     public var queryOffset: Int64 = 0
     /// How long after it was sent an alert is sent again.
     public var resendDelay: Int64 = 60_000
-    /// How far back evaluations are made up for that nobody could do in time.
+    /// How far back the ruler catches up on missed evaluations.
     public var catchUpTime: Int64 = 3_600_000
     /// Where users reach Engram or Grafana; begins the links in alerts.
     public var externalURL = ""
@@ -17,7 +17,7 @@ public struct RulingSettings: Sendable {
 
     /// The name of a label with the tenant that all alerts get; if it is empty, see ``Alert/hasTenantLabel``.
     public var tenantLabel = ""
-    /// Identify the webhooks in the states of alerts.
+    /// The IDs of the webhooks in the states of alerts.
     public var webhooks: [String] = []
 
     public init() {}

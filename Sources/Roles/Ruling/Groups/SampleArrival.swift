@@ -1,4 +1,4 @@
-/// How far the samples of a group's tenant have come; times are milliseconds since the Unix epoch.
+/// The arrival progress of the samples of a group's tenant; times are milliseconds since the Unix epoch.
 struct SampleArrival: Sendable, Equatable, Codable {
     /// The timestamp of the newest sample of a client; stored, because ingesters forget it when they start.
     var newest: Int64
@@ -11,7 +11,7 @@ struct SampleArrival: Sendable, Equatable, Codable {
 }
 
 extension GroupState {
-    /// - Parameter time: What the ingesters know; nil if nothing has come since they started.
+    /// - Parameter time: The newest timestamp in the ingesters; nil if no sample has arrived since they started.
     mutating func note(newestSent time: Int64?) {
         guard let time else { return }
         let newest = max(time, arrival?.newest ?? time)

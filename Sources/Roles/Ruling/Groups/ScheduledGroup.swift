@@ -10,7 +10,7 @@ struct ScheduledGroup: Sendable {
     var state: GroupState
     var schedule: EvaluationSchedule
     let partition: HeldPartition
-    /// No evaluation begins before.
+    /// The earliest time of the next evaluation.
     var retryAt: Int64 = 0
     /// Whether the cluster did not answer in the last evaluation.
     var isPostponed = false
@@ -30,7 +30,7 @@ struct ScheduledGroup: Sendable {
     /// Whether the ingesters knew a sample of the tenant's senders when the group was last due.
     var hadSentSamples = false
     var reminder = AlertReminder()
-    /// What has come during an evaluation, which works on a copy of the state.
+    /// The receipts that arrived during an evaluation, which works on a copy of the state.
     var receipts: [AlertReceipt] = []
 
     var isSuspect: Bool { state.deathCount > 0 }

@@ -3,7 +3,7 @@ internal import Foundation
 internal import Logging
 internal import MetricsModel
 
-/// The JSON in which the store keeps what the evaluation of a group remembers.
+/// The JSON form in which the store keeps the state of a group.
 extension GroupState {
     init(document: String) throws {
         let decoder = JSONDecoder()
@@ -30,7 +30,7 @@ extension GroupState {
 }
 
 extension RuleStore {
-    /// What the evaluations of groups remember; states that are not understood are logged and left out.
+    /// The stored states of groups; states that cannot be decoded are logged and omitted.
     ///
     /// - Parameters:
     ///   - tenant: nil for the groups of all tenants.

@@ -3,13 +3,13 @@ internal import MetricsModel
 
 /// The stored rule groups and the states of all groups, for a process that has to begin groups without the store.
 struct RuleCopy: Codable {
-    /// By version.
+    /// The stored groups, sorted by version.
     private(set) var groups: [RuleGroupRow] = []
     let states: [RuleStateRow]
     /// The number of stored groups for which there was no room.
     private(set) var omittedCount = 0
 
-    /// The most bytes of groups, and of states; the largest ones are left out.
+    /// The maximum number of bytes of groups, and of states; the largest ones are left out.
     private static let maximumSize = 4 << 20
     private static let pageSize = 100
 

@@ -13,9 +13,9 @@ internal import Telemetry
 /// a ConfigMap in such folders. A file with a mistake is refused as a whole, and what it had before stays in force.
 package final class RuleFolder: Sendable {
     private struct File {
-        /// nil if it cannot be read.
+        /// The content of the file; nil if it cannot be read.
         var bytes: Data?
-        /// Those of the last version without a mistake.
+        /// The parts of the last valid version.
         var parts: [RuleFile.Part]
         var isRefused = false
     }
@@ -40,7 +40,7 @@ package final class RuleFolder: Sendable {
     private let path: String
     /// The tenant of files that are in no subfolder.
     private let tenant: TenantID
-    /// Milliseconds of a clock that is never set.
+    /// The time of a monotonic clock, in milliseconds.
     private let uptime: @Sendable () -> Int64
     private let logger: Logger
     private let refused = Gauge(
@@ -108,7 +108,7 @@ package final class RuleFolder: Sendable {
         state.unused = unused
     }
 
-    /// One byte more than a file may have, at most; nil if it cannot be read.
+    /// Reads a file up to one byte beyond the size limit; nil if it cannot be read.
     private func contents(of name: String) -> Data? {
         guard let file = FileHandle(forReadingAtPath: path + "/" + name) else { return nil }
         defer { try? file.close() }
@@ -147,7 +147,7 @@ package final class RuleFolder: Sendable {
         return file
     }
 
-    /// Gathers the groups of all files; of two with the same names, that of the first file counts.
+    /// Collects the groups of all files; if two have the same names, the first file wins.
     private func collect(_ state: inout State) {
         (state.documents, state.isChanged) = ([:], true)
         var origins: [RuleGroupKey: ByteString] = [:]

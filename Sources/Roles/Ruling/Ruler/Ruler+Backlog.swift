@@ -3,7 +3,7 @@ internal import Logging
 internal import MetricsModel
 internal import Synchronization
 
-/// Finds out how far what a group reads has come.
+/// Tracks the progress of the samples and recordings that a group reads.
 extension Ruler {
     /// The process has not run for a while, so the senders may have a backlog.
     func noteInterruption(at now: Int64) { queue.withLock { $0.noteInterruption(at: now) } }

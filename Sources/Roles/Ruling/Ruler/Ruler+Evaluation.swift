@@ -157,7 +157,7 @@ extension Ruler {
         if let shown, shown != state { _ = await save(shown, of: due.key, due.partition) }
     }
 
-    /// Removes the mark of a group: stopping in order is no death.
+    /// Removes the evaluation mark of a group, so that a graceful stop does not count as a crash.
     private func leave(_ due: DueGroup, _ marked: GroupState) async {
         var state = marked
         state.endEvaluation(isComplete: false)
@@ -177,7 +177,7 @@ extension Ruler {
         where !state.rules[index].lastError.isEmpty {
             metrics.failures.increment()
             let error = state.rules[index].lastError
-            // The text of an outage has times in it.
+            // The error text of an outage contains times, so it changes between evaluations.
             let isSameOutage =
                 before.rules[index].wasUnavailable == true
                 && state.rules[index].wasUnavailable == true

@@ -5,14 +5,14 @@ package import MetricsModel
 internal import Scheduling
 internal import Synchronization
 
-/// Evaluates the rule groups that belong to this process, and keeps what their evaluations remember in the store.
+/// Evaluates the rule groups that belong to this process, and keeps their states in the store.
 ///
 /// Evaluations run side by side, one at a time for each group. Each ends with a row in the store, so that a restart changes
 /// nothing, and any other process can go on. While the store is away they go on without it.
 ///
 /// Times are milliseconds since the Unix epoch.
 package final class Ruler: Sendable {
-    /// What is known about the surroundings of all groups.
+    /// The conditions that affect all groups.
     struct Conditions {
         var hasSeveralTenants = false
         var isStoreAway = false
@@ -20,16 +20,16 @@ package final class Ruler: Sendable {
         var storeAwayAt: Int64?
     }
 
-    /// The most groups that are evaluated at the same time.
+    /// The maximum number of groups that are evaluated at the same time.
     static let maximumConcurrent = 8
 
     let evaluator: GroupEvaluator
-    /// What the states of the groups hold in the ledger.
+    /// The memory claims for the states of the groups.
     let claims = Mutex<[RuleGroupKey: MemoryClaim]>([:])
     let store: any RuleStore
     /// nil if tenants cannot be deleted.
     private let deletions: (any DeletionStore)?
-    /// Tells this start of the process from all others.
+    /// Identifies this run of the process.
     let process: String
     let clock: any ProcessClock
     /// nil if this process evaluates all groups.
@@ -41,7 +41,7 @@ package final class Ruler: Sendable {
     let logger: Logger
     let queue: Mutex<GroupQueue>
     let conditions = Mutex(Conditions())
-    /// How far the samples of each tenant have come, and its groups that other processes evaluate.
+    /// The progress of each tenant's samples, and of its groups that other processes evaluate.
     let newestSent = TenantAnswers<Int64?>()
     let storedSlots = TenantAnswers<[RuleGroupKey: Int64]>()
     let distributorAnswers = TenantAnswers<Bool>()
@@ -75,7 +75,7 @@ package final class Ruler: Sendable {
 
     var counts: GroupCounts { queue.withLock { $0.counts } }
 
-    /// Puts groups in force in place of all that there are.
+    /// Replaces all groups.
     ///
     /// - Parameters:
     ///   - storedAt: When groups were written to the store; those of files are missing.
@@ -208,7 +208,7 @@ package final class Ruler: Sendable {
 
     var isStoreAway: Bool { conditions.withLock { $0.isStoreAway } }
 
-    /// Evaluations do not wait for a store that is away.
+    /// Records whether the store is unavailable, so that evaluations do not wait for it.
     func note(isStoreAway: Bool, at now: Int64) {
         let wasAway = conditions.withLock { conditions in
             defer { conditions.isStoreAway = isStoreAway }

@@ -17,9 +17,9 @@ package struct RulerService: Service {
     private static let interval = Duration.milliseconds(250)
     /// How often to look for alerts that no evaluation has sent, in milliseconds.
     private static let alertInterval: Int64 = 2000
-    /// After a longer time between two looks, in milliseconds, the process has not run and taken no writes.
+    /// A longer gap between two checks, in milliseconds, means that the process was paused and accepted no writes.
     private static let longestPause: Int64 = 5000
-    /// The most states that are stored between two looks at the leases.
+    /// The maximum number of states that are stored between two looks at the leases.
     private static let maximumSaves = 100
     /// How often groups and states are copied for an outage, in milliseconds.
     private static let copyInterval: Int64 = 30_000

@@ -8,7 +8,7 @@ internal import Synchronization
 final class StoredRules: Sendable {
     private struct State {
         var groups: [RuleGroupKey: RuleGroup] = [:]
-        /// When each of them was written.
+        /// The time at which each group was written.
         var storedAt: [RuleGroupKey: Int64] = [:]
         /// All tenants that have or had groups.
         var tenants: Set<TenantID> = []

@@ -12,9 +12,9 @@ package final class WorkerLeases: Sendable {
     /// Sends a heartbeat to some ingesters, and returns what they have.
     private let heartbeats: @Sendable (String) async -> [String]
     private let store: any RuleStore
-    /// For operators who look at the leases.
+    /// The name that operators see as the holder of the leases.
     private let holder: String
-    /// Milliseconds of a clock that is never set.
+    /// The time of a monotonic clock, in milliseconds.
     private let clock: @Sendable () -> Int64
 
     /// - Parameter worker: Identifies this process among all that evaluate rules.
@@ -77,7 +77,7 @@ package final class WorkerLeases: Sendable {
     /// The store says that another process has the partition.
     func lost(_ partition: HeldPartition) { share.withLock { $0.lost(partition) } }
 
-    /// There are no groups, so nothing is renewed.
+    /// Records that no renewal is needed, because there are no groups.
     func rest() { share.withLock { $0.rest(at: clock()) } }
 
     /// Renews all leases, acquires more if there are free ones, and releases those beyond the share of this process.

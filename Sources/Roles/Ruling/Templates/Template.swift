@@ -13,7 +13,7 @@ public struct Template: Sendable {
         case needs(query: String)
     }
 
-    /// The most bytes of a message; it may quote any text of the template.
+    /// The maximum number of bytes of a message; it may quote any text of the template.
     static let maximumMessageSize = 1024
 
     public let source: String

@@ -1,6 +1,6 @@
 /// The result of `args`: values with the names `arg0`, `arg1` and so on.
 struct TemplateArguments {
-    /// The most results of `args` inside of each other.
+    /// The maximum nesting depth of results of `args`.
     ///
     /// Printing and freeing them is recursive.
     static let maximumDepth = 100
@@ -9,7 +9,7 @@ struct TemplateArguments {
     private let depth: Int
     /// As ``TemplateValue/size``.
     ///
-    /// Values can be shared, so it may double with each level; it stops above all limits.
+    /// Values can be shared, so the size may double with each level; it saturates above all limits.
     let size: Int
 
     init(_ values: [TemplateValue]) throws(TemplateFault) {

@@ -2,9 +2,9 @@
 ///
 /// Steps count nodes and operands. Bytes count the work within a step, and are spent before that work is done.
 final class TemplateBudget {
-    /// The most nodes and operands that one expansion evaluates.
+    /// The maximum number of nodes and operands that one expansion evaluates.
     static let maximumSteps = 100_000
-    /// The most bytes that one expansion reads and writes.
+    /// The maximum number of bytes that one expansion reads and writes.
     static let maximumBytes = 16 << 20
     /// The longest text in bytes, for the output and for the result of each function.
     static let maximumTextSize = 1 << 20

@@ -30,7 +30,7 @@ extension TemplateCall {
         }
     }
 
-    /// Equal ones keep their order.
+    /// Sorts samples by a label; equal samples keep their order.
     private func sorted(
         _ samples: [TemplateContext.Element],
         by name: String

@@ -1,6 +1,6 @@
 /// Why a template cannot be parsed.
 public struct TemplateError: Error, Equatable, CustomStringConvertible {
-    /// From 1.
+    /// The line number, starting at 1.
     public var line: Int
     public var reason: String
 

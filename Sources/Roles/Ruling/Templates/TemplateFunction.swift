@@ -1,9 +1,9 @@
 /// The functions that templates can call; raw values are their names.
 enum TemplateFunction: String, Sendable {
-    // Of Go's templates
+    // Functions of Go's templates
     case and, or, not, call, eq, ne, lt, le, gt, ge, html, index, js, len, print, printf, println
     case slice, urlquery
-    // Of Prometheus
+    // Functions of Prometheus
     case args, externalURL, first, graphLink, humanize, humanize1024, humanizeDuration
     case humanizePercentage, humanizeTimestamp, label, match, now, parseDuration, pathPrefix, query
     case reReplaceAll, safeHtml, sortByLabel, stripDomain, stripPort, strvalue, tableLink, title

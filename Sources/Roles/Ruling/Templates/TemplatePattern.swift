@@ -7,7 +7,7 @@ internal import PromQL
 struct TemplatePattern {
     /// The longest expression, and the longest replacement, in bytes.
     static let maximumSize = 8192
-    /// The most groups.
+    /// The maximum number of groups.
     ///
     /// The memory of a search grows with their square.
     static let maximumGroupCount = 256
@@ -32,7 +32,7 @@ struct TemplatePattern {
             // In Go's expressions the dot matches no line break.
             expression = try RegularExpression("(?-s:\(pattern))")
         } catch {
-            // Finding out that it is too large takes as long as all that a template may do.
+            // Detecting an oversized pattern takes as long as the whole budget of a template allows.
             if error.code == .patternTooLarge {
                 try call.budget.spend(bytes: TemplateBudget.maximumBytes - call.budget.bytes)
             }

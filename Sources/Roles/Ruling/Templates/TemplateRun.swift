@@ -10,9 +10,9 @@ struct TemplateRun {
         case nextElement
     }
 
-    /// The most calls of named parts inside of each other.
+    /// The maximum nesting depth of calls to named parts.
     static let maximumDepth = 50
-    /// The most actions and parentheses inside of each other, over all these calls.
+    /// The maximum nesting depth of actions and parentheses, across all calls.
     ///
     /// Each of them takes stack.
     static let maximumNesting = 300
@@ -115,7 +115,7 @@ struct TemplateRun {
 
     /// The number of elements that `range` visits, and the key and the value of each.
     ///
-    /// A loop may end at its first element, so only those are made beforehand whose cost is spent.
+    /// A loop may end at its first element, so elements are built in advance only if the budget is charged for them.
     private func elements(
         of value: TemplateValue
     ) throws(TemplateFault) -> (count: Int, element: (Int) -> (TemplateValue, TemplateValue)) {
@@ -178,7 +178,7 @@ struct TemplateRun {
         output += text
     }
 
-    /// Counts a level of recursion; the caller counts it out.
+    /// Enters a level of recursion; the caller decrements the count when it leaves.
     mutating func nest() throws(TemplateFault) {
         guard nesting < Self.maximumNesting else {
             throw .failed("more than \(Self.maximumNesting) nested actions and parentheses")

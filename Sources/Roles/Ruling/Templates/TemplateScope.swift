@@ -3,7 +3,7 @@ internal import MetricsModel
 /// The variables that are declared at a position of a template.
 struct TemplateScope {
     private var names: Set<ByteString> = []
-    /// The same, in the order of their declaration.
+    /// The variables in the order of their declaration.
     private var order: [ByteString] = []
 
     init(_ names: [String]) { for name in names { declare(name) } }

@@ -94,7 +94,7 @@ final class TemplateSampleList {
 }
 
 extension TemplateValue {
-    /// About the bytes of ``shown``, known without making it.
+    /// The approximate size in bytes of ``shown``, computed without building it.
     var size: Int {
         switch self {
         case .text(let value): value.utf8.count
@@ -132,7 +132,7 @@ extension TemplateValue {
 }
 
 extension Histogram {
-    /// At least as many as the numbers that `printf` can show.
+    /// An upper bound on the count of numbers that `printf` can show.
     var numberCount: Int {
         6 + 3 * (positive.counts.count + negative.counts.count) + customBounds.count
     }

@@ -9,7 +9,7 @@ public struct HeldPartition: Sendable, Hashable {
     /// The right to evaluate its groups; nil if there is only one process.
     public let lease: Lease?
 
-    /// Partitions of all groups; many more than processes, so that these have about equally many.
+    /// The number of partitions, far more than there are processes, so that each gets about the same share.
     public static let count = 64
 
     /// All partitions, for the only process.

@@ -9,7 +9,7 @@ public import ClusterInterface
 /// While the store is away, nobody can acquire a partition, so a worker goes on with its own. It cannot tell this from
 /// being cut off alone. Then two workers evaluate the same groups, which is better than none.
 ///
-/// Times are milliseconds of a clock that is never set.
+/// Times are milliseconds of a monotonic clock.
 public struct WorkerShare: Sendable {
     public enum Effect: Sendable, Equatable {
         /// Acquire the lease with this name.
@@ -20,7 +20,7 @@ public struct WorkerShare: Sendable {
 
     private struct Holding {
         var lease: Lease
-        /// From here on another worker may have it.
+        /// The time from which another worker may acquire the lease.
         var end: Int64
         /// Whether no further evaluation begins, because the worker has more than its share.
         var isLeaving = false
@@ -41,13 +41,13 @@ public struct WorkerShare: Sendable {
 
     /// The name of the lease that shows that the worker is there.
     private let presence: String
-    /// By the names of the leases.
+    /// The held leases, by name.
     private var holdings: [String: Holding] = [:]
     /// The renewals in a row that have failed.
     private var failureCount = 0
-    /// When the last renewal was asked for that succeeded, or was not needed.
+    /// The request time of the last renewal that succeeded or was not needed.
     private var renewedAt: Int64?
-    /// No partition is acquired before.
+    /// The earliest time at which a partition is acquired.
     private var acquiresFrom = Int64.min
 
     /// - Parameter worker: Identifies this process among all workers.

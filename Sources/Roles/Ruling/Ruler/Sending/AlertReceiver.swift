@@ -13,7 +13,7 @@ package final class AlertReceiver: AlertSink {
     /// - Throws: ``AlertsRefused``, or an error of the connection.
     package typealias Send = @Sendable (AlertBatch, TenantID) async throws -> Void
 
-    /// What has been dropped of a tenant since the last line in the log.
+    /// The dropped alerts of a tenant since the last log line.
     private struct Drops {
         var counts: [DropReason: Int] = [:]
         /// The last response that refused an alert for good.
@@ -38,7 +38,7 @@ package final class AlertReceiver: AlertSink {
 
     /// - Parameters:
     ///   - webhook: One of ``RulingSettings/webhooks``; nil for an Alertmanager.
-    ///   - former: One that has left, whose alerts wait for this one now.
+    ///   - former: A removed receiver whose queued alerts this one takes over.
     ///   - logger: Names the receiver.
     package init(
         webhook: String? = nil,

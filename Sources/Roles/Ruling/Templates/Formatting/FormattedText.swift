@@ -5,7 +5,7 @@ internal import PromQL
 struct FormattedText {
     /// The largest width and precision.
     private static let maximumSize = 10_000
-    /// The most characters of an argument's number with its brackets.
+    /// The maximum number of characters of an argument's number with its brackets.
     private static let maximumBracketSize = 24
 
     /// `%+08.2f`, in parts.
@@ -22,7 +22,7 @@ struct FormattedText {
 
     /// The rest of a format.
     ///
-    /// Characters would join a `%` with an accent after it.
+    /// It consists of scalars, because a `Character` would join a `%` with a following accent.
     private typealias Format = Substring.UnicodeScalarView
 
     private var result = ""
@@ -97,7 +97,7 @@ struct FormattedText {
         }
     }
 
-    /// About the bytes that formatting a value takes.
+    /// The approximate number of bytes that formatting a value takes.
     ///
     /// Width and precision apply to each of its parts.
     private static func size(of value: TemplateValue, _ directive: Directive) -> Int {
@@ -301,7 +301,7 @@ struct FormattedText {
         guard missing > 0 else { return text }
         if directive.isLeft { return text + String(repeating: " ", count: missing) }
         guard directive.hasZeros else { return String(repeating: " ", count: missing) + text }
-        // Zeros stand behind the sign.
+        // Padding zeros follow the sign.
         let sign = text.unicodeScalars.prefix(while: "+- ".unicodeScalars.contains)
         return String(sign) + zeros(missing) + String(text.unicodeScalars[sign.endIndex...])
     }

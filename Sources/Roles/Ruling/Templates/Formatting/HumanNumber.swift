@@ -1,18 +1,18 @@
 /// Numbers with four significant digits and a prefix, such as `12.35M`.
 enum HumanNumber {
-    /// With prefixes of powers of 1000.
+    /// Formats a number with prefixes for powers of 1000.
     static func decimal(_ value: Double) -> String {
         guard value.isFinite, value != 0 else { return FloatFormat.significant(value) }
         return value.magnitude < 1 ? small(value) : large(value, base: 1000, "kMGTPEZY")
     }
 
-    /// With prefixes of powers of 1024, such as `ki`.
+    /// Formats a number with prefixes for powers of 1024, such as `ki`.
     static func binary(_ value: Double) -> String {
         guard value.isFinite, value.magnitude > 1 else { return FloatFormat.significant(value) }
         return large(value, base: 1024, "kMGTPEZY", suffix: "i")
     }
 
-    /// With prefixes for thousandths, millionths and so on.
+    /// Formats a number with prefixes for thousandths, millionths and so on.
     static func small(_ value: Double) -> String {
         var value = value
         var prefix = ""

@@ -14,7 +14,7 @@ enum URLText {
 }
 
 extension Substring {
-    /// The first place of a text.
+    /// The range of the first occurrence of a text.
     fileprivate func range(of text: String) -> Range<Index>? {
         var start = startIndex
         while start < endIndex {

@@ -2,7 +2,7 @@ internal import PromQL
 
 /// Splits a template into tokens.
 struct TemplateLexer {
-    /// The most tokens of a template; each takes some ten bytes of memory, however short it is.
+    /// The maximum number of tokens of a template; each takes some ten bytes of memory, however short it is.
     static let maximumTokenCount = 200_000
     /// The longest name or number in bytes.
     static let maximumWordSize = 4096
@@ -243,7 +243,7 @@ struct TemplateLexer {
         (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte)
     }
 
-    /// Letters, digits, `_`, and all of other scripts.
+    /// Whether a byte can be part of a name: a letter, a digit, `_`, or any non-ASCII byte.
     private static func isNameByte(_ byte: UInt8) -> Bool {
         isDigit(byte) || byte == UInt8(ascii: "_") || byte >= 0x80
             || (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(byte | 0x20)

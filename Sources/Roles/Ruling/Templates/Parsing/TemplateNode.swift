@@ -35,7 +35,7 @@ indirect enum TemplateOperand: Sendable {
     case dot
     case noValue
     case literal(TemplateLiteral)
-    /// With its dollar sign; `$` is the data at the start of the template.
+    /// A variable, including its dollar sign; `$` is the data at the start of the template.
     case variable(String)
     case function(TemplateFunction)
     case parentheses(TemplatePipeline)

@@ -11,7 +11,7 @@ struct TemplateParser {
     /// The variables that every template has.
     static let variables = ["$", "$labels", "$externalLabels", "$externalURL", "$value"]
 
-    /// The most actions and parentheses that can be open at one position.
+    /// The maximum number of actions and parentheses that can be open at one position.
     static let maximumNesting = 100
 
     /// Parts that `define` and `block` have named.

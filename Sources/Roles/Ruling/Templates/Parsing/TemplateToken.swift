@@ -8,9 +8,9 @@ enum TemplateToken: Equatable {
     case space
     /// A function or keyword.
     case word(String)
-    /// With its dollar sign.
+    /// A variable, including its dollar sign.
     case variable(String)
-    /// Without its dot.
+    /// A field name, without its dot.
     case field(String)
     case dot
     case string(String)
