@@ -3,7 +3,7 @@ struct AlertEndpoint: Sendable {
     var url: AlertReceiverURL
     /// The server of ``url`` that gets them; nil to connect by its name.
     var server: FoundServer?
-    /// Otherwise it is an Alertmanager.
+    /// Whether the receiver is a webhook rather than an Alertmanager.
     var isWebhook = false
     /// Whether requests have the token of the common Alertmanagers, which a tenant must not learn.
     var getsToken = false

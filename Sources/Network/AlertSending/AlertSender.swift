@@ -83,7 +83,7 @@ package final class AlertSender: Service {
 
     func run() async throws {
         guard !alertmanagers.isEmpty || !webhooks.isEmpty else {
-            // A service that ends ends the process.
+            // Keep running, because the process exits when any service returns.
             try? await gracefulShutdown()
             return
         }

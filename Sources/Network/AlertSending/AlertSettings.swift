@@ -10,15 +10,15 @@ package struct AlertSettings: Sendable, Equatable {
     /// The file with the token for the common Alertmanagers; empty if there is none.
     package var alertmanagerTokenFile = ""
     package var webhooks: [AlertReceiverURL] = []
-    /// Authorities beside those of the system.
+    /// The file with certificate authorities that are trusted in addition to the system's.
     package var tlsTrustRootsFile = ""
-    /// This and the next one are set together, or not at all.
+    /// The client certificate; it and the key file are set together, or not at all.
     package var tlsCertificateFile = ""
     package var tlsKeyFile = ""
 
     package init() {}
 
-    /// Identify the webhooks in the stored states of alerts, which must not have their secret URLs.
+    /// The IDs of the webhooks for the stored states of alerts, which must not contain their secret URLs.
     package var webhookIDs: [String] {
         webhooks.map { url in
             let bytes = Array((url.origin + url.path).utf8)

@@ -72,7 +72,7 @@ struct AlertTransport: Sendable {
     ) async throws {
         let status = response.status.code
         if (200..<300).contains(status) {
-            // A webhook may answer as it likes, but an Alertmanager sends no page.
+            // A webhook may send any response, but a web page cannot come from an Alertmanager.
             guard !endpoint.isWebhook, await isWebPage(response) else { return }
             throw AlertsRefused(status: status, detail: "a web page answers, not an Alertmanager")
         }
@@ -85,7 +85,7 @@ struct AlertTransport: Sendable {
         throw AlertsRefused(status: status, detail: text.map { String(buffer: $0) } ?? "")
     }
 
-    /// The type does not tell alone, as some servers call every text HTML.
+    /// Whether a response is a web page; the content type is not enough, because some servers label every text as HTML.
     private static func isWebPage(_ response: HTTPClientResponse) async -> Bool {
         let type = response.headers.first(name: "content-type") ?? ""
         guard type.lowercased().hasPrefix("text/html") else { return false }

@@ -152,7 +152,7 @@ final class AlertmanagerSet: AlertSink {
         func stays(_ member: Member) -> Bool { member.server.map(found.contains) ?? false }
         let gone = state.members.filter { !stays($0) }.map(\.receiver)
         for receiver in gone { receiver.leave() }
-        // An Alertmanager that comes back with another address gets what waited for it.
+        // An Alertmanager that comes back with another address inherits its queued alerts.
         let former = gone.max { $0.count < $1.count }
         var known = Set(state.members.compactMap(\.server))
         let new = found.filter { known.insert($0).inserted }.map { server -> Member in

@@ -5,7 +5,7 @@ internal import NIOHTTP1
 
 /// The query service of a Jaeger.
 package struct JaegerServer: Sendable {
-    /// The most bytes of an answer.
+    /// The maximum number of bytes of an answer.
     private static let maximumSize = 16 << 20
 
     private let url: URLComponents

@@ -9,7 +9,7 @@ internal import NIOSSL
 ///
 /// Redirects are not followed, because they lead to addresses that the operator has not named.
 package struct OutgoingRequests: Sendable {
-    /// Names proxies, as in `https_proxy`, and in `SSL_CERT_FILE` authorities besides those of the system.
+    /// The environment, which names proxies (`https_proxy`) and additional certificate authorities (`SSL_CERT_FILE`).
     package let environment: [String: String]
     /// Longest time without progress: while connecting, sending, and reading the head or the body of the response.
     let silenceLimit: Duration

@@ -8,7 +8,7 @@ public struct PageRequest: Sendable {
     public var server: ServerURL
     /// Sent as bearer token.
     public var token: String?
-    /// Seconds until the whole answer has arrived.
+    /// The timeout for the whole response, in seconds.
     public var timeout = 5.0
 
     /// Bytes of an answer that are read at most.

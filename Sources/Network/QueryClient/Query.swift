@@ -6,7 +6,7 @@ internal import NIOHTTP1
 public struct Query: Sendable, Equatable {
     /// The time that the query is evaluated at; the server checks the texts.
     public enum Time: Sendable, Equatable {
-        /// Now, without a text.
+        /// An instant query at the given time; nil means now.
         case instant(String?)
         case range(start: String, end: String, step: String)
     }
@@ -15,7 +15,7 @@ public struct Query: Sendable, Equatable {
     public enum Layout: Sendable, Equatable {
         /// A line for each series with all its labels, for scripts.
         case table
-        /// For people.
+        /// A compact layout for people to read.
         case pretty
         /// The answer of the server as it is.
         case json
@@ -32,7 +32,7 @@ public struct Query: Sendable, Equatable {
     public var layout = Layout.table
     /// Whether the server also sends how it evaluates the query.
     public var explains = false
-    /// Seconds until the whole answer has arrived.
+    /// The timeout for the whole response, in seconds.
     public var timeout = 150.0
 
     /// Bytes of an answer that are read at most.
@@ -46,7 +46,7 @@ public struct Query: Sendable, Equatable {
     /// Sends the query and lays the answer out.
     ///
     /// - Parameter environment: Names the proxies, as in `https_proxy`, and trusted authorities: `SSL_CERT_FILE`.
-    /// - Throws: ``QueryFailure`` where there is no answer.
+    /// - Throws: ``QueryFailure`` if there is no response.
     public func run(environment: [String: String] = [:]) async throws -> QueryOutput {
         let configuration = HTTPClient.Configuration.single(
             environment: environment,

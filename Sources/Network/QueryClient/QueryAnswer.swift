@@ -4,7 +4,7 @@ internal import Foundation
 struct QueryAnswer: Decodable {
     struct Content: Decodable {
         let result: Result
-        /// The plan, where it was asked for.
+        /// The plan, if it was requested.
         let explain: String?
 
         private enum CodingKeys: String, CodingKey {

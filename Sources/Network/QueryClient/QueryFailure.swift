@@ -27,7 +27,7 @@ public struct QueryFailure: Error, Equatable, CustomStringConvertible {
         let server = server.authority
         description =
             switch error {
-            // Connections to an IP address fail with the first, those to a name with the second.
+            // Connections to an IP address fail with `IOError`, and connections to a name with `NIOConnectionError`.
             case let error as IOError: Self.text(of: error, at: server)
             case let error as NIOConnectionError: Self.text(of: error)
             case let error as HTTPClientError: Self.text(of: error, of: server, timeout)

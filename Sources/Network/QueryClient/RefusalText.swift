@@ -1,4 +1,4 @@
-/// Says what a server has refused in the words of the command line.
+/// Rewrites a server's refusal in terms of command-line options.
 enum RefusalText {
     /// Characters of a query that are shown on each side of a mistake.
     private static let context = 60

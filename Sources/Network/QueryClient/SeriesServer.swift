@@ -38,15 +38,15 @@ public struct SeriesServer: Sendable {
         public var name: String
         /// Its file or namespace.
         public var file: String
-        /// Seconds.
+        /// The evaluation interval in seconds.
         public var interval: Double
     }
 
     /// Bytes of a result that are read at most.
     private static let maximumAnswerSize = 32 << 20
-    /// Seconds until a whole answer has arrived.
+    /// The timeout for a whole response, in seconds.
     private static let timeout: Int64 = 150
-    /// How often a request is sent while the server has no time for it.
+    /// The maximum number of attempts while the server is busy.
     private static let maximumTries = 30
     /// The longest wait between two tries, in seconds.
     private static let maximumPause = 30

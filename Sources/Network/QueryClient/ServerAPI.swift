@@ -10,7 +10,7 @@ public struct ServerAPI: Sendable {
     private let token: String?
     private let environment: [String: String]
 
-    /// Seconds until a whole answer has arrived.
+    /// The timeout for a whole response, in seconds.
     private static let timeout: Int64 = 30
     /// Bytes of an answer that are read at most.
     private static let maximumAnswerSize = 256 << 20

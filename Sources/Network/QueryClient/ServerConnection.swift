@@ -11,7 +11,7 @@ package final class ServerConnection: Sendable {
         package let contentType: String
         /// Whether the body has a length, or chunks; otherwise only closing the connection ends it.
         package let hasMarkedEnd: Bool
-        /// Seconds.
+        /// The header `Retry-After`, in seconds.
         package let retryAfter: Int?
         /// The next bytes of the body, and nil at its end; throws ``QueryFailure``.
         package let next: () async throws -> [UInt8]?
@@ -22,7 +22,7 @@ package final class ServerConnection: Sendable {
     private let token: String?
     private let client: HTTPClient
 
-    /// Most seconds without a byte.
+    /// The maximum number of seconds without a byte.
     ///
     /// Servers end their own work on a request after two minutes or so.
     private static let silenceLimit: Int64 = 600

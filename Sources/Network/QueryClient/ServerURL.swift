@@ -3,14 +3,14 @@ internal import Foundation
 /// Where a server is: `https://HOST:PORT/PREFIX`.
 public struct ServerURL: Sendable, Equatable, CustomStringConvertible {
     let scheme: String
-    /// Without the brackets of an IPv6 address.
+    /// The host, without the brackets of an IPv6 address.
     let host: String
     let port: Int
     /// What stands before `/api/v1` in paths, without a slash at its end.
     private(set) var prefix: String
     /// Whether the URL had no path.
     private var isPrefixAssumed: Bool
-    /// From `https://USER:PASSWORD@HOST`.
+    /// The user in `https://USER:PASSWORD@HOST`.
     let user: String?
     let password: String?
 
@@ -65,7 +65,7 @@ public struct ServerURL: Sendable, Equatable, CustomStringConvertible {
     /// `HOST:PORT`.
     var authority: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
 
-    /// Without credentials.
+    /// The URL without credentials.
     public var description: String { "\(scheme)://\(authority)\(prefix)" }
 
     /// Percent escapes for all but letters, digits and `-._~`.

@@ -19,7 +19,7 @@ package struct ReadFailure: Error, Equatable, CustomStringConvertible {
     package var description: String
     /// The HTTP status; nil if it was fine or there is none.
     package var status: Int?
-    /// Seconds that the server wants to be left alone.
+    /// The retry delay that the server asks for, in seconds.
     var retryAfter: Int?
 
     /// The limits on a server's error text: the bytes that are read, and the characters that are shown.
@@ -47,7 +47,7 @@ package struct ReadFailure: Error, Equatable, CustomStringConvertible {
             switch status {
             case 413, 504: .tooMuch
             case 400, 422: limit ?? .final
-            // A limit on the rate of requests passes, and smaller requests would only be more.
+            // A rate limit is transient, and smaller requests would only increase their number.
             case 429: text.contains("memory") ? .tooMuch : .passing
             case 500, 503: limit ?? .passing
             case 408, 499, 502: .passing

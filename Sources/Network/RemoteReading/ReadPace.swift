@@ -4,14 +4,14 @@ internal import MetricsModel
 struct ReadPace: Equatable {
     /// The length of the next request's time range, in milliseconds.
     private(set) var length = ReadServer.dayLength / 8
-    /// Answers since a limit was hit.
+    /// The number of responses since a limit was hit.
     private var calmCount = Self.patience
 
     /// A day halved ten times, which is 84 s.
     static let minimumLength = ReadServer.dayLength >> 10
     /// Samples of an answer that a server gives within seconds.
     private static let usualSampleCount = 16_000_000
-    /// Answers without a limit after which a longer time is tried again.
+    /// The number of responses within the limits after which a longer time range is tried again.
     private static let patience = 16
 
     /// The first part of a range.

@@ -14,7 +14,7 @@ extension ReadServer {
     /// The days, oldest first, and what the user has to know of them.
     package struct Plan: Sendable, Equatable {
         package var days: [Day] = []
-        /// Samples that the server cannot give.
+        /// Warnings about samples that the server cannot return.
         package var warnings: [String] = []
         package var notes: [String] = []
     }
@@ -74,7 +74,7 @@ extension ReadServer {
         return Plan(days: days, warnings: answer["warnings"]?.strings ?? [])
     }
 
-    /// The number of the first day with series, by halving.
+    /// The number of the first day with series, found by binary search.
     private func oldestDay(before end: Int64) async throws -> Int64 {
         func fail(_ reason: String) -> ReadFailure {
             ReadFailure(.final, "cannot find the oldest sample of \(url): \(reason); give --start")

@@ -17,7 +17,7 @@ package struct ReadServer {
     /// The labels that a Prometheus adds to each series of remote read, unless the series has them.
     package private(set) var externalLabels = Labels.empty
 
-    /// How often a request is sent while its failure may pass; the pauses between them add up to a minute.
+    /// The maximum number of attempts after transient failures; the pauses between them add up to a minute.
     static let maximumTries = 7
     /// The maximum number of seconds between two tries.
     private static let maximumPause = 60
@@ -63,7 +63,7 @@ package struct ReadServer {
         return reply
     }
 
-    /// Gets an answer in JSON, again while its failure may pass.
+    /// Gets a JSON response, and retries after transient failures.
     func json(_ name: String, _ parameters: [(String, String)] = []) async throws -> JSON {
         let query = parameters.map { "\(Self.escaped($0))=\(Self.escaped($1))" }
         return try await retrying {
@@ -78,7 +78,7 @@ package struct ReadServer {
         }
     }
 
-    /// Runs the body again while its failure may pass.
+    /// Runs the body, and retries after transient failures.
     func retrying<Value>(_ body: () async throws -> Value) async throws -> Value {
         for attempt in 1... {
             do {

@@ -22,7 +22,7 @@ struct SeriesAssembly {
         merge = SampleMerge(emptying: &none)
     }
 
-    /// Adds chunks; `take` gets the series before if they belong to another one.
+    /// Adds chunks; if they begin a new series, the previous series is passed to `take`.
     mutating func add(_ labels: Labels, _ chunks: [ReadAnswer.ReceivedChunk], _ take: Take) throws {
         try begin(labels, take)
         for chunk in chunks {
@@ -119,7 +119,7 @@ struct SeriesAssembly {
         }
     }
 
-    /// The indexes of the times within a range, by time; of equal times the first.
+    /// The indexes of the times within a range, sorted by time; only the first of equal times is kept.
     private static func order(of times: [Int64], in range: TimeRange) -> [Int] {
         var indexes = times.indices.filter { range.contains(times[$0]) }
         guard zip(times, times.dropFirst()).contains(where: >=) else { return indexes }

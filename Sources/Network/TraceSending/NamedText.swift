@@ -33,7 +33,7 @@ package struct NamedText: Sendable, Equatable {
         name + "=" + value.replacing("%", with: "%25").replacing(",", with: "%2C")
     }
 
-    /// Whether HTTP allows it as a header; the client's error for another would show the value.
+    /// Whether it is a valid HTTP header; the client's error for an invalid one would reveal the value.
     package var isHeader: Bool {
         !name.contains("/") && value.utf8.allSatisfy { $0 >= 0x20 && $0 < 0x7F }
     }

@@ -9,7 +9,7 @@ struct SpanTransport: Sendable {
     /// The receiver has answered with an error.
     struct Refusal: Error, CustomStringConvertible {
         let status: UInt
-        /// How long the receiver asks to be left alone (OTLP, "Throttling").
+        /// The retry delay that the receiver asks for (OTLP, "Throttling").
         var retryAfter: Duration?
 
         /// Whether the same request may succeed later (OTLP, "Retryable Response Codes").

@@ -35,7 +35,7 @@ final class Call: Sendable {
     private let state: Mutex<State>
 
     /// - Parameters:
-    ///   - channel: The stream's, whose handler passes on to this call what it receives.
+    ///   - channel: The stream's channel, whose handler passes received frames to this call.
     ///   - window: The size of the stream's window in bytes.
     init(channel: any Channel, window: Int = TransportSettings.windowSize) {
         self.channel = channel

@@ -132,7 +132,7 @@ final class CallServer: Sendable {
             CallHandler(call, .server, limit: settings.maximumMessageSize)
         )
         change { $0.taskCount += 1 }
-        // Not a child task: to get into a group and to watch the stream from there would wake three more threads.
+        // Not a child task, because joining a group and watching the stream from there would wake three more threads.
         let task = Task {
             await answer(call)
             change { $0.taskCount -= 1 }

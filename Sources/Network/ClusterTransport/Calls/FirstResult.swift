@@ -1,4 +1,4 @@
-/// Runs tasks at the same time, and returns or throws what the first one does that ends.
+/// Runs tasks concurrently, and returns the result or throws the error of the first one to finish.
 ///
 /// The others are cancelled then; the function returns when they have ended, too.
 func first<Result: Sendable>(

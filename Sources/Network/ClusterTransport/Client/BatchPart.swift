@@ -61,7 +61,7 @@ struct BatchPart {
         }
     }
 
-    /// A number that the part does not have becomes one that the whole batch does not have.
+    /// Maps a sample number of this part to the whole batch; an invalid number stays invalid.
     private func numberInWhole(_ number: UInt32) -> UInt32 {
         var left = Int(number)
         for range in numbers {

@@ -93,7 +93,9 @@ struct PushWindow<Waiter> {
         return nil
     }
 
-    /// While the server answers, only a tenant with an old write of its own is refused: its writes may be what takes long.
+    /// Whether to refuse a tenant's write because the server is slow.
+    ///
+    /// While the server answers, only a tenant with an old pending write is refused, as its writes may be the cause.
     private func isSlow(for tenant: TenantID, at now: ContinuousClock.Instant) -> Bool {
         guard let deadline = nextDeadline else { return false }
         let oldDeadline = now - settings.slowAfter + settings.writeTimeout

@@ -28,7 +28,7 @@ extension TenantStatistics: ListItem {
             seriesCount: seriesCount,
             activeSeriesCount: activeCount,
             sampleRate: Double(bitPattern: try reader.integer(UInt64.self)),
-            // An ingester speaks only for itself.
+            // These statistics come from a single ingester.
             ingesterCount: 1
         )
     }

@@ -34,7 +34,7 @@ struct TraceMessage: WireMessage {
 }
 
 extension TraceHeaders {
-    /// Takes them from the headers of a call.
+    /// Reads the trace context from the headers of a call.
     init(_ headers: HPACKHeaders) {
         self.init()
         for (name, value, _) in headers { add(name, value) }

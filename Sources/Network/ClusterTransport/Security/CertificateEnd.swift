@@ -1,4 +1,4 @@
-/// The end of a certificate in a file, and when somebody should have replaced it.
+/// The expiry time of a certificate in a file, and the time by which it should be replaced.
 ///
 /// All times are in seconds since 1970.
 public struct CertificateEnd: Sendable, Equatable {
@@ -6,7 +6,7 @@ public struct CertificateEnd: Sendable, Equatable {
     public let notAfter: Int64
     /// When to begin with warnings: 14 days before the end, or after three quarters of a short life.
     ///
-    /// Certificates that are renewed by themselves are renewed earlier.
+    /// Automatic renewal happens earlier than that.
     public let noticeAt: Int64
 
     private static let longestNotice: Int64 = 14 * 86_400

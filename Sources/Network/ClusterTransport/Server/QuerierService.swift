@@ -33,7 +33,7 @@ struct QuerierService: CallService {
         }
     }
 
-    /// Takes the same time wherever the first difference is.
+    /// Compares a text with the key in constant time.
     private func isKey(_ text: String) -> Bool {
         zip(text.utf8, key.utf8).reduce(text.utf8.count ^ key.utf8.count) { $0 | Int($1.0 ^ $1.1) }
             == 0

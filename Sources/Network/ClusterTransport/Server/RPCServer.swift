@@ -1,7 +1,7 @@
 internal import NIOCore
 internal import Synchronization
 
-/// Listens for the calls of other processes, and stops in order.
+/// Listens for the calls of other processes, and shuts down gracefully.
 package final class RPCServer: Sendable {
     private let address: SocketAddress
     private let settings: TransportSettings

@@ -6,7 +6,7 @@ actor CredentialCache {
     private let clock: SigningClock
     private let logger: Logger
     private var renewal = CredentialRenewal()
-    /// Belongs to no request, because all of them share its result; the time limits of its transport end it.
+    /// The running fetch, which all requests share and none owns; the time limits of its transport end it.
     private var fetch: Task<Void, Never>?
 
     init(_ fetcher: CredentialFetcher, clock: SigningClock, logger: Logger) {
@@ -41,7 +41,7 @@ actor CredentialCache {
                 return renewal.record(.success(fresh), at: clock.now)
             } catch {
                 let failure = error as? AttemptFailure ?? AttemptFailure(.refusal, "\(error)")
-                // A service that is silent has had enough time.
+                // A timeout is not retried, because the service has had enough time.
                 if failure.reason == .fault,
                     case .retry(let wait) = retries.step(
                         after: .fault,

@@ -39,7 +39,7 @@ struct CredentialRenewal {
                 (validUntil, nextFetch) = (.max, now + Self.interval)
                 return
             }
-            // If they seem to have ended, our clock may be wrong; the bucket decides.
+            // If the credentials seem to have expired, our clock may be wrong; the bucket decides.
             validUntil = max(end, now + Self.interval)
             nextFetch = max(end - Self.lead, (now + validUntil) / 2)
         }

@@ -20,7 +20,7 @@ enum ProfileFile {
         }
         guard let fields else { throw file.error("it has no profile [\(profile)]") }
         func value(_ name: String) -> String? { fields.last { $0.name == name }?.value }
-        // The keys beside these would have other permissions than the author expects.
+        // The static keys in such a profile would have other permissions than its author expects.
         for name in ["role_arn", "credential_process"] where value(name) != nil {
             throw file.error("\(name) in the profile [\(profile)] is not supported")
         }

@@ -2,7 +2,7 @@
 struct S3Credentials: Sendable, Equatable {
     let id: String
     let secret: Secret
-    /// Temporary credentials have one.
+    /// The session token of temporary credentials.
     let token: Secret?
     /// The expiry time in milliseconds since the Unix epoch; nil if the end is not known.
     let expiration: Int64?

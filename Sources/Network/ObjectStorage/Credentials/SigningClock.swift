@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import Synchronization
 
-/// The time of day as the bucket has it: that of this machine, until the bucket refuses it.
+/// The clock for signing requests: the local time, corrected to the bucket's time once the bucket refuses it.
 final class SigningClock: Sendable {
     private let clock: any ProcessClock
     private let offset = Atomic<Int64>(0)

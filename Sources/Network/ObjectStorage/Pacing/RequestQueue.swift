@@ -8,7 +8,7 @@ struct RequestQueue<Request> {
     private let limit: Int
     private var running = 0
     private var runningInBackground = 0
-    /// No list is empty.
+    /// The waiting requests of each tenant; no list is empty.
     private var waiting: [TenantID?: ArraySlice<Request>] = [:]
     /// The keys of ``waiting``; the first is next.
     private var order: ArraySlice<TenantID?> = []

@@ -15,7 +15,7 @@ struct Silence {
         end = .min
     }
 
-    /// Records an attempt that has had its full time; one among others that are answered means nothing.
+    /// Records an attempt that timed out; it is ignored if other requests were answered meanwhile.
     mutating func recordTimeout(since start: Int64, at now: Int64) {
         if lastResponse <= start { end = now + Self.duration }
     }

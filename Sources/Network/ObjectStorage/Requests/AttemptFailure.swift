@@ -15,7 +15,7 @@ struct AttemptFailure: Error, Equatable {
         case wrongClock(serverTime: Int64)
         /// Other credentials may help.
         case staleCredentials
-        /// The status refuses, but the body with the code is lost; that code might allow a retry.
+        /// The status is an error, but the body with the error code is lost; that code might allow a retry.
         case cutRefusal
         case refusal
         case missing

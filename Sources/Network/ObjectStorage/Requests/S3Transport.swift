@@ -175,7 +175,7 @@ final class S3Transport: Sendable {
                 .fault,
                 "the proxy refused the connection to \(origin); no_proxy names servers without one"
             )
-        // Not its description, which may have the values of headers.
+        // The error's description is not used, because it may contain header values.
         default:
             AttemptFailure(.fault, "the connection to \(origin) failed: \(error.shortDescription)")
         }

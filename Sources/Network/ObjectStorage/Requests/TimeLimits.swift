@@ -20,6 +20,6 @@ struct TimeLimits: Sendable {
         return limits
     }
 
-    /// Ends a response that comes a byte at a time.
+    /// The timeout for a whole transfer of a size, which ends a response that arrives a byte at a time.
     func whole(forSize size: Int) -> Duration { whole + .seconds(size / Self.minimumSpeed) }
 }

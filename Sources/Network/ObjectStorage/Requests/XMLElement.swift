@@ -8,7 +8,7 @@ struct XMLElement: Sendable, Equatable {
     private var content: [UInt8] = []
 
     private static let maximumDepth = 16
-    /// A page of 1000 objects has about a tenth of this.
+    /// The maximum number of elements, about ten times as many as a page of 1000 objects has.
     private static let maximumElementCount = 100_000
 
     private init(name: String) { self.name = name }

@@ -28,7 +28,7 @@ struct AuditMiddleware: RouterMiddleware {
         }
     }
 
-    /// A route that takes GET first only shows something, unless the request has parameters.
+    /// Whether a request is an operator's change; a GET without parameters is not, if GET is the route's usual method.
     private func isChange(_ request: Request) -> Bool {
         guard route.scope == .admin, route.changesState else { return false }
         return ![.get, .head].contains(request.method) || route.methods.first != .get

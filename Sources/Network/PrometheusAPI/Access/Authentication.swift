@@ -23,7 +23,7 @@ public enum Authentication: Sendable {
         return named
     }
 
-    /// The request with the tenants that its path names in the header.
+    /// The request with the tenants from its path copied into the header.
     ///
     /// So the same rules hold for both. A proxy that sets the header cannot be bypassed, because both have to agree.
     func naming(_ request: Request, _ context: APIContext) throws -> Request {

@@ -15,7 +15,7 @@ enum SitePolicy {
         )
     }
 
-    /// Whether a page with another origin than this server sent the request; clients other than browsers are none.
+    /// Whether a page of another origin sent the request; false for clients other than browsers.
     static func isForeign(_ request: HTTPRequest) -> Bool {
         if let site = fetchSite.flatMap({ request.headerFields[$0] }) {
             return site != "same-origin" && site != "none"
@@ -28,8 +28,8 @@ enum SitePolicy {
 
     /// Whether a program sent a GET request on purpose.
     ///
-    /// Browsers send GET for each link that someone follows, and for links and pictures that no one has looked at. Their
-    /// names all begin with the same word. Programs that check links send HEAD.
+    /// Browsers send GET for each link that someone follows, and for links and pictures that no one has
+    /// looked at. Their user agents all begin with the same word. Programs that check links send HEAD.
     static func isDeliberate(_ request: HTTPRequest) -> Bool {
         request.method == .get && request.headerFields[.userAgent]?.hasPrefix("Mozilla/") != true
     }

@@ -12,7 +12,7 @@ public struct CatalogAPI: Sendable {
     /// Milliseconds since the Unix epoch.
     private let now: @Sendable () -> Int64
     let spoolDirectories: [String]
-    /// Knows what the catalog may lack; nil if nothing does.
+    /// The querier that warns of data which the catalog may lack; nil if there is none.
     package var querier: Querier?
 
     /// The maximum number of days of one request.

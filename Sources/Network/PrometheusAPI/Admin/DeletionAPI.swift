@@ -10,7 +10,7 @@ internal import Querying
 ///
 /// Queries leave deleted samples out as soon as the request is answered. Compaction removes their bytes later.
 public struct DeletionAPI: Sendable {
-    /// Ends what would write to a tenant again, such as its rules.
+    /// Stops everything that would write to a tenant again, such as its rules.
     ///
     /// If it throws, nothing is deleted.
     public var willDeleteTenant: @Sendable (TenantID) async throws -> Void = { _ in }

@@ -2,7 +2,7 @@ internal import Hummingbird
 
 /// Parameters of a request, from the URL and from a form body; repeated names keep their order.
 struct FormParameters {
-    /// Few, and each is read once: a search costs less than a table.
+    /// The parameters; they are few and each is read once, so a linear search costs less than a dictionary.
     private var pairs: [(name: String, value: String)] = []
     /// The parameters that may be read; nil for any.
     private let declared: [Route.Parameter]?

@@ -71,7 +71,7 @@ struct ExpositionText: ExpositionWriter {
         if let bound { bytes.writeString("le=\"\(bound)\",") }
         // Otherwise the client would add its own `instance`.
         if sample.labels.value(of: "instance") == nil { bytes.writeString("instance=\"\",") }
-        // The last comma gives way to the bracket.
+        // The closing brace replaces the last comma.
         bytes.moveWriterIndex(to: bytes.writerIndex - 1)
         bytes.writeString(
             isOpenMetrics

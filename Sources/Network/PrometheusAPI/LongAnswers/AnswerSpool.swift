@@ -80,7 +80,7 @@ struct AnswerSpool: Sendable {
         last = ByteBuffer()
     }
 
-    /// A body of these bytes, with others before some of them.
+    /// A response body of these bytes, with other bytes inserted at some offsets.
     ///
     /// - Parameters:
     ///   - insertions: By ascending offset.
@@ -119,8 +119,8 @@ struct AnswerSpool: Sendable {
         func part(of range: Range<Int>) throws -> ByteBuffer {
             guard range.lowerBound < stored, let file else {
                 let start = last.readerIndex + range.lowerBound - stored
-                // A writer takes any part at once. It waits with the last kilobyte, and so keeps the claim, until the
-                // client has the rest.
+                // A writer accepts any part at once. Writing the last kilobyte separately makes it wait, and
+                // so keep the claim, until the client has the rest.
                 let count = range.count > 64 << 10 ? range.count - 1024 : range.count
                 return last.getSlice(at: start, length: count) ?? ByteBuffer()
             }

@@ -36,7 +36,7 @@ enum FeaturesJSON {
         "search_fuzz_alg_subsequence", "time_range_labels", "time_range_series",
     ]
 
-    /// Words of the language, and what it can do.
+    /// The keywords and features of the language that are always enabled.
     private static let always = [
         "at_modifier", "bool", "by", "group_left", "group_right", "ignoring", "negative_offset",
         "offset", "on", "per_query_lookback_delta", "per_step_stats", "subqueries", "without",

@@ -34,7 +34,7 @@ extension QueryAPI {
         )
     }
 
-    /// A number with a comma after each thousand.
+    /// Formats a number with commas as thousands separators.
     private static func grouped(_ number: Int) -> String {
         let rest = "\(number % 1000)"
         guard number >= 1000 else { return rest }

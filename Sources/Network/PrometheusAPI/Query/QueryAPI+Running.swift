@@ -4,7 +4,7 @@ internal import JSONCoding
 internal import MetricsModel
 internal import Querying
 
-/// The requests of this querier that run, and what the last ones cost.
+/// Routes for the running requests of this querier, and for the costs of recent ones.
 extension QueryAPI {
     var runningRoutes: [Route] {
         let id = Route.Parameter("id", "the `id` in the list", example: "1")

@@ -1,7 +1,7 @@
 internal import MetricsModel
 
 extension HistogramColumns {
-    /// Adds an empty bucket where the last populated bucket of the histogram before is gone.
+    /// Adds an empty bucket if a histogram lacks the last populated bucket of the previous one.
     ///
     /// Prometheus finds a reset by comparing buckets. Of those beyond the last one of the new histogram it looks only at
     /// the first, and misses the reset if that one was empty. Its own storage pads histograms in the same way.
@@ -21,7 +21,7 @@ extension HistogramColumns {
 }
 
 extension Histogram.Buckets {
-    /// These buckets, with an empty one if they end before the last populated one of others.
+    /// These buckets, padded with an empty one if they end before the last populated bucket of `others`.
     ///
     /// - Parameter shift: By how much the schema of the others is higher.
     fileprivate func reaching(_ others: Self, shift: Int) -> Self {

@@ -8,7 +8,7 @@ internal import Synchronization
 
 /// Charges the tenant of a request for what the request holds, until its handler has returned.
 final class RequestMemory: Sendable {
-    /// A body is there as it was received, as text and as decoded values.
+    /// The number of copies of a body in memory: as received, as text and as decoded values.
     private static let copiesOfBody = 3
 
     /// The memory account of the request whose response is being written.

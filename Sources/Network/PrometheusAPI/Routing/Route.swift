@@ -65,7 +65,7 @@ struct Route: Sendable {
         access == .operators ? paths : paths + paths.map { Self.tenantPrefix + $0 }
     }
 
-    /// The usual one first; HEAD comes with GET.
+    /// The methods of the route, the usual one first; GET implies HEAD.
     let methods: [HTTPRequest.Method]
     /// All paths of the route, the usual one first; `{name}` stands for one part of a path.
     let paths: [String]
@@ -74,7 +74,7 @@ struct Route: Sendable {
     let changesState: Bool
     /// The scope that an access token needs; nil if the route needs no token.
     let scope: Scope?
-    /// A scope that is enough too.
+    /// An alternative scope that also grants access.
     var otherScope: Scope?
     /// Whether it is a method of gRPC, whose answers all have the status 200 on the wire.
     var isGRPC = false

@@ -73,7 +73,7 @@ extension Router where Context == APIContext {
                 }
             }
         }
-        // Last, because routes that are added before do not get them.
+        // These are added last, because middleware does not apply to routes that were added before it.
         add(middleware: OtherMethods(routes: routes))
         add(middleware: UnknownPaths())
     }

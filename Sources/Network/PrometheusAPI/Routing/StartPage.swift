@@ -21,7 +21,7 @@ enum StartPage {
             "Lists what the process serves.",
             answers: [200: "a page"]
         ) { request, _ in
-            // Probes and scripts do not name HTML; they get the answer that they always got.
+            // Probes and scripts do not ask for HTML, so they are not redirected.
             let isBrowser = request.headers[.accept]?.contains("text/html") == true
             return leadsToInterface && isBrowser && request.uri.path != list
                 ? WebRedirect.response(to: request)

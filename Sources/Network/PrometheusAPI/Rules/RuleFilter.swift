@@ -6,7 +6,7 @@ internal import Ruling
 struct RuleFilter {
     struct Page {
         var groups: [EvaluatedGroup]
-        /// For the request of the next page; nil after the last one.
+        /// The token for requesting the next page; nil after the last page.
         var nextToken: String?
     }
 

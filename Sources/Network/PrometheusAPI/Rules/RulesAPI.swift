@@ -66,7 +66,7 @@ public struct RulesAPI: Sendable {
         return .json(json)
     }
 
-    /// Whether a request for a path that the configuration API has too wants this one.
+    /// Whether a request to a path that is shared with the configuration API is meant for this API.
     static func isAsked(by request: Request, _ context: APIContext) -> Bool {
         guard request.uri.path.hasSuffix("/api/v1/rules") else { return false }
         let accepted = request.headers[.accept]?.lowercased() ?? ""

@@ -26,7 +26,7 @@ struct SearchRequest {
     private let isCaseSensitive: Bool
     private let order: Order
 
-    /// Milliseconds before now.
+    /// The default length of the time range, in milliseconds before now.
     private static let usualRange: Int64 = 3_600_000
     private static let maximumTerms = 32
 

@@ -99,7 +99,7 @@ private enum JaroWinkler {
     static func similarity(_ left: [Unicode.Scalar], _ right: [Unicode.Scalar]) -> Double {
         let (short, long) = left.count <= right.count ? (left, right) : (right, left)
         guard !short.isEmpty else { return 0 }
-        // Equal characters may be so far apart.
+        // The maximum distance between matching characters.
         let reach = max(long.count / 2 - 1, 0)
         var isTaken = [Bool](repeating: false, count: long.count)
         var matches: [Unicode.Scalar] = []

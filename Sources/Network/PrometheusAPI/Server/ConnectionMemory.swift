@@ -76,7 +76,7 @@ final class ConnectionMemory: ChannelInboundHandler {
     }
 
     private func enlargeBuffer(of channel: any Channel) {
-        // Large buffers only save time, so they leave half of the limit to long heads.
+        // Large buffers are only an optimization, so they leave half of the limit for long request heads.
         guard ledger.size(of: .connections) < ledger.limit(of: .connections) / 2 else { return }
         buffer = ledger.claim(of: .anonymous, for: .connections)
         // A second buffer is made while a handler still has the first.

@@ -17,7 +17,7 @@ final class GracefulClose: ChannelDuplexHandler {
     private struct Request {
         var version: HTTPVersion
         var keepsAlive: Bool
-        /// Whether the client has not got the permission to send the body that it waits for.
+        /// Whether the client still waits for `100 Continue` before it sends the body.
         var awaitsPermission: Bool
     }
 
@@ -153,7 +153,7 @@ final class GracefulClose: ChannelDuplexHandler {
         }
     }
 
-    /// Whether the client waits with the body of the only request, and the response makes it needless.
+    /// Whether the client of the only request still withholds its body, which the response makes unnecessary.
     ///
     /// Some clients then send their next request without the body, which would be taken for it.
     private var isBodyWithheld: Bool {
@@ -194,7 +194,7 @@ final class GracefulClose: ChannelDuplexHandler {
         }
     }
 
-    /// Gives the client up if it took nothing since the last look.
+    /// Disconnects the client if it has read nothing since the last check.
     private func watchProgress(_ context: ChannelHandlerContext, buffered: Int) {
         schedule(in: stallTimeout, context) { [self] in
             let left = bufferedBytes(context)

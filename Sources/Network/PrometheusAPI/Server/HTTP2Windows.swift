@@ -101,7 +101,7 @@ final class HTTP2Windows: ChannelInboundHandler {
             send(passedSize, to: id)
             return true
         }
-        // Large windows only save time, so they leave half of the limit to long heads.
+        // Large windows are only an optimization, so they leave half of the limit for long request heads.
         guard ledger.size(of: .connections) < ledger.limit(of: .connections) / 2 else {
             return false
         }

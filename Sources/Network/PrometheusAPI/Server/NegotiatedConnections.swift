@@ -108,7 +108,7 @@ extension HTTPServerBuilder {
 }
 
 extension Request {
-    /// The request as the router can refuse it if the method is a rare one, such as PROPFIND.
+    /// The request with a rare method, such as PROPFIND, replaced by one that the router can refuse.
     fileprivate var withKnownMethod: Request {
         guard !Router<APIContext>.methods.contains(method) else { return self }
         var head = head

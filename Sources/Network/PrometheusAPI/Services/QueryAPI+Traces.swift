@@ -5,7 +5,7 @@ internal import Scheduling
 internal import Traffic
 
 extension QueryAPI {
-    /// A byte of JSON takes about so many once it is read.
+    /// The approximate number of bytes that one byte of JSON takes after parsing.
     private static let parsedSize = 6
 
     /// Traces have no labels that a token's selector could test, so such tokens are refused.
@@ -42,7 +42,7 @@ extension QueryAPI {
             in: try serviceRange(context, parameters),
             wantsFailures: try parameters.flag("failed")
         )
-        // No place among the tenant's queries is taken while Jaeger is waited for.
+        // Waiting for Jaeger does not count against the tenant's concurrency limit for queries.
         let found = try await traceServers.withServer(of: tenant) { send in
             try await search.run { parameters in
                 do {

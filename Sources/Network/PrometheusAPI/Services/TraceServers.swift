@@ -1,7 +1,7 @@
 package import MetricsModel
 internal import Synchronization
 
-/// The Jaeger of each tenant that the operator has given one.
+/// The Jaeger servers that the operator has configured for tenants.
 package final class TraceServers: Sendable {
     /// Sends the parameters of a search, and returns the body of the answer; the closure gets the size of each part.
     package typealias Search =

@@ -42,7 +42,7 @@ public struct WebAPI: Sendable {
     }
 
     private let facts: Facts
-    /// Tenants that requests have named in vain.
+    /// The tenants that requests have named and that the server ignores.
     private let ignoredTenants: @Sendable () -> [String]
     /// A folder in the place of the embedded files; empty if there is none.
     private let directory: String
@@ -122,7 +122,7 @@ public struct WebAPI: Sendable {
             switch caller?.tenants {
             case .only(let tenants): tenants.map(\.name)
             case .all: nil
-            // A proxy may have named them.
+            // A proxy may have named the tenants.
             case nil: context.requestedTenants.map { [$0.text] }
             }
         return JSONBuffer([

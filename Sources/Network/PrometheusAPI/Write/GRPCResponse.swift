@@ -81,7 +81,7 @@ extension WriteFailure {
     var rpcCode: Int {
         switch status {
         case .forbidden: 7  // PERMISSION_DENIED
-        // It is final, because it comes without a time to try again.
+        // Clients do not retry this code, because it comes without a retry delay.
         case .contentTooLarge: 8  // RESOURCE_EXHAUSTED
         case .unsupportedMediaType: 12  // UNIMPLEMENTED
         case .tooManyRequests, .serviceUnavailable: 14  // UNAVAILABLE

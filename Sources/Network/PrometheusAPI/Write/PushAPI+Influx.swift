@@ -71,7 +71,7 @@ extension PushAPI {
         let compression = try WriteContent.compression(named: request.headers[.contentEncoding])
         let reader = BodyReader(format, compression)
         let outcome = try await endpoint.store(request, context, with: reader)
-        // After these two words Telegraf does not send the batch again. For success it takes only 204.
+        // Telegraf does not retry a batch after "partial write", and accepts only 204 as success.
         var response =
             outcome.message.map {
                 Self.influxResponse(to: WriteFailure(.badRequest, "partial write: " + $0))

@@ -100,7 +100,7 @@ extension PushAPI {
             )
         }
         let parameters = FormParameters(urlOf: request, context)
-        // A misspelt one would store other series or times.
+        // A misspelled parameter would store the wrong series or times.
         if let name = parameters.firstUndeclared {
             throw WriteFailure(
                 .badRequest,

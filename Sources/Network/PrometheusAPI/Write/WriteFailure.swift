@@ -35,7 +35,7 @@ struct WriteFailure: Error {
         }
     }
 
-    /// Gives a response in the form of a protocol the status, and the time to try again.
+    /// Adds the status and the retry delay to a protocol-specific response.
     func completing(_ response: Response) -> Response {
         var response = response
         response.status = status

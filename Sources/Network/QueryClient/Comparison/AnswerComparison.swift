@@ -9,7 +9,7 @@ struct AnswerComparison {
     /// Points up to this time, in milliseconds, are not compared.
     var rangeStart: Int64?
 
-    /// Most differences that are described.
+    /// The maximum number of differences that are described.
     private static let maximumDifferences = 3
 
     /// What is different, in words; empty if the answers agree.
@@ -19,7 +19,7 @@ struct AnswerComparison {
         switch (first.data?.result, second.data?.result) {
         case (let first?, let second?): return differences(first, second)
         case (nil, nil):
-            // The texts of errors are for people.
+            // Only the error types are compared, because the texts are meant for people.
             let kinds = [first, second].map { $0.errorType ?? "error" }
             return kinds[0] == kinds[1] ? [] : ["A fails with \(kinds[0]), B with \(kinds[1])"]
         case (nil, _): return ["only A fails: \(first.error ?? "no data")"]

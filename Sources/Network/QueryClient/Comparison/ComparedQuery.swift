@@ -74,7 +74,7 @@ public struct ComparedQuery: Sendable, Equatable {
         }
     }
 
-    /// What lists and logs of queries say about one.
+    /// One entry of a query list or query log.
     private struct Entry: Decodable {
         private var text: String?
         var kind: String?
@@ -104,7 +104,7 @@ public struct ComparedQuery: Sendable, Equatable {
     private struct Moment: Decodable {
         let text: String
 
-        /// Whether a duration is more than nothing.
+        /// Whether a duration is not zero.
         var isSomeTime: Bool { Double(text) != 0 }
 
         init(from decoder: any Decoder) throws {

@@ -4,7 +4,7 @@ internal import NIOHTTP1
 
 /// Asks two servers the same queries, one after the other, and compares their answers and how long these take.
 public struct ServerComparison: Sendable {
-    /// A server with what identifies its client.
+    /// A server with the tenant and the token to send to it.
     public struct Side: Sendable {
         public var server: ServerURL
         /// Sent as `X-Scope-OrgID`.
@@ -34,13 +34,13 @@ public struct ServerComparison: Sendable {
 
     public var first: Side
     public var second: Side
-    /// For queries without a time.
+    /// The evaluation time of queries that have none.
     public var time: Query.Time
     /// Two values are equal if they differ by at most this share of the larger one.
     public var tolerance = 1e-6
     /// Labels that only one of the servers has.
     public var ignoredLabels: [String] = []
-    /// Seconds until each answer has arrived.
+    /// The timeout for each response, in seconds.
     public var timeout = 150.0
 
     /// Bytes of an answer that are read at most; two answers are in memory at the same time.
@@ -83,7 +83,7 @@ public struct ServerComparison: Sendable {
         try await with(first, environment) { first in
             try await with(second, environment) { second in
                 for (index, query) in queries.enumerated() {
-                    // By turns, because the second one may find data in caches that both use.
+                    // The order alternates, because the second server may find data in caches that both use.
                     let isFirstFirst = index.isMultiple(of: 2)
                     let early = await ask(query, isFirstFirst ? first : second)
                     let late = await ask(query, isFirstFirst ? second : first)
@@ -98,7 +98,7 @@ public struct ServerComparison: Sendable {
         var side: Side
         let connection: HTTPClient
 
-        /// - Parameter path: Below `/api/v1`.
+        /// - Parameter path: The path below `/api/v1`.
         func request(to path: String) -> HTTPClientRequest {
             var request = HTTPClientRequest(url: "\(side.server)/api/v1/\(path)")
             request.authenticate(side.server, tenant: side.tenant, token: side.token)
@@ -168,7 +168,7 @@ public struct ServerComparison: Sendable {
         }
     }
 
-    /// Runs the body with a connection that stays open, so that its beginning is not measured.
+    /// Runs the body with a connection that stays open, so that connection setup is not measured.
     private func with<Value>(
         _ side: Side,
         _ environment: [String: String],

@@ -3,7 +3,7 @@ internal import MetricsModel
 
 /// A result for people: shared labels once, values before labels, and a small graph for a range.
 enum PrettyAnswer {
-    /// Characters of a graph at most.
+    /// The maximum width of a graph, in characters.
     private static let graphWidth = 40
     private static let bars = Array("▁▂▃▄▅▆▇█")
 
@@ -22,7 +22,7 @@ enum PrettyAnswer {
         return head + AnswerText.table(["VALUE", "SERIES"], zip(values, names).map { [$0, $1] })
     }
 
-    /// None for a single series.
+    /// The labels that all rows share; none if there is only one series.
     private static func sharedLabels(of rows: [AnswerRow]) -> Labels {
         guard rows.count > 1 else { return [:] }
         let shared = rows[0].labels.pairs.filter { pair in
@@ -54,7 +54,7 @@ enum PrettyAnswer {
         _ times: ClosedRange<Double>,
         width: Int
     ) -> String {
-        /// Which of some equal parts of a range a number is in.
+        /// The index of the part that contains a number, if a range is divided into `count` equal parts.
         func part(_ number: Double, of range: ClosedRange<Double>, count: Int) -> Int {
             let share = (number - range.lowerBound) / (range.upperBound - range.lowerBound)
             return share.isFinite ? min(count - 1, Int(share * Double(count))) : 0
@@ -72,7 +72,7 @@ enum PrettyAnswer {
         return String(heights.map { $0 < 0 ? " " : bars[$0] })
     }
 
-    /// Five digits, or all before the point.
+    /// Formats a number with five significant digits, or with all digits before the decimal point.
     private static func short(_ number: Double) -> String {
         guard number.isFinite else { return number.isNaN ? "NaN" : number < 0 ? "-Inf" : "+Inf" }
         return String(format: 1e4..<1e15 ~= number.magnitude ? "%.0f" : "%.5g", number)
