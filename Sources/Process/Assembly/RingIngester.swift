@@ -8,7 +8,7 @@ package import ServiceLifecycle
 internal import StorageSchema
 package import Telemetry
 
-/// An ingester of a cluster, with its life on the ring.
+/// An ingester of a cluster, with its ring membership.
 package struct RingIngester: Sendable {
     package let watch: RingWatch
     /// Refuses calls that are meant for another ingester, or for samples that the log has lost.
@@ -16,7 +16,7 @@ package struct RingIngester: Sendable {
     package let control: MemberControl
     /// The services that have to stop after the servers.
     package let services: [any Service]
-    /// The services that have to stop before them: the ingester flushes and leaves while it still serves reads.
+    /// The services that have to stop before the servers: the ingester flushes and leaves while it still serves reads.
     package let life: [any Service]
     private let node: IngesterNode
 

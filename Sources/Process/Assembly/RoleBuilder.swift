@@ -23,7 +23,7 @@ package struct RoleBuilder: Sendable {
     package let executors: ProcessThreads.Executors
     /// Says where writes of ordinary size run.
     package let shortWorkExecutors: ProcessThreads.Executors
-    /// Knows the resident memory only if the owner of the process tells it.
+    /// The memory ledger, which knows the resident memory only if the owner of the process reports it.
     package let ledger: MemoryLedger
     let retention: @Sendable (TenantID) -> RetentionPolicy?
     /// Whether compaction may apply the retention now; queries always do.

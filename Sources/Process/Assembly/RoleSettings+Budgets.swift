@@ -39,7 +39,7 @@ extension RoleSettings {
         lower(\.distributor.requestLimits.maximumBodySize, to: inFlight / 2)
         lower(\.distributor.requestLimits.maximumKeyBytes, to: inFlight / 2)
         lower(\.distributor.requestLimits.maximumHistogramSize, to: inFlight)
-        // With its bytes, such a request fits the limit on its own.
+        // A request with this many series still fits the in-flight limit, including its body.
         let series = inFlight / 2 / DistributorSettings.bytesPerSeries
         lower(\.distributor.requestLimits.maximumSeries, to: series)
         lower(\.distributor.maximumInFlightRequests, to: usable / (256 << 10))

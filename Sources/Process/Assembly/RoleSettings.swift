@@ -11,7 +11,7 @@ package struct RoleSettings: Sendable {
     package var directory = "./data"
     /// The name of the ingester in this process.
     package var instanceID = ""
-    /// Pools of threads follow it; budgets of memory do after ``fitBudgets(to:)``.
+    /// The resources that determine the thread pools, and the memory budgets after ``fitBudgets(to:)``.
     package var resources = ProcessResources.system
     package var membership = MembershipSettings()
     package var distributor = DistributorSettings()

@@ -5,7 +5,7 @@ internal import UnixSignals
 /// Reloads files on SIGHUP.
 struct HangupService: Service {
     let logger: Logger
-    /// Asks for the files that are read again only at long intervals; all others are within seconds anyway.
+    /// Reloads the files that are polled only at long intervals; all others are reloaded within seconds anyway.
     let reload: @Sendable () -> Void
 
     func run() async throws {

@@ -23,7 +23,7 @@ extension ServiceProcess {
         }
     }
 
-    /// The server for the parts of others, and the service that finds them.
+    /// The server that takes query parts from other queriers, and the service that discovers these queriers.
     func sharing(_ querier: Querier, with peers: QuerierPeers) throws -> [any Service] {
         let listen = settings.rpc.querierAddress(beside: settings.http.listen)
         let key = (0..<2).map { _ in String(UInt64.random(in: .min ... .max), radix: 36) }.joined()

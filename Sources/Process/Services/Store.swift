@@ -80,7 +80,7 @@ package struct Store: Sendable {
         for attempt in 1... {
             do {
                 if migrating { try await kind.migrate() } else { try await check() }
-                // So that the first query warns already; `CatalogWatch` tries again, and reports a failure.
+                // Check now, so that even the first query warns; `CatalogWatch` tries again, and reports a failure.
                 _ = try? await kind.checkCatalog(onlyIfDue: true)
                 return
             } catch StoreError.unavailable(let cause) {

@@ -13,7 +13,7 @@ struct StoreService: Service {
     let use: SingleUse
     /// Reads limits and tokens from the store, or from their copies while it is unavailable.
     let readState: @Sendable () async -> Void
-    /// Whether that has succeeded.
+    /// Whether ``readState`` has succeeded.
     let hasState: @Sendable () -> Bool
     let readiness: Readiness
     let logger: Logger

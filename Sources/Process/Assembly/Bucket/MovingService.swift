@@ -50,7 +50,7 @@ struct MovingService: Service {
                     }
                 }
             }
-            // In one loop, because both hold a whole block in memory.
+            // These two jobs share one loop, because each holds a whole block in memory.
             group.addTask {
                 await PeriodicJob(every: interval, jitter: 0.75...1.25, on: clock).run {
                     await attempt(failure: "moving blocks failed, trying again later") {

@@ -22,7 +22,7 @@ struct FlushKeeperService: Service {
         var reminder = Reminder(every: Self.reminderInterval, on: clock)
         let job = PeriodicJob(every: Self.interval, jitter: 0.7...1, startsAtOnce: true, on: clock)
         await job.run { await check(&reminder) }
-        // The last flush gets its receipt.
+        // A final check gives the last flush its receipt.
         reminder = Reminder(every: Self.reminderInterval, on: clock)
         await check(&reminder)
     }
@@ -36,7 +36,7 @@ struct FlushKeeperService: Service {
             tell(report)
             failure = report.archiveFailure
         } catch {
-            // Others tell of a store that is silent. After a cancellation, one more check follows.
+            // Other services report a store that does not answer. After a cancellation, one more check follows.
             guard !Task.isCancelled else { return }
             failure = (error as? StoreError)?.refusal
         }

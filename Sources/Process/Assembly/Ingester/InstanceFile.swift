@@ -1,4 +1,4 @@
-/// The file by which a disk knows under which name its log is on the ring: one line with the name, one with the log's.
+/// The file that records a log's name on the ring: one line with the ingester's name, and one with the log's.
 package struct InstanceFile: Sendable {
     /// The log has samples for which queries wait under another name.
     struct OtherName: Error, CustomStringConvertible {

@@ -5,7 +5,7 @@ internal import Logging
 internal import ServiceLifecycle
 internal import Telemetry
 
-/// Moves the stamp of a log on whenever the log has grown, so that an older copy of the disk can be told from it.
+/// Advances the stamp of a log whenever the log has grown, so that an older copy of the disk can be detected.
 struct LogStampService: Service {
     let node: IngesterNode
     let clock: any ProcessClock
@@ -23,7 +23,7 @@ struct LogStampService: Service {
             let end = node.logEnd
             guard end != stamped, isCompared() else { return }
             do {
-                // A time, so that a restored copy also gets beyond all other copies.
+                // The stamp is a time, so that a restored copy also advances beyond all other copies.
                 let now = clock.wallClock
                 try await node.saveIdentity { state in
                     state.stamp = max(state.stamp + 1, now)

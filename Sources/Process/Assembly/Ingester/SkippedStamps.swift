@@ -11,7 +11,7 @@ final class SkippedStamps: Sendable {
 
     func end(at stamp: Int64) { end.min(stamp, ordering: .relaxed) }
 
-    /// Whether a stamp is one of them; it is true only once, because one gap covers all.
+    /// Whether a stamp is one of the skipped ones; it is true only once, because one gap covers them all.
     func revealsCopy(_ stamp: Int64) -> Bool {
         guard found < stamp, stamp < end.load(ordering: .relaxed) else { return false }
         end(at: found)

@@ -7,7 +7,7 @@ package import Telemetry
 package enum IngesterReach {
     package static let condition = "ingesters"
 
-    /// Causes in one text.
+    /// The maximum number of causes in one message.
     private static let maximumCauses = 5
 
     /// The readiness for writes: not ready if most writes would fail.

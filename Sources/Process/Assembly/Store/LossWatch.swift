@@ -40,7 +40,7 @@ package struct LossWatch: Service {
             count.record(losses.count)
             for loss in losses where !reported.contains(loss) { logger.report(loss) }
             reported = Set(losses)
-            // The bucket remembers these, and a recovery ends them without an acknowledgement.
+            // The bucket is the record of unknown objects, and a recovery ends that loss without an acknowledgement.
             known?.losses = losses.filter { $0.cause != .objectsUnknown }
             if let known, known != saved, save(known, &reminder) { saved = known }
         }
@@ -56,7 +56,7 @@ package struct LossWatch: Service {
             let end = isEmpty ? 0 : clock.wallClock
             return LossFile.Contents(cluster: cluster, earlierBlocksEnd: end)
         }
-        // The copy takes care of those that it has. Of an acknowledged loss, this changes nothing.
+        // `LossCopy` restores the losses that it knows. Recording an acknowledged loss again changes nothing.
         let copied = copy.losses
         for loss in known.losses where !copied.contains(loss) { try await store.record(loss) }
         if known.cluster == cluster {

@@ -28,7 +28,7 @@ package final class StoreCopyFiles: StoreCopies, Service {
     private static let markInterval = Duration.seconds(30)
     private static let markFile = "last-run.json"
 
-    /// - Parameter store: Tells the store from others; it must not have a password.
+    /// - Parameter store: Identifies the store; it must not contain a password.
     package init(
         on disk: any ProcessDisk,
         of store: String,

@@ -34,7 +34,7 @@ struct TermWatch: Service {
                 tell(try await follower.look(isCheckedLocally: hasChecked))
                 _ = reminder.isDue(while: false)
             } catch {
-                // Others tell of a store that is silent, or that has no schema yet.
+                // Other services report a store that does not answer, or that has no schema yet.
                 guard let cause = (error as? StoreError)?.refusal, reminder.isDue(while: true)
                 else { return }
                 logger.error("the database cannot be used", metadata: ["error": "\(cause)"])

@@ -52,7 +52,7 @@ package final class AccessTokenRegister: AccessTokenDirectory {
         for path: String
     ) {
         refusals[refusal.reason]?.increment()
-        // Browsers and some other clients send their credentials only after they were refused without.
+        // Browsers and some other clients send credentials only after a request without them was refused.
         guard refusal != .missing, let silent = pace.next() else { return }
         logger.warning(
             "request refused",
@@ -122,7 +122,7 @@ struct AccessTokenUses {
     private var last: [String: Int64] = [:]
     private var written: [String: Int64] = [:]
 
-    /// A token in use is written once in this time.
+    /// The minimum time between two writes of a token's last use.
     private static let interval: Int64 = 60_000
 
     /// The last use of each token whose row is out of date.

@@ -30,7 +30,7 @@ package final class KeySetWatch: Service {
     private let source: KeySetSource
     private let pace: Pace
     private let logger: Logger
-    /// An element for each reason to read the key set; several become one.
+    /// The requests to read the key set again; several pending requests are coalesced.
     private let wishes: AsyncStream<Void>
     private let wish: AsyncStream<Void>.Continuation
     /// The key set in force, and the last error since it was read.

@@ -24,7 +24,7 @@ package struct LoadedConfiguration: Sendable {
     /// Whether the settings have been read: `--help` and `--version` ignore them.
     package internal(set) var wasRead = true
 
-    /// Whether the configuration says what ingestion rates are for.
+    /// Whether the configuration sets `limits.ingestionRateStrategy`.
     package var isStrategySet: Bool { sources["limits.ingestionRateStrategy"] != nil }
 
     /// The configuration in force as YAML.

@@ -59,10 +59,10 @@ struct OpenTelemetryVariables {
         let base = url.prefix { $0 != "?" }
         let hasPath = base.split(separator: "/", omittingEmptySubsequences: false).count > 3
         if origin.name == "OTEL_EXPORTER_OTLP_ENDPOINT" {
-            // This one is for all signals, which have their paths below it.
+            // The general endpoint serves all signals, each at its own path below it.
             url = base.dropLast(base.hasSuffix("/") ? 1 : 0) + format.path + url[base.endIndex...]
         } else if origin.name == "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", !hasPath {
-            // OpenTelemetry takes this one as it is, whereas the key would get the usual path.
+            // OpenTelemetry uses the traces endpoint unchanged, whereas the key would get the usual path appended.
             url = "\(base)/\(url[base.endIndex...])"
         }
         set("tracing.endpoint", from: origin, to: url)

@@ -36,7 +36,7 @@ extension CortexConversion {
                 + (self == .mimir ? [("rules.queryOffset", "1m")] : [])
         }
 
-        /// Limits that protect a tenant's neighbours there without being set, by their names here.
+        /// The default limits of that system that protect other tenants, by their names in Engram.
         private var guards: [String: String] {
             switch self {
             case .cortex:

@@ -48,7 +48,7 @@ extension CortexConversion {
         if let reason = set(key, services.joined(separator: ",")) { leaveOut(related, reason) }
     }
 
-    /// Here, authorities for clients always mean that every client needs a certificate from them.
+    /// Converts the client certificate setting; in Engram, client authorities always make a certificate mandatory.
     private mutating func takeClientCertificates(_ related: RelatedKey) {
         let key = "http.tlsTrustRootsFile"
         switch (related.value.text, hasAuthorities: texts[key] != nil) {

@@ -63,7 +63,7 @@ package struct CortexConversion: Sendable {
         configuration = yaml
     }
 
-    /// Follows a mapping down to the keys that have a fate.
+    /// Walks a mapping down to the keys that ``CortexSetting`` lists.
     ///
     /// - Parameter prefix: The names above, each with a dot after it.
     private mutating func take(_ node: YAMLNode, below prefix: String) {
@@ -118,7 +118,7 @@ package struct CortexConversion: Sendable {
         guard let text = value.text(as: spelling.form ?? Self.key(named: key).property.form) else {
             return leaveOut(place, line, "expected a single value")
         }
-        // The default of a cluster, and `engram` would refuse it.
+        // Omit 3: it is the default of a cluster, and a single `engram` would refuse it.
         if key == "ring.replicationFactor", text == "3" { return }
         guard spelling.form != .boolean || value.boolean != nil else {
             return leaveOut(place, line, "expected true or false")
@@ -197,7 +197,7 @@ package struct CortexConversion: Sendable {
         }
     }
 
-    /// Writes down what Cortex or Mimir do without being told, and Engram does not.
+    /// Adds the defaults of Cortex or Mimir that differ from Engram's.
     private mutating func addDefaults(of origin: Origin) {
         for (key, text) in origin.defaults where texts[key] == nil {
             set(key, text)

@@ -33,7 +33,7 @@ struct VariableExpansion {
 
     private mutating func expand(_ text: String, hasGroups: Bool) -> String {
         guard text.utf8.contains(UInt8(ascii: "$")) else { return text }
-        // Further back, a `$` without braces is more likely a part of a password or a regular expression.
+        // Later in a value, a `$` without braces is more likely a part of a password or a regular expression.
         if !hasGroups, text.hasPrefix("$"), text.dropFirst().first?.isLetter == true {
             isIncomplete = true
         }

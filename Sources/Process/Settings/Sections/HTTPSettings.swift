@@ -14,7 +14,7 @@ package struct HTTPSettings: Sendable, Equatable {
     package var drainDelay = Duration.zero
     /// 0 if the memory of the process decides.
     package var maximumConnections = 0
-    /// This and the next one are set together, or not at all.
+    /// The server certificate; it and the key file are set together, or not at all.
     package var tlsCertificateFile = ""
     package var tlsKeyFile = ""
     /// The authorities whose clients may connect; empty if clients need no certificate.

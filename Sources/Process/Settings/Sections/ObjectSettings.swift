@@ -203,7 +203,7 @@ package struct ObjectSettings: Sendable, Equatable {
         }
     }
 
-    /// Other programs take keys in these URLs, and the message that refuses them must not show them.
+    /// Masks the user part of a URL; other programs accept access keys there, which an error must not show.
     @Sendable private static func maskingUser(_ url: String) -> String {
         let scheme = url.prefixMatch(of: /[a-zA-Z0-9]+:\/\//)?.0 ?? ""
         let masked = url.lastIndex(of: "@").map { "\(scheme)***\(url[$0...])" } ?? url

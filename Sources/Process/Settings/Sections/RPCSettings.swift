@@ -5,7 +5,7 @@ package struct RPCSettings: Sendable, Equatable {
     package var listen = NetworkAddress(host: "", port: 9021)
     /// Where a querier takes parts of queries; nil for the default.
     package var querierListen: NetworkAddress?
-    /// This and the next two are set together, or not at all.
+    /// The certificate; it, the key file and the trust roots are set together, or not at all.
     package var tlsCertificateFile = ""
     package var tlsKeyFile = ""
     package var tlsTrustRootsFile = ""

@@ -4,7 +4,7 @@ internal import MetricsModel
 internal import Ruling
 
 extension RulesSettings {
-    /// The keys of what sends alerts.
+    /// The keys for sending alerts.
     static let alertKeys = [
         ConfigurationKey(
             "rules.externalLabels",
