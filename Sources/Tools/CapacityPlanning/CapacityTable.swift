@@ -55,7 +55,7 @@ public struct CapacityTable: Sendable {
         return (scaled, prefixes[index])
     }
 
-    /// Rounded to two significant digits below 10, and to whole numbers above; only nothing is 0.
+    /// Rounds to two significant digits below 10, and to whole numbers above; only zero is shown as 0.
     private static func number(_ value: Double) -> String {
         if value > 0, value < 0.01 { return "0.01" }
         if value >= 9.95 { return "\(Int(value.rounded()))" }

@@ -55,7 +55,7 @@ struct CapacityCommand: ParsableCommand {
         print(CapacityTable(loads.map { CapacityModel(load: $0) }).text, terminator: "")
     }
 
-    /// One for each number of series.
+    /// One load for each given number of series.
     var loads: [ClusterLoad] {
         (series.isEmpty ? [1e5, 1e6, 1e7, 1e8, 1e9] : series).map { count in
             var load = ClusterLoad(activeSeries: count)

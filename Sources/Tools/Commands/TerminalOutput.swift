@@ -29,7 +29,7 @@ enum TerminalText {
             if value == 0x0A || value == 0x09 { return !keepsLayout }
             return value < 0x20 || 0x7F...0x9F ~= value
         }
-        // Dumps of blocks are long and almost never have one; each has such a byte in UTF-8.
+        // Fast path for long block dumps, which rarely have control characters; each has a control byte in UTF-8.
         guard text.utf8.contains(where: { isControl(UInt32($0)) }) else { return text }
         var result = ""
         for scalar in text.unicodeScalars {

@@ -4,7 +4,7 @@ internal import MetricsModel
 
 /// Files that people write and commands read.
 enum TextFile {
-    /// The most bytes of a file; a pipe may never end.
+    /// The maximum number of bytes of a file; a pipe may never end.
     private static let maximumSize = 1 << 30
 
     /// - Parameter path: It may be a pipe; `-` is the standard input.

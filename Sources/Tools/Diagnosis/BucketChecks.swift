@@ -6,13 +6,13 @@ internal import MetricsModel
 enum BucketChecks {
     private static let page = "docs/operation/objects.md#failures"
 
-    /// Milliseconds; sweeps are at most a day apart.
+    /// The time without a sweep that counts as a problem, in milliseconds; sweeps are at most a day apart.
     private static let sweepPatience: Int64 = 3 * 86_400_000
 
     /// Pages of a thousand keys that the command looks at; a sweep looks at all.
     private static let listedPages = 20
 
-    /// By the database, and by requests of this command if it has the bucket in its configuration.
+    /// The problems that the database shows, and that requests to the bucket find if the command has one configured.
     static func problems(_ state: BucketState, asking bucket: ManagedBucket?) async -> [Problem] {
         var (problems, state) = ([Problem](), state)
         do {
@@ -133,7 +133,7 @@ enum BucketChecks {
         return problems
     }
 
-    /// By the metrics of a process.
+    /// The problems that the metrics of a process show.
     static func problems(_ report: ProcessReport) -> [Problem] {
         var problems: [Problem] = []
         if report.metrics["engram_objects_up"] == 0 {

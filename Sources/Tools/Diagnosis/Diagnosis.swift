@@ -1,6 +1,6 @@
 /// What an examination has found, as text.
 public struct Diagnosis: Sendable, Equatable {
-    /// The worst first.
+    /// The problems, the most severe first.
     public let problems: [Problem]
     /// What was looked at, for the sentence that all is well.
     private let scope: String

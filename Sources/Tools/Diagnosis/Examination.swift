@@ -15,7 +15,7 @@ public struct Examination: Sendable {
     public var token: String?
     /// A process without a heartbeat for longer is dead, in milliseconds.
     public var heartbeatTimeout: Int64 = 60_000
-    /// nil asks the processes.
+    /// The replication factor; nil to ask the processes for it.
     public var replicationFactor: Int?
     /// The bucket in the configuration of the command, if there is one.
     package var bucket: ManagedBucket?
@@ -107,7 +107,8 @@ public struct Examination: Sendable {
         let distributors = others.count { $0.kind == .other(.distributor) }
         let queriers = others.count { $0.kind == .other(.querier) }
         let living = members.filter { $0.heartbeatAge <= heartbeatTimeout }
-        // They may run and use another server. At the address of a living member, that one would answer.
+        // Silent members may be running with another database. Skip the addresses of live members, which
+        // would answer instead.
         let silent = members.filter { member in
             let address = ProcessTarget.address(of: member)
             return member.heartbeatAge > heartbeatTimeout
@@ -148,7 +149,7 @@ public struct Examination: Sendable {
         )
     }
 
-    /// The one that was given, or else that of a process, as all have the same.
+    /// The replication factor that was given, or else that of any process, because all have the same.
     ///
     /// It is nil if the token may not read the configuration.
     private func knownReplicationFactor(asking target: ProcessTarget?) async -> Int? {

@@ -4,7 +4,7 @@ internal import QueryClient
 
 /// What a process says about itself on its pages `/ready` and `/metrics`.
 struct ProcessReport: Sendable, Equatable {
-    /// As operators know it.
+    /// The name by which operators know the process.
     var name: String
     var kind = ProcessTarget.Kind.single
     /// Why its pages could not be read; nil if they were.

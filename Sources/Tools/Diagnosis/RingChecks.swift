@@ -13,7 +13,7 @@ struct RingChecks {
     private var unreachable: [String: String] = [:]
     private let answering: [String]
     private let quorum: Quorum
-    /// Ends the remedies that rest on a guess of the replication factor; empty if it is known.
+    /// A note for remedies that rely on a guessed replication factor; empty if it is known.
     private let assumption: String
 
     /// - Parameters:

@@ -34,8 +34,8 @@ struct RuleChecks {
                 series.first { $0.labels == labels }?.value
             }
             let (count, since) = (Words.whole(value(waiting) ?? 0), value(failingSince))
-            // Alerts wait for a moment on their way to a receiver that works, too. An earlier version only counts
-            // failures, and no request fails to a name without an address.
+            // Alerts also queue briefly for a healthy receiver. Earlier versions only count failures, and a
+            // name without an address causes no failed request.
             let isFailing = since.map { $0 > 0 } ?? (count > 0 && value(failures) ?? 0 > 0)
             guard isFailing || (count > 0 && value(sent) ?? 0 == 0) else { return nil }
             let receiver = Self.receiver(labels["webhook"], labels["alertmanager"])

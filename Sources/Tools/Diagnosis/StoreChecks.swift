@@ -7,7 +7,7 @@ enum StoreChecks {
     private static let databasePage = "docs/operation/operations.md#the-database-is-away"
     private static let rolesPage = "docs/operation/postgresql.md#roles"
 
-    /// - Parameter server: As far as it is known.
+    /// - Parameter server: The database server, if it is known.
     static func problem(_ error: StoreError, _ server: DatabaseServer?) -> Problem {
         switch error {
         case .schemaMismatch(let found, let needed) where found < needed:
@@ -58,7 +58,7 @@ enum StoreChecks {
         }
     }
 
-    /// Each process needs some connections, so the last ones are gone as soon as another process starts.
+    /// The number of free connections that counts as too few, because one more process would use them up.
     private static let fewConnections = 8
 
     static func problems(_ server: DatabaseServer) -> [Problem] {

@@ -13,7 +13,7 @@ struct MetadataQueue {
         }
     }
 
-    /// The entries that have waited for a series.
+    /// Takes the pending entries for the metric of a series.
     mutating func take(for labels: Labels) -> [MetricMetadata] {
         guard !waiting.isEmpty else { return [] }
         let name = labels.name

@@ -72,7 +72,7 @@ package struct ExportError: Error, Equatable, CustomStringConvertible {
 
     init(_ description: String) { self.description = description }
 
-    /// The failure of the last call of the system.
+    /// The error of the last system call.
     static func system(_ action: String, _ path: String) -> ExportError {
         let reason = String(cString: strerror(errno)).lowercased()
         return ExportError("cannot \(action) \(path): \(reason)")

@@ -54,7 +54,7 @@ final class TextDestination {
         }
     }
 
-    /// A link to nothing exists too.
+    /// Whether a path exists, even as a dangling symbolic link.
     private static func exists(_ path: String) -> Bool {
         var status = stat()
         return lstat(path, &status) == 0

@@ -5,7 +5,7 @@ package import MetricsModel
 ///
 /// It knows the true counts, so tests can compare Engram's numbers with them. `engram demo` shows it.
 package struct MeshModel {
-    /// What the callers of a workload have got.
+    /// The true counts of the responses that the callers of a workload have received.
     package struct Truth: Sendable {
         package var requests = 0
         package var failures = 0
@@ -22,10 +22,10 @@ package struct MeshModel {
         package var exemplars: [Exemplar] = []
     }
 
-    /// Targets are scraped at so many different moments of an interval.
+    /// The number of different moments within an interval at which targets are scraped.
     static let phases = 4
 
-    /// By the index of the workload.
+    /// The true counts, by the index of the workload.
     package private(set) var truth: [Truth]
     private let plan: MeshPlan
     private let collection: MeshCollection
@@ -120,7 +120,7 @@ package struct MeshModel {
         truth[route.to].seconds += total / 1000
     }
 
-    /// A series is born with its first event.
+    /// Counts an event; a series is created by its first event.
     private mutating func count(_ place: ProxyCounter.Place, _ route: Int, _ milliseconds: Double) {
         if let counter = current[route][place.index], !counter.isRetired {
             return counter.observe(milliseconds, trace: random)

@@ -74,7 +74,7 @@ package struct MeshPlan: Sendable {
 
     package struct Fault: Sendable {
         let workload: Int
-        /// The number of the only pod that has it; nil for all.
+        /// The number of the only affected pod; nil for all pods.
         let pod: Int?
         let time: Range<Int64>
         let share: Double

@@ -1,7 +1,7 @@
 internal import Glibc
 internal import MetricsModel
 
-/// What one proxy counts of the requests on one route with one response, and the samples that were scraped of it.
+/// One proxy's request counter for one route and response, with its scraped samples.
 final class ProxyCounter {
     struct Place {
         enum Reporter: Int, CaseIterable { case source, waypoint, destination }
@@ -42,7 +42,7 @@ final class ProxyCounter {
 
     /// The workload whose rollout ends it; nil for a waypoint.
     let owner: Int?
-    /// A pod that goes is scraped once more, and then its series get staleness markers.
+    /// Whether the pod has ended; it is scraped once more, and then its series get staleness markers.
     var isRetired = false
     private var scrapesAfterEnd = [0, 0]
     private let phase: Int

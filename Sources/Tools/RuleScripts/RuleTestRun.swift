@@ -9,13 +9,13 @@ package struct RuleTestRun {
     /// A label or an annotation.
     private typealias Field = (key: ByteString, value: String)
 
-    /// The most evaluations of all groups in a test.
+    /// The maximum number of evaluations of all groups in a test.
     private static let maximumEvaluationCount: Int64 = 1_000_000
 
     private let file: RuleTestFile
     private let groups: [RuleGroup]
 
-    /// - Parameter groups: Those of all rule files that the test file names.
+    /// - Parameter groups: The groups of all rule files that the test file names.
     package init(_ file: RuleTestFile, groups: [RuleGroup]) {
         self.file = file
         let order = file.groupOrder

@@ -10,7 +10,7 @@ internal import StorageSchema
 
 /// Copies the SQLite file and the log of a single `engram` while it runs, and verifies the copy.
 ///
-/// The log is copied first, because the file has to have every block that the copy of the log takes for stored.
+/// The log is copied first, because the file must contain every block that the copied log considers stored.
 struct Backup {
     /// What a backup has, and what is wrong with it.
     struct Result {
@@ -28,7 +28,7 @@ struct Backup {
     /// An empty directory.
     let folder: String
 
-    /// Each attempt but the last has met a deletion, or damage to the log, which may only be a write during its copy.
+    /// The maximum number of attempts; a copy is repeated after a deletion, or if a write made the log look damaged.
     private static let maximumAttempts = 3
 
     private var copyPath: String { "\(folder)/\(BackupManifest.databaseName)" }
@@ -42,7 +42,7 @@ struct Backup {
             guard result.damage.isEmpty || attempt == Self.maximumAttempts else { continue }
             try await copyDatabase(&line)
             let copy = try EmbeddedStore(path: copyPath, settings: .alone)
-            // Otherwise the copy of the log may have samples that the copy of the file takes for deleted.
+            // If the count has changed, the copied log may have samples that the copied file considers deleted.
             let isConsistent = try await copy.flushedDeletionCount() == deletions
             if isConsistent { try await verify(copy, &result, &line) }
             await copy.close()

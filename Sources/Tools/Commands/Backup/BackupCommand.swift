@@ -65,7 +65,7 @@ struct BackupCommand: AsyncParsableCommand {
         }
     }
 
-    /// Leaves nothing of a backup that has failed.
+    /// Runs a backup, and removes its files if it fails.
     private func copy(_ backup: Backup) async throws -> Backup.Result {
         var line = ProgressLine()
         defer { line.clear() }

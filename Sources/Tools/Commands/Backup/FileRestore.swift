@@ -43,7 +43,7 @@ struct FileRestore {
         removeUnfinished()
         defer { removeUnfinished() }
         try copy()
-        // A file and its own log keep names that fit each other.
+        // All files get the same mark, so that the names of a database and its log still match.
         let mark = ".replaced-\(SystemClock.now())"
         let moves = present.map {
             ($0, $0 == logDirectory ? $0 + mark : path + mark + $0.dropFirst(path.count))

@@ -91,7 +91,7 @@ struct RestoreCommand: AsyncParsableCommand {
         }
         let isNew = try await access.database.schemaVersion() == 0
         _ = try await access.migrate()
-        // First, because ingesters that have seen a later state send no heartbeat before.
+        // This comes first, because ingesters that have seen a later state send no heartbeat until it is done.
         try await RingCommand.acceptAsRestored(access)
         let members = try await settledMembers(access)
         let dead = members.filter { $0.heartbeatAge > heartbeat.timeout }

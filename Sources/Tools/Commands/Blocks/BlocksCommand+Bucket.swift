@@ -104,7 +104,7 @@ extension BlocksCommand {
                 do {
                     try await access.describeObjects()
                 } catch let error as ObjectStoreError {
-                    // A full bucket takes no description, and the sweep is the way to empty it.
+                    // A full bucket refuses descriptions, but the sweep has to run in order to free space.
                     printError("Warning: objects cannot be described: \(error)\n")
                 }
                 let problems = Self.problems(

@@ -64,7 +64,7 @@ extension BlocksCommand {
             guard let lease else {
                 throw CommandFailure("another block of the tenant is being dropped; try again")
             }
-            // First, so that there is never a gap without a warning.
+            // The loss is recorded first, so that there is never a gap without a warning.
             try await store.record(
                 DataLoss(tenant: block.tenant, range: block.range, cause: .blockDropped)
             )

@@ -41,7 +41,7 @@ struct DemoCommand: AsyncParsableCommand {
     func run() async throws {
         let folder = FileManager.default.temporaryDirectory.appending(path: "engram-demo-\(UUID())")
             .path
-        // It ends the process if a flag is wrong, so the folder is made afterwards.
+        // Loading ends the process if a flag is wrong, so the folder is created afterwards.
         let configuration = ServiceMain.load(
             .engram,
             arguments(in: folder),
@@ -77,7 +77,7 @@ struct DemoCommand: AsyncParsableCommand {
             + own.filter { !flags.has($0.0) }.map { "\($0)=\($1)" }
     }
 
-    /// Other variables may name a real store, or an Alertmanager that would page somebody.
+    /// Whether the demo reads a variable; others may name a real store, or an Alertmanager that would page somebody.
     private static func isRead(_ variable: String) -> Bool {
         ["ENGRAM_HTTP_", "ENGRAM_UI_"].contains(where: variable.hasPrefix)
     }

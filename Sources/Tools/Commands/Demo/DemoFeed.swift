@@ -10,11 +10,11 @@ internal import Services
 /// Writes the made-up mesh into the server of `engram demo`.
 actor DemoFeed: SampleFeed {
     private let mesh: DemoMesh
-    /// Where the past ends, in milliseconds since the Unix epoch.
+    /// The end of the generated history, in milliseconds since the Unix epoch.
     private let start: Int64
     private var model: MeshModel
 
-    /// - Parameter past: Milliseconds.
+    /// - Parameter past: The length of the generated history, in milliseconds.
     init(past: Int64) {
         start = SystemClock.now()
         mesh = DemoMesh(startedAt: start, past: past)

@@ -12,7 +12,7 @@ struct DemoMesh: Sendable {
     private static let sparseInterval: Int64 = 150_000
     /// How long samples count as recent; only these have exemplars.
     private static let recent: Int64 = 3_600_000
-    /// With this much more age, the time between samples grows by the factor e.
+    /// The increase in age over which the time between samples grows by the factor e.
     ///
     /// `rate` takes a gap that is a tenth longer than its neighbours for the beginning of a series.
     private static let thinning = 75.0 * 60_000
@@ -26,9 +26,9 @@ struct DemoMesh: Sendable {
         ("istio_tcp_received_bytes_total", .counter, "Bytes that a server has received by TCP"),
     ].map { MetricMetadata(name: $0, kind: $1, help: "\($2) (made up).") }
 
-    /// How much of the past there is.
+    /// The length of the generated history.
     private let past: Int64
-    /// When the past begins.
+    /// The start of the generated history.
     private let beginning: Int64
 
     init(startedAt start: Int64, past: Int64) { (self.past, beginning) = (past, start - past) }

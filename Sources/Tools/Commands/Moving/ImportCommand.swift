@@ -142,7 +142,7 @@ struct ImportCommand: AsyncParsableCommand {
         }
     }
 
-    /// A URL may have a password.
+    /// The source as messages name it; a URL is not shown, because it may contain a password.
     private var shownSource: String { isURL || source.contains(/:.*@/) ? "the source" : source }
 
     private var isURL: Bool { source.lowercased().starts(with: /https?:\/\//) }
@@ -190,7 +190,7 @@ struct ImportCommand: AsyncParsableCommand {
 
     private func settings(for target: ImportTarget) throws -> ImportSettings {
         let environment = ProcessInfo.processInfo.environment.filter { !$0.value.isEmpty }
-        // Unlike /tmp, it is rarely in memory.
+        // Unlike /tmp, /var/tmp is rarely in memory.
         let temporary =
             environment["TMPDIR"] ?? (access("/var/tmp", W_OK) == 0 ? "/var/tmp" : "/tmp")
         var settings = ImportSettings(temporaryDirectory: temporary, parseSelector: Self.matchers)

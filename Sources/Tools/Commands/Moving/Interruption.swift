@@ -1,7 +1,7 @@
 internal import Dispatch
 internal import Glibc
 
-/// Lets a command end in order after Ctrl-C or SIGTERM.
+/// Lets a command stop gracefully after Ctrl-C or SIGTERM.
 ///
 /// A second signal ends the process at once.
 enum Interruption {
@@ -15,7 +15,7 @@ enum Interruption {
         _ work: @escaping @Sendable () async throws -> Void
     ) async throws {
         let task = Task(operation: work)
-        // On a queue of their own, because the work may occupy all threads of Swift's pool.
+        // Signals get a queue of their own, because the work may occupy all threads of Swift's pool.
         let queue = DispatchQueue(label: "signals")
         let sources = signals.map { number in
             signal(number, SIG_IGN)

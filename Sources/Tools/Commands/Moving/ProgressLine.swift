@@ -30,7 +30,7 @@ struct ProgressLine {
         isVisible = false
     }
 
-    /// What is written at a time; mostly nothing.
+    /// The text to write at a given time; usually there is none.
     mutating func text(
         _ done: Double,
         _ subject: @autoclosure () -> String,

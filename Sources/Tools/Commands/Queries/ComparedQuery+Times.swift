@@ -6,7 +6,7 @@ extension ComparedQuery {
     /// As many steps as a range query may have in Prometheus.
     private static let maximumStepCount: Int64 = 11_000
 
-    /// A selector with a tolerance for little more than the last digit, which bounds of buckets need; other queries as they are.
+    /// The query with a tight tolerance if it is a selector; bucket bounds may still differ in the last digit.
     var strictForSamples: ComparedQuery {
         var query = self
         switch try? Parser.parse(expression) {
@@ -16,7 +16,7 @@ extension ComparedQuery {
         return query
     }
 
-    /// A selector with a range as one query for each step, because range queries cannot have it; other queries as they are.
+    /// Splits a range selector into one query for each step, as range queries cannot have it; others are unchanged.
     ///
     /// - Parameter usual: The time of queries that have none.
     func windows(at usual: Query.Time) throws -> [ComparedQuery] {
@@ -54,7 +54,7 @@ extension Query.Time {
         )
     }
 
-    /// Milliseconds; nil if only the server can read the texts.
+    /// The start, end and step in milliseconds; nil if only the server can parse them.
     fileprivate var steps: (start: Int64, end: Int64, step: Int64)? {
         switch self {
         case .instant(let time): return time.flatMap(Self.milliseconds).map { ($0, $0, 1) }

@@ -3,7 +3,7 @@ internal import MetricsModel
 internal import PromQL
 internal import QueryClient
 
-/// Finds out why a query has no series: which selector finds nothing, and what would.
+/// Finds out why a query has no series: which selector matches nothing, and what would match instead.
 struct EmptyResult {
     let api: ServerAPI
 
@@ -29,7 +29,7 @@ struct EmptyResult {
         }
     }
 
-    /// Adds one matcher after the other, the name first, until nothing is left; nil if something is.
+    /// Adds matchers one by one, the name first, until no series matches; nil if some series matches them all.
     private func reason(_ matchers: [LabelMatcher]) async throws -> String? {
         let named = matchers.filter { $0.operation == .equal && !$0.value.isEmpty }
         let ordered =

@@ -4,7 +4,7 @@ internal import QueryClient
 
 /// The options for the time that queries are evaluated at.
 struct QueryTimeOptions: ParsableArguments {
-    /// Steps of a range at most, unless `--step` is given.
+    /// The maximum number of steps of a range, unless `--step` is given.
     private static let usualStepCount = 240.0
 
     @Option(

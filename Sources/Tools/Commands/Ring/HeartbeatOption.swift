@@ -13,6 +13,6 @@ struct HeartbeatOption: ParsableArguments {
 
     func validate() throws { try check("--dead-after", deadAfter, in: 1...86_400) }
 
-    /// In milliseconds.
+    /// The heartbeat timeout in milliseconds.
     var timeout: Int64 { Int64(deadAfter) * 1000 }
 }

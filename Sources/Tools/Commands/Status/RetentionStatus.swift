@@ -31,7 +31,7 @@ struct RetentionStatus: Decodable {
     var rules: [Rule]
     var pending: Pending?
 
-    /// The rules, and last one for all other series.
+    /// The rules, followed by a default rule for all other series.
     var allRules: [Rule] { rules + [Rule(period: period)] }
 
     /// A line for each rule that hides samples from a reader who begins at `start`.

@@ -25,7 +25,7 @@ struct ServerOrStore: ParsableArguments {
     var server: ServerURL? {
         get throws {
             if let url { return try ServerOptions.server(url, "--url") }
-            // Flags count more than variables.
+            // Flags take precedence over variables.
             return has(["--config", "--http-listen"]) ? nil : try ServerOptions.serverOfEnvironment
         }
     }
@@ -36,7 +36,7 @@ struct ServerOrStore: ParsableArguments {
             || namesStoreURL
     }
 
-    /// Whether there is the URL of a store and no word about a server, which may then be anywhere.
+    /// Whether a store URL is given but no server, whose address is then unknown.
     var namesOnlyStoreURL: Bool {
         get throws {
             guard try server == nil, !has(["--config", "--http-listen"]) else { return false }

@@ -8,9 +8,9 @@ internal import Settings
 internal import StorageSchema
 
 extension StoreAccess {
-    /// Settings that cannot be used fail only a command that needs the bucket; most need none, nor its credentials.
+    /// The configured bucket; invalid settings fail only the few commands that use it.
     static func bucket(_ settings: ObjectSettings, logger: Logger) -> (any ObjectStore)? {
-        // The client says at its start what it uses, which is no output of a command.
+        // The client logs its settings at start, which does not belong in a command's output.
         var logger = logger
         if logger.logLevel == .info { logger.logLevel = .warning }
         do {

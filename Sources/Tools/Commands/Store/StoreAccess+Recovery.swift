@@ -38,7 +38,7 @@ extension StoreAccess {
     ///
     /// - Throws: Also if objects are left that may have samples.
     func recover(_ options: RecoveryOptions) async throws {
-        // Before rows are added, which would hide the lost ones.
+        // Check before rows are added, because they would hide the lost ones.
         if !options.isDryRun { try await database.checkCatalog(onlyIfDue: false) }
         let line = Mutex(ProgressLine())
         let recovery = CatalogRecovery(

@@ -176,7 +176,7 @@ struct OverridesCommand: ParsableCommand {
 }
 
 extension OverridesError {
-    /// For people at a terminal.
+    /// The text to show in a terminal.
     fileprivate var text: String {
         switch self {
         case .refused(let message): message

@@ -80,7 +80,7 @@ struct TenantTable {
         }
     }
 
-    /// Those with the most series first.
+    /// The rows, beginning with the tenants that have the most series.
     private var rows: [Row] {
         let names = Set([series, refused, bytes].compactMap(\.self).flatMap(\.keys))
         return names.map { name in

@@ -14,7 +14,7 @@ enum TokenExplanation {
         let token = try file.map(TextFile.readToken) ?? readLine() ?? ""
         for (name, part) in zip(["header", "claims"], token.split(separator: ".")) {
             guard let bytes = Base64URL.decode(part.utf8) else { continue }
-            // In JSON, these bytes are only layout.
+            // In JSON, control bytes can only be white space.
             let text = String(decoding: bytes.filter { $0 >= 0x20 }, as: UTF8.self)
             print("\(name)  \(text)")
         }

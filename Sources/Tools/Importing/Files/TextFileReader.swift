@@ -72,7 +72,7 @@ struct TextFileReader: ~Copyable {
         if sample.hasExemplar { try point.add(parser.exemplar(at: timestamp), to: sample.key) }
     }
 
-    /// Milliseconds from this time on, in 2001, are not the beginning of a longer timestamp.
+    /// The first timestamp with 13 digits, in 2001; later ones cannot be the beginning of a longer timestamp.
     private static var firstOfThirteenDigits: Int64 { 1_000_000_000_000 }
 
     private mutating func finish() throws {

@@ -54,7 +54,7 @@ struct BlockListing {
         }
     }
 
-    /// The time before which the samples of a log are in blocks, which know better what is deleted.
+    /// The time before which a log's samples are also in blocks, whose record of deletions is more reliable.
     var endOfBlocks: Int64 {
         (raw + marked).filter { !$0.meta.isPartOfHead }.map(\.meta.range.end).max() ?? .min
     }

@@ -22,7 +22,7 @@ final class DataFolder {
     private var log: PrometheusLog?
     private var content: [Key: Day] = [:]
 
-    /// About the bytes of a chunk, since the work for the log is counted in bytes.
+    /// The approximate size of a chunk, because the work for the log is counted in bytes.
     private static let workOfChunk = 200
     /// How often a block may be merged again while it is read.
     private static let maximumMerges = 4
@@ -101,7 +101,7 @@ final class DataFolder {
         if let logDay = content.log { try log?.read(logDay, for: context, into: receive) }
     }
 
-    /// Does something with a block and reports its faults; if it has vanished, with its successors.
+    /// Visits a block and reports its faults; if it has vanished, visits its successors instead.
     private func visit(
         _ block: SourceBlock,
         visited: inout Set<ByteString>,

@@ -40,7 +40,7 @@ struct Folder {
     /// The names of its blocks; those of unfinished and half removed ones have a suffix such as `.tmp`.
     var blockNames: [String] { names.filter(BlockLayout.isBlockName) }
 
-    /// Whether it has a log, or what only a server with a log leaves.
+    /// Whether the folder has a log, or files that only a server with a log creates.
     var hasLog: Bool {
         [PrometheusLog.folderName, "wbl", "chunks_head"].contains(where: names.contains)
     }

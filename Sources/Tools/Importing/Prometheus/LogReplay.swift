@@ -17,7 +17,7 @@ struct LogReplay {
     private(set) var metadata: Set<MetricMetadata> = []
     /// Samples of series that no record has defined.
     private(set) var orphanCount = 0
-    /// The highest reference among those of them that came out of order.
+    /// The highest series reference among the out-of-order samples of undefined series.
     private var highestLateOrphan: UInt64 = 0
     private(set) var hasTooMuchMetadata = false
     private let spill: SampleSpill
@@ -28,7 +28,7 @@ struct LogReplay {
     private var byReference: [UInt64: Int] = [:]
     private var byLabels: [Labels: Int] = [:]
 
-    /// A log has one sample of each series after the other, and the spill writes the labels with each piece.
+    /// The number of floats that are batched for each series, because the spill repeats the labels with each piece.
     private static let floatsPerPiece = 28
     private static let histogramsPerPiece = 4
     static let maximumMetadataCount = 100_000
@@ -113,7 +113,7 @@ struct LogReplay {
     private mutating func delete(_ times: ClosedRange<Int64>, of reference: UInt64) {
         guard let index = byReference[reference] else { return }
         var times = times
-        // All times stand for a series that has left the head for a block; it may come back with later samples.
+        // A deletion of all times marks a series that left the head for a block; it may come back with later samples.
         if times == .min ... .max { times = .min...(series[index].newest ?? .min) }
         deletions[series[index].labels, default: []].append(times)
     }

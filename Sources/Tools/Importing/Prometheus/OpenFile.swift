@@ -6,7 +6,7 @@ internal import PrometheusBlocks
 /// It is read and not mapped, since a fault of the disk or of a mounted bucket would end the process in a mapped file.
 final class OpenFile: ByteSource {
     let name: String
-    /// When it was opened; a segment of a log may grow afterwards.
+    /// The size when the file was opened; a segment of a log may grow afterwards.
     let size: Int
     private let descriptor: Int32
 

@@ -43,7 +43,7 @@ struct PrometheusLog {
         if replay.orphanCount > 0 {
             let samples = replay.orphanCount.of("sample")
             let text = "\(path): left out \(samples) of series that the log does not name"
-            // A whole log may have some, of series that its server has dropped.
+            // Even a complete log may have orphaned samples, of series that its server has dropped.
             if try LogSegments(path: path).lacksBeginning {
                 context.fail(text + "; it lacks its checkpoint")
             } else if replay.lacksNewestSeries {

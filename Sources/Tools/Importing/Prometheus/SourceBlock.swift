@@ -64,7 +64,7 @@ struct SourceBlock {
             }
         }
         if run.count > 0 { counts[run.day, default: 0] += run.count }
-        // Reading names the damage, so it must happen for each day that may have lost something.
+        // Damage is reported when a day is read, so every day that may be affected has to be read.
         if hasDamage, !meta.range.isEmpty,
             let days = try days(meta.range.start, meta.range.end - 1, range)
         {

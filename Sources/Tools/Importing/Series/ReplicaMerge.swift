@@ -6,7 +6,7 @@ internal import MetricsModel
 /// those before it. Whether a sample fills a gap depends on its neighbours and on its own replica's interval, so
 /// merging the result with the same replicas again adds nothing.
 struct ReplicaMerge {
-    /// The times that the samples are from; what is outside is not known, and no gap.
+    /// The time range of the samples; times outside it are unknown and do not count as gaps.
     let range: TimeRange
     /// Whether the name of the series is that of a counter.
     let isNamedAsCounter: Bool

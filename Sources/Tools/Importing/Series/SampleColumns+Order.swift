@@ -19,7 +19,7 @@ extension SampleColumns {
         if !timestamps.isAscending { keepFloats(at: timestamps.ascendingIndexes(onRemoval)) }
         if !histograms.timestamps.isAscending {
             keepHistograms(at: histograms.timestamps.ascendingIndexes(onRemoval))
-            // Such a hint was about another predecessor.
+            // These reset hints referred to a different predecessor before sorting.
             for index in histograms.values.indices
             where histograms.values[index].resetHint == .notReset {
                 histograms.values[index].resetHint = .unknown

@@ -27,7 +27,7 @@ struct DayWriter {
     private(set) var unchecked: Labels?
     /// The first counter that seems to have had several senders in the source itself.
     private(set) var mixture: Labels?
-    /// The day in the store with the new blocks.
+    /// The catalog state of the day, including the newly written blocks.
     private(set) var state: DayState?
 
     /// - Parameter onProgress: Called with a number from 0 to 1.
@@ -141,14 +141,18 @@ struct DayWriter {
         return samples
     }
 
-    /// A gauge that drifts upwards looks like many counters, so other names may have only two.
+    /// Whether a series seems to mix several counters.
+    ///
+    /// A gauge that drifts upwards looks like many counters, so at most two are assumed unless the name is a counter's.
     private func isMixture(_ samples: SampleColumns, of labels: Labels) -> Bool {
         let isCounter =
             samples.values.isEmpty || ReplicaMerge(labels, range: day.taken).isNamedAsCounter
         return samples.jumpsBetweenCounters(atMost: isCounter ? 32 : 2) && !labels.areOfDeltas
     }
 
-    /// Whether more samples lie between stored ones, outside of gaps, than at the times of stored ones, or these differ.
+    /// Whether the samples seem to come from another source than the stored ones.
+    ///
+    /// They do if more lie between stored samples, outside of gaps, than at their times, or if the values differ.
     private func isOfOtherSource(
         _ series: SortedSeries.Series,
         _ unknown: SampleColumns,
