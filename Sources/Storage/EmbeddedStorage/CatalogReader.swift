@@ -13,7 +13,7 @@ import Synchronization
 final class CatalogReader: Sendable {
     /// nil once the store is closed.
     private let connection: Mutex<SQLiteConnection?>
-    /// Reads the file, so that it never keeps the threads of the store from reading blocks.
+    /// A dedicated thread for catalog reads, so that they never keep the store's threads from reading blocks.
     private let thread = BlockingPool([()])
     private let rows = Mutex(CatalogRows())
     private let deletions = Mutex(KeptDeletions())
@@ -88,7 +88,7 @@ final class CatalogReader: Sendable {
         {
             return seen.version
         }
-        // Commits and time are taken before the version is read, so the version is never older than they say.
+        // The commit count and the time are read before the version, so the version is at least as recent as both.
         let version = try use { try Self.version($0) }
         latest.withLock { $0 = SeenVersion(version: version, commits: commits, time: now) }
         return version

@@ -12,7 +12,7 @@ public struct EmbeddedSettings: Sendable {
     ///
     /// Must be 0 if another process keeps samples in memory until it flushes them.
     public var foreignChangesWithin: Duration = .zero
-    /// Whether this process stores blocks for long, as a server or a compaction does.
+    /// Whether this process is a long-running writer of blocks, such as a server or a compaction.
     ///
     /// A file has one main writer at a time; to open it as another one throws ``StoreInUse``. Only the main writer copies
     /// the write-ahead log into the file, so others should read, or change a few rows.

@@ -14,7 +14,7 @@ extension EmbeddedStore {
         )
     }
 
-    /// Writes one state of a file that another process may be changing into a new file; it blocks its thread.
+    /// Copies a consistent snapshot of a file that another process may be changing; it blocks its thread.
     ///
     /// Unlike SQLite's backup, this does not begin again after each change.
     package static func copy(_ path: String, to target: String) throws {
@@ -38,7 +38,7 @@ extension EmbeddedStore {
         }
     }
 
-    /// Lets the store accept a copy of its log that was made a moment before its own.
+    /// Makes the store accept a backup of the log that was taken just before the backup of the store.
     package func forgetLogStamp() async throws {
         try await write(.cluster) { _ = try $0.execute("update cluster set log_stamp = 0") }
     }

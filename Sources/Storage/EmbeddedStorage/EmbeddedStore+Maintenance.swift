@@ -2,7 +2,7 @@ import ClusterInterface
 import StorageSchema
 
 extension EmbeddedStore {
-    /// Bytes of the file that one step gives back.
+    /// The number of bytes by which one step shrinks the file.
     private static let stepSize = 8 << 20
 
     /// Removes old leases, and shrinks the file while more than a tenth of it is unused.

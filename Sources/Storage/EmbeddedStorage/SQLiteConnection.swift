@@ -14,7 +14,7 @@ public final class SQLiteConnection {
 
     /// The maximum number of statements that stay prepared.
     ///
-    /// There are fewer, but lists of values have a text for each length.
+    /// The code has fewer statements than this, but a list of values gives a different statement for each length.
     private static let maximumStatementCount = 256
 
     /// - Parameter busyTimeout: The longest wait for a lock of another connection.
@@ -23,7 +23,7 @@ public final class SQLiteConnection {
         var opened: OpaquePointer?
         let code = sqlite3_open_v2(path, &opened, access | SQLITE_OPEN_NOMUTEX, nil)
         guard code == SQLITE_OK, let handle = opened else {
-            // There is a connection even then, and it has the error.
+            // SQLite returns a connection even if opening fails, and that connection holds the error.
             defer { sqlite3_close_v2(opened) }
             throw StoreError(opened)
         }
@@ -42,7 +42,7 @@ public final class SQLiteConnection {
     ///
     /// A connection that only reads sees a single state of the file.
     func transaction<Value>(_ work: (SQLiteConnection) throws -> Value) throws -> Value {
-        // A writer waits for the write lock here. Later, SQLite could only refuse to let it write.
+        // A writer waits for the write lock here, because a later upgrade to a write lock would fail instead of waiting.
         try execute(isReadOnly ? "begin" : "begin immediate")
         do {
             let value = try work(self)

@@ -37,7 +37,7 @@ struct SQLiteRow: SQLRow {
         try text(column).split(separator: "\n").map(String.init)
     }
 
-    /// The schema holds the value to whole tokens.
+    /// Reads ring tokens; the schema guarantees that the blob's size is a multiple of the token size.
     func tokens(_ column: Int) throws -> [UInt32] {
         let bytes = try bytes(column, SQLITE_BLOB)
         return stride(from: 0, to: bytes.count - 3, by: 4).map { offset in

@@ -43,7 +43,7 @@ final class SQLiteStatement {
     private func bind(_ values: ArraySlice<SQLValue>, _ body: () throws -> Void) throws {
         var rest = values
         while let value = rest.popFirst() {
-            // SQLite counts from 1, as does the index of what is left.
+            // SQLite numbers parameters from 1, which matches `rest.startIndex` after the pop.
             let parameter = Int32(rest.startIndex)
             switch value {
             case .integer(let number?): try check(sqlite3_bind_int64(handle, parameter, number))

@@ -2,7 +2,7 @@ internal import Glibc
 
 /// A file of the store cannot be written, as after root has put a backup in its place.
 ///
-/// SQLite would open it for reading without a word, and only the first flush would fail.
+/// SQLite would silently open it read-only, and only the first flush would fail.
 struct UnwritableStore: Error, CustomStringConvertible {
     let description: String
 

@@ -1,6 +1,6 @@
 internal import Glibc
 
-/// A lock that one process at a time can have, and one object in it.
+/// An exclusive lock, both between processes and between objects within one process.
 ///
 /// It is `flock` on a file, so the kernel releases it however the process ends.
 public final class FileLock: Sendable {

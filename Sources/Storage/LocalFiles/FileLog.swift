@@ -74,7 +74,7 @@ public final class FileLog: SampleLog {
     ) throws(FileLogError) {
         let directory = try LogDirectory(path)
         try directory.removeUnfinished()
-        // Otherwise a later segment with the same number might seem to belong to one of them.
+        // Otherwise an orphaned checkpoint might seem to belong to a later segment with the same number.
         try directory.removeLostCheckpoints()
         firstSegment = (try directory.segments().last ?? 0) + 1
         earlierTrims = try directory.readTrims(before: firstSegment, calls)

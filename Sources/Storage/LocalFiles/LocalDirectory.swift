@@ -18,7 +18,7 @@ public enum LocalDirectory {
 
     package static func sync(_ path: String) throws(FileLogError) {
         let handle = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-        // A process may create a directory where it may not list others.
+        // A process may have permission to create a directory without permission to read its parent.
         guard handle >= 0 else { return }
         defer { close(handle) }
         guard fsync(handle) == 0 else {

@@ -11,12 +11,13 @@ public final class LogIdentityFile: Sendable {
         public var isComplete: Bool
         /// A stamp that increases as the log grows.
         ///
-        /// The store gets it afterwards, so a log with a smaller one is an older copy.
+        /// It is written to the store after this file, so a log with a smaller stamp than the store's is an older copy.
         public var stamp: Int64
         /// The time before which all accepted samples are in the store, in milliseconds since the Unix epoch; 0 if
         /// not known.
         ///
-        /// The store gets it first, so a store with an earlier time is an older copy. Only a single `engram` sets it.
+        /// It is written to the store before this file, so a store with an earlier time is an older copy. Only a
+        /// standalone `engram` sets it.
         public var storedThrough: Int64
 
         package init(isComplete: Bool, stamp: Int64 = 0, storedThrough: Int64 = 0) {

@@ -23,8 +23,8 @@ struct SegmentFile: ~Copyable {
     private static let largestStep = 16 << 20
     /// How many zeros are written ahead.
     ///
-    /// The first write to a reserved block changes the file system's records, and the next sync has to write these, too.
-    /// It takes half as long if the block was written before.
+    /// The first write to a reserved block changes file system metadata, which the next sync has to write too. A
+    /// sync takes half as long if the block was written before.
     private static let aheadSize = 1 << 20
     /// The zeros of one write.
     ///

@@ -5,7 +5,7 @@ internal import StorageSchema
 extension PostgresConnection {
     /// Selects the term, and whether the server is closed for writes.
     ///
-    /// Every transaction asks, which it must behind a pooler.
+    /// Every transaction runs this query, because behind a pooler each one may reach a different server.
     private static let termQuery = """
         select \(SQLDialect.postgresTerm),
             pg_is_in_recovery() or current_setting('default_transaction_read_only') = 'on'
@@ -25,7 +25,7 @@ extension PostgresConnection {
         return term
     }
 
-    /// - Returns: nil if the server does not tell it, as some that only resemble PostgreSQL.
+    /// - Returns: nil if the server does not report its position, as with some PostgreSQL-compatible services.
     func readPosition(within limit: Duration) throws(StoreError) -> ServerPosition? {
         // The control file has the new timeline only after the first checkpoint.
         let row = try firstRowIfAllowed(

@@ -12,7 +12,7 @@ public struct PostgresSettings: Sendable {
     ///
     /// Shorter than ``answerTimeout``, so that the second server in a URL is reached if the first has vanished.
     public var connectTimeout: Duration = .seconds(3)
-    /// If no connection can be opened and no transaction can begin for this long, the database counts as away.
+    /// If no connection can be opened and no transaction can begin for this long, the database counts as unavailable.
     public var answerTimeout: Duration = .seconds(4)
     /// The maximum number of bytes that one statement returns; longer reads take several.
     public var maximumReadSize = 32 << 20

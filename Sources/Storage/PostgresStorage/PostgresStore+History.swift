@@ -119,7 +119,7 @@ extension PostgresStore: StoreHistory {
         }
     }
 
-    /// Declares the state of this database to be the one that counts, after a restore.
+    /// Declares the state of this database authoritative after a restore.
     ///
     /// Processes then use it even if they know of a later timeline. Deletions that it lacks stay undone.
     ///

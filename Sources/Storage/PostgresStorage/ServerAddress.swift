@@ -17,7 +17,7 @@ struct ServerAddress: Sendable {
             (name: name, values: value.split(separator: ",", omittingEmptySubsequences: false))
         }
         let count = lists.filter { $0.name != "port" }.map(\.values.count).max() ?? 1
-        // libpq has the message for lists that do not match.
+        // If the lists differ in length, leave it to libpq to report the error.
         guard count > 1,
             lists.allSatisfy({
                 $0.values.count == count || $0.name == "port" && $0.values.count == 1

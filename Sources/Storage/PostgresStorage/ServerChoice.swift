@@ -9,13 +9,13 @@ struct ServerChoice {
         var name: String
         /// See ``StoreHistory``.
         var term: String
-        /// nil if the server does not tell it.
+        /// The server's position; nil if it does not report one.
         var position: ServerPosition?
     }
 
-    /// nil before the first connection, and when another process knows that it was replaced.
+    /// The server in use; nil before the first connection, and after another process reports that it was replaced.
     private(set) var current: Server?
-    /// The position of the latest server that told it, also in earlier runs or to an ingester.
+    /// The latest position that a server has reported, to this process, to an earlier run or to an ingester.
     private(set) var position: ServerPosition?
 
     init(position: ServerPosition?) { self.position = position }

@@ -2,7 +2,7 @@
 public struct ServerPosition: Sendable, Equatable, LosslessStringConvertible {
     /// Equal for a database, its standbys and its base backups; has no spaces.
     var origin: String
-    /// When an operator last declared a restored state to be the one that counts, in milliseconds; 0 if none has.
+    /// When an operator last declared a restored state authoritative, in milliseconds; 0 if none has.
     var restoredAt: Int64
     /// PostgreSQL's timeline, which grows with every promotion.
     var timeline: Int64

@@ -13,7 +13,7 @@ struct ServerSearch: Sendable {
 
     /// Connects to the server in use, or else to the first that is not older.
     ///
-    /// Before a server counts that was not in use so far, the others are asked whether they have replaced it.
+    /// Before a new server is used, the other servers are checked in case one of them has replaced it.
     func connect() throws(StoreError) -> PostgresConnection {
         var failures: [StoreError] = []
         var rest = database.withChoice { $0.order(of: addresses.count) }

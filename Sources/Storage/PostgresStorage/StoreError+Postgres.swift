@@ -26,7 +26,7 @@ extension StoreError {
         self = hasAnswered && !isStartingOrStopping ? .refused(message) : .unavailable(message)
     }
 
-    /// The description without the words that say that the store does not answer.
+    /// The description without its prefix about an unresponsive store.
     var cause: String {
         guard case .unavailable(let cause) = self else { return description }
         return cause

@@ -15,7 +15,7 @@ package struct FlushRequests: Sendable {
 
     static let leasePrefix = "flushes/"
     private static let success = "flushed"
-    /// The pause between two looks of a server, and that of both sides while they are busy.
+    /// The polling intervals: of an idle server, and of both sides while a request is in progress.
     package static let intervals = (idle: Duration.seconds(2), busy: Duration.milliseconds(100))
     private static let acceptanceTime = Duration.seconds(10)
     private static let flushTime = Duration.seconds(300)

@@ -7,7 +7,7 @@ public struct KnownProcess: Sendable, Hashable {
         case distributor
         case querier
 
-        /// Begins the names of the leases by which processes of this role show that they run.
+        /// The name prefix of the leases by which processes of this role show that they are running.
         public var leasePrefix: String { KnownProcess.leasePrefix + rawValue + "/" }
     }
 

@@ -84,7 +84,7 @@ extension SQLConnection {
     /// the table that uses it.
     public func next(_ counter: SQLCounter) throws -> SQLStatement {
         if dialect == .postgres {
-            // Leases and elections are frequent, and wait for the beginning of the term.
+            // Leases and elections are frequent, so they rely on the sequences being raised when a term begins.
             if counter != .leaseEpochs, counter != .electionVersions { try raiseSequences() }
             return SQLStatement(stringLiteral: "nextval('\(counter.rawValue)')")
         }

@@ -15,7 +15,7 @@ extension SQLDialect {
 extension SQLStore {
     func identity(_ connection: Connection) throws -> DatabaseIdentity {
         if let file = memory.fileIdentity.withLock({ $0 }) { return file }
-        // Some services that resemble PostgreSQL do not tell the identifier.
+        // Some PostgreSQL-compatible services do not expose the system identifier.
         let isTold = try connection.query(
             "select 1 where has_function_privilege(to_regproc('pg_control_system'), 'execute')"
         ) { _ in true }

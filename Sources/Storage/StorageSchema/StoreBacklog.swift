@@ -19,7 +19,7 @@ public struct StoreBacklog: Sendable, Equatable {
         }
     }
 
-    /// Days whose blocks are not merged, each tenant's counted.
+    /// The number of days with unmerged blocks, counted separately for each tenant.
     public var unmergedDays = 0
     /// The first of these days, since 1970-01-01; nil if there is none.
     public var firstUnmergedDay: Int64?
@@ -34,7 +34,7 @@ public struct StoreBacklog: Sendable, Equatable {
 }
 
 extension SQLStore {
-    /// Blocks of a day are merged about an hour after its end, so a block that was stored this long ago should be.
+    /// The age at which an unmerged block is overdue; a day's blocks are normally merged about an hour after its end.
     private static var mergePatience: Duration { .seconds(30 * 3600) }
     private static var removalPatience: Duration { .seconds(6 * 3600) }
     private static var deletionPatience: Duration { .seconds(3600) }

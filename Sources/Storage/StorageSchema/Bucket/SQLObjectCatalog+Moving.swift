@@ -75,7 +75,7 @@ extension SQLObjectCatalog {
                     ) { _ in true }
                     guard !found.isEmpty else { throw MoveRefused() }
                     try deleteBody(body, connection)
-                    // Last, so that other moves do not wait while the bytes are deleted.
+                    // The bucket row is locked last, so that other moves do not wait while the bytes are deleted.
                     guard try Self.lockBucket(if: "location = \(location)", connection),
                         try Self.nameUpload(key, of: block, connection)
                     else { throw MoveRefused() }
@@ -142,7 +142,7 @@ extension SQLObjectCatalog {
             values (\(key), \(block.tenant), \(block.range.start), \(block.range.end), 'uploading', \(.now))
             """
         )
-        // A sweep that is under way does not have to ask whether it is missing.
+        // Mark the object as seen, so that a running sweep need not check whether it is missing.
         try connection.execute(
             "insert into bucket_objects (object_key, sweep) select \(key), sweep from bucket"
         )

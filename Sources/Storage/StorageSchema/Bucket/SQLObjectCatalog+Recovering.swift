@@ -82,7 +82,7 @@ extension SQLObjectCatalog {
         try Store.record(DataLoss(tenant: nil, range: times, cause: .objectsUnknown), connection)
     }
 
-    /// Lets the retention of a tenant count as changed, because that of a backup may be shorter than the last one.
+    /// Restarts the tenant's retention change delay, because a backup may have a shorter retention than the latest one.
     private static func delayRetention(of tenant: TenantID, _ connection: Store.Connection) throws {
         try connection.lock("retention/\(tenant.name)")
         try connection.execute("delete from retention_policies where tenant_id = \(tenant)")

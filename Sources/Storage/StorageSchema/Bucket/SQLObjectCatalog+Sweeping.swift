@@ -144,7 +144,7 @@ extension SQLObjectCatalog {
         }
     }
 
-    /// Runs a transaction beside which no move finishes.
+    /// Runs a transaction during which no move can finish.
     private func step<Value: Sendable>(
         of sweep: String,
         _ work: @escaping @Sendable (Store.Connection) throws -> Value

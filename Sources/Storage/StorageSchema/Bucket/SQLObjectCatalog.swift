@@ -99,7 +99,7 @@ struct SQLObjectCatalog<Store: SQLStore>: ObjectCatalog {
         )
     }
 
-    /// - Parameter source: The statement from `from` on.
+    /// - Parameter source: The rest of the statement, starting with its `from` clause.
     static func records(
         _ source: SQLStatement,
         _ connection: Store.Connection

@@ -4,7 +4,7 @@ import MetricsModel
 extension SQLStore {
     public func accessTokens(changedSince version: Int64?) async throws -> AccessTokenList? {
         try await read(.cluster) { connection in
-            // Before the tokens: a change between the two statements is then read again, not missed.
+            // The version is read before the tokens, so that a change between the two statements is read again, not missed.
             let current = try connection.query("select version from access_token_changes") {
                 try $0.integer(0)
             }
@@ -46,7 +46,7 @@ extension SQLStore {
 
     public func noteUses(ofAccessTokens uses: [String: Duration]) async throws {
         try await write(.cluster) { connection in
-            // In order, so that processes that note the same tokens do not wait for each other in a circle.
+            // Update in sorted order, so that processes that update the same tokens cannot deadlock.
             for (id, age) in uses.sorted(by: { $0.key < $1.key }) {
                 try connection.execute(
                     """

@@ -33,7 +33,7 @@ extension SQLStore {
         }
     }
 
-    /// Merges, imports and commands read so, block by block; queries do not.
+    /// Reads one block as background work; merges, imports and commands use this, but queries do not.
     public func read(_ block: BlockRecord, ranges: [Range<Int>]) async throws -> [[UInt8]] {
         try await reader.read([BlockRead(block, ranges: ranges)], isBackground: true)[0]
     }
@@ -100,7 +100,7 @@ extension SQLStore {
         return true
     }
 
-    /// Puts the processed deletions into force again that a block has not seen.
+    /// Reactivates the processed deletions that a block has not seen.
     static func reopenDeletions(
         unseenBy record: BlockRecord,
         seen: Int64,

@@ -64,8 +64,8 @@ extension SQLStore {
         memory.knownTokens.withLock { $0.note(member) }
     }
 
-    /// - Returns: Whether the row was changed. Without tokens, a pending row is not: the database went back, and may
-    ///   have lost them.
+    /// - Returns: Whether the row was changed. An update without tokens skips a pending row, because the database
+    ///   was rolled back and may have lost the tokens.
     private static func update(
         _ member: RingMember,
         withTokens: Bool,
@@ -86,7 +86,7 @@ extension SQLStore {
         ) > 0
     }
 
-    /// The assignment that notes the time as long as the stored row holds no place in tenant shards.
+    /// The SQL assignment that sets `placed_at` to now while the stored row is not eligible for tenant shards.
     private static var placing: SQLStatement {
         """
         placed_at = case when ring_members.state in ('LEAVING', 'READONLY')
@@ -166,7 +166,7 @@ extension SQLStore {
         }
     }
 
-    /// One statement, so that the rows and the rest are of the same moment.
+    /// Reads the changes in one statement, so that the rows and the summary of the other members are consistent.
     public func changes(_ request: RingChanges.Request) async throws -> RingChanges {
         let named = SQLStatement.list((request.instances + [""]).map { "\($0)" })
         return try await read(.cluster) { [memory] connection in

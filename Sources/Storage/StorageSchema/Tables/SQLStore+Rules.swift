@@ -154,7 +154,7 @@ extension SQLStore {
         }
     }
 
-    /// The rows of a group, and that of a lease, which may belong to another tenant.
+    /// The scope that covers the rows of a group and the row of a lease, which may belong to another tenant.
     private static func scope(of group: RuleGroupKey, _ lease: Lease?) -> RowScope {
         lease == nil ? .tenant(group.tenant) : .allTenants
     }

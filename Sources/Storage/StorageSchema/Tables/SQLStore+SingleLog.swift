@@ -73,7 +73,7 @@ extension SQLStore {
         }
     }
 
-    /// Whether the single `engram` has stopped in order; nil if there is none, or if it has flushed all samples before.
+    /// Whether the standalone `engram` shut down cleanly; nil if there is none, or if it flushed all samples before.
     func isUnflushedLogClosed() async throws -> Bool? {
         try await read(.cluster) { connection in
             try connection.query(

@@ -1,7 +1,7 @@
 package import ClusterInterface
 internal import MetricsModel
 
-/// The table `catalog_totals`, which triggers keep, and by which a catalog that has lost rows is noticed.
+/// The table `catalog_totals`, which triggers maintain and which reveals rows that the catalog has lost.
 extension SQLStore {
     private typealias Difference = (tenant: TenantID, day: Int64, missing: Int64)
 
