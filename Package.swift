@@ -199,9 +199,9 @@ let roles = layer("Roles") {
     tests(
         "RulingTests",
         [
-            "AlertSending", "ClusterInterface", "EmbeddedStorage", "Machine", "MetricsModel",
-            "PromQL", "QueryScripts", "RuleScripts", "Ruling", "Scheduling", "StorageSchema",
-            logging,
+            "AlertSending", "ClusterInterface", "EmbeddedStorage", "JSONCoding", "Machine",
+            "MetricsModel", "PromQL", "QueryScripts", "RuleScripts", "Ruling", "Scheduling",
+            "StorageSchema", "Traffic", logging,
         ]
     )
 }

@@ -58,6 +58,34 @@ import Testing
         try await client.send(.post, path, tenant: tenant, body: ByteBuffer(string: group))
     }
 
+    @Test func `a file of objectives is stored whole or not at all, and listed only on request`()
+        async throws
+    {
+        var limits = TenantLimits()
+        limits.maxRuleGroups = 2
+        try await serve(limits: limits) { client in
+            for (names, status, count) in [("abc", 400, 0), ("ab", 202, 2)] {
+                let file =
+                    "objectives:"
+                    + names.map { "\n- {name: \($0), workload: w, target: 99}" }.joined()
+                let answer = try await post(client, file)
+                #expect(answer.status == status)
+                #expect(
+                    try await client.get(Self.base + "?objectives=true", tenant: "red").body.ranges(
+                        of: "target:"
+                    ).count == count
+                )
+            }
+            #expect(try await client.get(Self.base, tenant: "red").body == "{}\n")
+            #expect(try await post(client, "{name: a, workload: w, target: 95}").status == 202)
+            #expect(
+                try await client.get(Self.base + "/ns/a/history", tenant: "red").body.ranges(
+                    of: "target:"
+                ).count == 2
+            )
+        }
+    }
+
     @Test func `a group comes back as it was written`() async throws {
         try await serve { client in
             let answer = try await post(client, Self.group, to: Self.base + "/x%2Fy%20%25z")

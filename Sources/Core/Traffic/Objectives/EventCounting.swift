@@ -45,8 +45,11 @@ struct EventCounting {
             try survey(total, indicator.total, as: isGood ? .tested : .all, check: check) + parts
         births.finish()
         if isGood, indicator.part.bound != nil {
-            measured = parts.reduce(into: Coverage()) {
-                $0.add($1.life.coverage(interval: Slots.minute))
+            measured = parts.reduce(into: Coverage()) { times, entry in
+                let margin = (entry.life.interval ?? Slots.minute) / 2
+                for run in entry.life.runs {
+                    times.add(run.lowerBound - margin...run.upperBound + margin)
+                }
             }
         } else if isGood, parts.isEmpty {
             counts.doubts.insert(
@@ -164,7 +167,8 @@ struct EventCounting {
         var (row, growth) = (exchange(&self.row, with: []), growth)
         for slot in row.indices { row[slot] = 0 }
         if entry.kind == .tested, let measured,
-            entry.life.runs.contains(where: { measured.length(within: $0) < $0.length })
+            entry.life.runs.lazy.map({ [end = growth.end] in $0.clamped(to: .min...end) }).contains(
+                where: { measured.length(within: $0) < $0.length })
         {
             let edges = [.min] + measured.spans.flatMap { [$0.lowerBound, $0.upperBound] } + [.max]
             growth.shares = (Slots(edges: edges), edges.indices.map { Double($0 % 2) })

@@ -135,6 +135,30 @@ import Traffic
         try await scenario.check(onlyRecordings, hours: 2, "recordings")
     }
 
+    @Test(arguments: 21...26 as ClosedRange<UInt64>)
+    func `objectives have the true counts, also once the series are gone`(seed: UInt64) async throws
+    {
+        let (scenario, node, onlyRecordings) = (Scenario(seed: seed), MeshNode(), MeshNode())
+        try await node.write(scenario.series)
+        for index in [2, scenario.culprit] {
+            let (workload, truth) = (scenario.plan.workloads[index], scenario.truth[index])
+            let latency =
+                scenario.collection.durations == .sumsOnly ? [] : [(", latency: 1s", truth.slow)]
+            for (more, bad) in [("", truth.failures)] + latency {
+                let objective = try MeshNode.objective(
+                    "workload: \(workload.cluster)/shop/\(workload.name)\(more)"
+                )
+                let expected = [Double(truth.requests), Double(bad)]
+                #expect(try await node.events(of: objective) == expected, "\(index)\(more)")
+                try await node.record([objective.indicator.recording], alsoIn: onlyRecordings)
+                #expect(
+                    try await onlyRecordings.events(of: objective) == expected,
+                    "\(index)\(more)"
+                )
+            }
+        }
+    }
+
     /// Each seed holds back other samples: the end, the beginning, a gap, or all that callers report.
     @Test(arguments: [3, 6, 9, 10, 11, 13, 14, 17] as [UInt64])
     func `recordings are corrected by samples that come late`(seed: UInt64) async throws {

@@ -5,6 +5,7 @@ import JSONCoding
 import MetricsModel
 import PromQL
 import Querying
+import Ruling
 import Testing
 import Traffic
 
@@ -59,6 +60,20 @@ struct MeshNode {
             try await report.make(from: $0)
         }
         return data.appending(["warnings": warnings.joined()])
+    }
+
+    static func objective(_ fields: String) throws -> Objective {
+        try #require(
+            try RuleGroupDocument(yaml: "{name: o, target: 99, \(fields)}").group.objective
+        )
+    }
+
+    /// All events of an objective, and the bad ones.
+    func events(of objective: Objective) async throws -> [Double?] {
+        let rows = try await read {
+            try await ObjectiveReport(at: Self.end).rows(of: [("", objective)], from: $0)
+        }
+        return ["events", "bad"].map { rows.elements[0][$0]?.number }
     }
 
     func value(of query: String) async throws -> Double? {

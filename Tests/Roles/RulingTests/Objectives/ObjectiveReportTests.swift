@@ -1,0 +1,176 @@
+import JSONCoding
+import MetricsModel
+import QueryScripts
+import Ruling
+import Testing
+import Traffic
+
+@Suite struct ObjectiveReportTests {
+    private typealias Bench = ObjectiveBench
+
+    private let day = Bench.day
+
+    @Test(arguments: [(20, 600.0, 97.25), (5, 60_000, -175.03)])
+    func `an outage costs as much as it has requests`(
+        onDay: Int,
+        failures: Double,
+        left: Double
+    ) async throws {
+        let volume = { (minute: Int) in minute <= 15 * day ? 1000.0 : 10 }
+        let series = Bench.requests(0...30 * day, every: 5, all: volume) {
+            (1...60).contains($0 - onDay * day) ? volume($0) : 0
+        }
+        let row = try await Bench(Bench.counters, series).rows(at: 30 * day, isDetailed: true)[0]
+        #expect(
+            row.counts == [21_816_000, failures, 0] && row.percent() == left && row.warnings == ""
+        )
+        let start = Double(Bench.time(onDay * day) / 1000)
+        #expect(
+            row["incidents"]?.elements.map { one in ["start", "end", "bad"].map { one[$0]?.number }
+            } == [[start, start + 3600, failures]]
+        )
+        #expect(row["history"]?.elements.last?.elements.last == row["left"])
+    }
+
+    @Test func `no series of errors leaves the whole budget, and no requests an unknown one`()
+        async throws
+    {
+        let good = Bench.counter([:], 0...30 * day, every: 5) { $0 > 29 * day ? 990 : 1000 }
+        let bench = try Bench(
+            Bench.counters,
+            [good, Bench.counter(["code": "500"], 29 * day...30 * day, every: 5) { _ in 10 }]
+        )
+        let (early, late) = (try await bench.rows(at: 15 * day), try await bench.rows(at: 30 * day))
+        #expect(
+            early[0].percent() == 100
+                && early[0].warnings == "Samples cover only 50 % of the period."
+        )
+        #expect(late[0].counts == [43_200_000, 14_400, 0] && late[0].percent() == 66.67)
+        for series in [[], [Bench.counter([:], 0...60) { _ in 0 }]] {
+            let row = try await Bench(Bench.counters, series).rows(at: 60)[0]
+            #expect(row["left"] == .null && row.warnings.contains("no samples") == series.isEmpty)
+        }
+    }
+
+    @Test(arguments: [("a", [50.0, 0]), ("new", [10, 40])])
+    func `the first value of a counter is certain only if its pod was scraped before`(
+        pod: String,
+        expected: [Double?]
+    ) async throws {
+        let born = try SeriesNotation.series(
+            "requests{code='500', pod='\(pod)'}",
+            "40 40 45 3 5+0x26",
+            from: Bench.time(30),
+            step: 60_000
+        )
+        let row = try await Bench(Bench.counters, [Bench.counter([:], 0...60) { _ in 1000 }, born])
+            .rows(at: 60)[0]
+        #expect(
+            Array(row.counts.dropFirst()) == expected
+                && row.warnings.contains("may be old") == (pod == "new")
+        )
+    }
+
+    @Test func `a month follows its time zone, and an edit keeps its counts`() async throws {
+        let series = Bench.requests(-day...32 * day, every: 5) {
+            (-59...180).contains($0) ? 100 : 0
+        }
+        let fields = Bench.counters + ", period: month, time_zone: europe/berlin"
+        let (bench, edited) = (
+            try Bench(fields, series),
+            try Bench(fields + ", labels: {team: b}", target: 99.95, series)
+        )
+        #expect(try await bench.rows(at: 10 * day)[0].percent() == -25)
+        let march = try await bench.rows(at: 32 * day, month: "2026-03")[0]
+        #expect(["start", "end"].map { march[$0]?.number } == [1_772_319_600, 1_774_994_400])
+        #expect(march.counts == [44_580_000, 18_000, 0] && march.percent() == 59.62)
+        let april = try await edited.rows(at: 32 * day, isDetailed: true)[0]
+        #expect(
+            april.text(of: "month") == "2026-04" && april["periods"]?.elements[0].percent() == 19.25
+        )
+        #expect(april["indicator"] == march["indicator"])
+    }
+
+    @Test(arguments: [(250, [-100.0, -100]), (500, [80, 80]), (300, [-100, 80])])
+    func `a bound between buckets gives a range`(bound: Int, expected: [Double?]) async throws {
+        var series = [("250.0", 990.0), ("500", 999), ("+Inf", 1000)].map { le, count in
+            Bench.counter(["__name__": "t_bucket", "le": le], 0...10) { _ in count }
+        }
+        let layout = "schema:-53 custom_values:[250 500]"
+        series.append(
+            try SeriesNotation.series(
+                "t",
+                "{{\(layout)}} {{\(layout) count:10000 buckets:[9900 90 10]}}",
+                from: Bench.time(9),
+                step: 60_000
+            )
+        )
+        series.append(Bench.counter(["__name__": "t_count"], 0...10) { _ in 1000 })
+        let (all, fast) = ("sum(rate(t_count[{{.window}}]))", "t_bucket{le=\"\(bound)\"}")
+        for fields in [
+            "histogram: t_bucket, at_most: \(bound)", "histogram: t, at_most: \(bound)",
+            "total: t_count, good: '\(fast)'",
+            "total: '\(all)', bad: '(\(all) - sum(rate(\(fast)[{{ .window }}])))'",
+        ] {
+            let row = try await Bench(fields, target: 99.5, series).rows(at: 10)[0]
+            #expect([row.percent("left_at_worst"), row.percent()] == expected, "\(fields)")
+            #expect(
+                row.warnings.contains("between the buckets 250 and 500") == (bound == 300),
+                "\(fields)"
+            )
+        }
+    }
+
+    @Test(arguments: [59, 20])
+    func `buckets that are late or dropped make no event bad`(lastMinute: Int) async throws {
+        let series = [
+            Bench.counter([:], 0...60) { _ in 10 },
+            Bench.counter(["__name__": "t_bucket", "le": "1"], 0...lastMinute) { _ in 10 },
+        ]
+        let row = try await Bench("total: requests, good: 't_bucket{le=\"1\"}'", series).rows(
+            at: 60
+        )[0]
+        #expect(
+            row.counts == [10 * Double(lastMinute), 0, 0]
+                && row.warnings.contains("left out") == (lastMinute == 20)
+        )
+    }
+
+    @Test func `any query is added up by five minutes, and each of its series has a budget`()
+        async throws
+    {
+        let series = try [("a", "1x59"), ("b", "1x29 0x5 1x23")].map {
+            try SeriesNotation.series("up{pod='\($0)'}", $1, from: Bench.time(1), step: 60_000)
+        }
+        for (fields, events) in [
+            (
+                "total: 'count_over_time(up[{{.window}}])', good: 'sum_over_time(up[{{.window}}])'",
+                60.0
+            ), ("error_ratio: '1 - avg_over_time(up[{{.window}}])'", 12),
+        ] {
+            let rows = try await Bench(fields, target: 80, series).rows(at: 60)
+            #expect(
+                rows.map { $0["labels"]?.text(of: "pod") } == ["b", "a"]
+                    && rows.map { $0.percent() } == [50, 100]
+            )
+            #expect(rows[0].counts[0] == events)
+        }
+    }
+
+    @Test func `impossible counts and too many budgets are named`() async throws {
+        let swapped = try Bench(
+            "bad: requests, total: 'requests{code=\"500\"}'",
+            Bench.requests(0...10) { _ in 1 }
+        )
+        #expect(try await swapped.rows(at: 10)[0].warnings.contains("more bad events than"))
+        let many = try Bench(
+            Bench.counters + ", by: [pod]",
+            (0...1000).map { Bench.counter(["pod": "\($0)"], 0...1) { _ in 1 } }
+        )
+        #expect(
+            try await many.rows(at: 1).map {
+                $0.text(of: "error").contains("more than 1000 budgets")
+            } == [true]
+        )
+    }
+}
