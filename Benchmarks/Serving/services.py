@@ -44,13 +44,19 @@ def main() -> None:
         measure(engram, "the month of one workload", end, options.days * DAY, "&workload=work-7&namespace=team-0")
 
 
-def write(client: Client, workloads: int, times: range, reporter: str) -> None:
+def samples_at(times: range) -> np.typing.NDArray[np.void]:
+    """Samples in the bytes of remote write, whose values are still to be set."""
     seconds = np.array(times)
     samples = np.empty(len(times), SAMPLE)
     samples["head"], samples["tag"] = np.void(b"\x12\x10\x09"), 0x10
     samples["time"] = (
         (1000 * seconds[:, None] >> np.arange(0, 42, 7) & 127 | [128] * 5 + [0]).astype(np.uint8).view("V6")[:, 0]
     )
+    return samples
+
+
+def write(client: Client, workloads: int, times: range, reporter: str) -> None:
+    seconds, samples = np.array(times), samples_at(times)
     for number in range(workloads):
         volume = seconds - 1.7e9 + 200 * np.sin(seconds / 700 + number)
         parts = []
