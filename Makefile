@@ -36,6 +36,7 @@ DENO := .build-tools/deno/bin/deno
 # The Python environment that drives Chromium.
 BROWSER_TOOLS := .build-tools/browser
 WEB_FILES := Sources/Network/WebInterface/page Tests/System/WebInterfaceTests deno.json
+WEB_LIST := Sources/Network/WebInterface/files.c
 # The Python environment of scripts/run-linters.
 LINTERS := .build-tools/linters
 
@@ -204,6 +205,7 @@ lint-swift:
 	swift format lint --strict --parallel -r $(SWIFT_FILES)
 
 lint-web: deno
+	scripts/list-web-files | diff $(WEB_LIST) - || { echo 'Run make format.' >&2; exit 1; }
 	$(DENO) fmt --quiet --check $(WEB_FILES)
 	$(DENO) lint --quiet $(WEB_FILES)
 	$(DENO) check --quiet $$(find $(WEB_FILES) -name '*.js')
@@ -212,7 +214,8 @@ lint-others:
 	@scripts/install-dependencies --lint
 	@scripts/run-linters
 
-format: deno ## format Swift, JavaScript and Python
+format: deno ## format Swift, JavaScript and Python, and generate the list of web files
+	scripts/list-web-files >$(WEB_LIST)
 	swift format format -i -r $(SWIFT_FILES)
 	$(DENO) fmt --quiet $(WEB_FILES)
 	@scripts/install-python-packages $(LINTERS) scripts/requirements.txt Benchmarks/Serving/requirements.txt

@@ -36,7 +36,7 @@ import Testing
         let found = try WebFiles.read(from: Self.folder)
         #expect(
             WebFiles.embeddedTexts(joined: false) == found.files.mapValues(\.text),
-            "Sources/Network/WebInterface/files.c must name every file of the folder page"
+            "Sources/Network/WebInterface/files.c is out of date; run make format"
         )
     }
 
