@@ -7,8 +7,8 @@ struct CapacityCommand: ParsableCommand {
         commandName: "capacity",
         abstract: "Estimate what a cluster needs for its load.",
         discussion: """
-            Prints a Markdown table of processes, memory, network and database load. The
-            estimates come from measurements that docs/operation/scaling.md explains.
+            Prints a Markdown table of processes, memory, network and database load. The estimates \
+            come from measurements that docs/operation/scaling.md explains.
             """
     )
 

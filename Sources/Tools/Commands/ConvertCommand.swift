@@ -8,9 +8,9 @@ struct ConvertCommand: ParsableCommand {
         commandName: "convert",
         abstract: "Translate the configuration of Cortex or Mimir.",
         discussion: """
-            Writes engram.yaml and, for a runtime configuration, engram-overrides.yaml.
-            Values that mean something else here are translated. Prints what was added,
-            because it is a default there, and what was left out, with the reason.
+            Writes engram.yaml and, for a runtime configuration, engram-overrides.yaml. Values \
+            that mean something else here are translated. Prints what was added, because it is a \
+            default there, and what was left out, with the reason.
             """
     )
 

@@ -7,8 +7,8 @@ internal import Machine
 enum TimeText {
     /// For help texts.
     static let explanation = """
-        A time is now, -1h or now-1h, a date such as 2026-01-31, a date with a time
-        such as 2026-01-31T12:00:00Z, or seconds since 1970.
+        A time is now, -1h or now-1h, a date such as 2026-01-31, a date with a time such as \
+        2026-01-31T12:00:00Z, or seconds since 1970.
         """
 
     /// Reads a time, for the `transform` of an option.

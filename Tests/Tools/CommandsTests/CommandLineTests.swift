@@ -304,4 +304,18 @@ import Testing
         #expect(!script.text.contains("section-some-key"))
         #expect(!script.text.contains("help help"), "a command is there twice")
     }
+
+    @Test func `no help text is wrapped twice`() {
+        var commands: [any ParsableCommand.Type] = [EngramCommand.self]
+        while let command = commands.popLast() {
+            commands += command.configuration.subcommands
+            for line in command.configuration.discussion.split(separator: "\n") {
+                // Indented lines are examples or tables, which have to fit. The parser wraps the rest.
+                let isWhole =
+                    line.hasPrefix(" ")
+                    ? line.count < 80 : line.hasSuffix(".") || line.hasSuffix(":")
+                #expect(isWhole, "\(command): \(line)")
+            }
+        }
+    }
 }

@@ -17,10 +17,10 @@ struct RestoreCommand: AsyncParsableCommand {
         commandName: "restore",
         abstract: "Restore a backup, or prepare a restored PostgreSQL for use.",
         discussion: """
-            With a directory of engram backup, it verifies the files and puts them into the data
-            directory; stop engram first. With PostgreSQL, run it without a directory, as the owner
-            of the tables, once the database is restored: it updates the schema and removes
-            ingesters that do not run. With a bucket, both then enter the blocks that have moved
+            With a directory of engram backup, it verifies the files and puts them into the data \
+            directory; stop engram first. With PostgreSQL, run it without a directory, as the \
+            owner of the tables, once the database is restored: it updates the schema and removes \
+            ingesters that do not run. With a bucket, both then enter the blocks that have moved \
             since the backup, as engram blocks recover does.
             """
     )

@@ -12,7 +12,7 @@ extension BlocksCommand {
         static let configuration = CommandConfiguration(
             abstract: "Move all blocks that are due into the bucket, once.",
             discussion: """
-                Servers do this all the time; after move-back, they do so only once this command
+                Servers do this all the time; after move-back, they do so only once this command \
                 has run. With a store in an SQLite file, stop engram first.
                 """
         )
@@ -52,8 +52,8 @@ extension BlocksCommand {
             commandName: "move-back",
             abstract: "Bring the bytes of all blocks back from the bucket into the database.",
             discussion: """
-                Checks each block, and can be stopped and repeated. From its start on, no server
-                moves blocks until you run engram blocks move. With a store in an SQLite file,
+                Checks each block, and can be stopped and repeated. From its start on, no server \
+                moves blocks until you run engram blocks move. With a store in an SQLite file, \
                 stop engram first.
                 """
         )
@@ -77,7 +77,7 @@ extension BlocksCommand {
         static let configuration = CommandConfiguration(
             abstract: "Compare the bucket with the catalog, and remove objects that are due.",
             discussion: """
-                Servers do this once a day. The exit status is 1 if an object is lost or damaged,
+                Servers do this once a day. The exit status is 1 if an object is lost or damaged, \
                 if the catalog has never known one, or if another database owns the bucket.
                 """
         )
@@ -144,7 +144,7 @@ extension BlocksCommand {
             commandName: "take-over",
             abstract: "Make this database the owner of the bucket.",
             discussion: """
-                Only the owner moves blocks and removes objects, and the former one stops. Use it
+                Only the owner moves blocks and removes objects, and the former one stops. Use it \
                 after you have moved the database, and never in a copy beside the original.
                 """
         )

@@ -9,8 +9,8 @@ extension BlocksCommand {
         static let configuration = CommandConfiguration(
             abstract: "Enter the blocks of the bucket that the catalog lacks.",
             discussion: """
-                For a new database or a restored one. Deleted series stay deleted. It can run
-                beside servers, and can be stopped and repeated. With objects.move and
+                For a new database or a restored one. Deleted series stay deleted. It can run \
+                beside servers, and can be stopped and repeated. With objects.move and \
                 objects.remove false it only reads the bucket, as a rehearsal should.
                 """
         )

@@ -10,12 +10,12 @@ struct DemoCommand: AsyncParsableCommand {
         commandName: "demo",
         abstract: "Run a server with a made-up mesh and an incident.",
         discussion: """
-            The server has a small Istio mesh with its past, rules and an incident that goes
-            on. Its data is in a temporary folder, which is removed when it stops.
+            The server has a small Istio mesh with its past, rules and an incident that goes on. \
+            Its data is in a temporary folder, which is removed when it stops.
 
-            It takes flags of the server, such as --http-listen and --ui-trace-link, but
-            none that name a store, and no configuration file. Of the ENGRAM_ variables it
-            reads only those that begin with ENGRAM_HTTP_ or ENGRAM_UI_.
+            It takes flags of the server, such as --http-listen and --ui-trace-link, but none that \
+            name a store, and no configuration file. Of the ENGRAM_ variables it reads only those \
+            that begin with ENGRAM_HTTP_ or ENGRAM_UI_.
             """
     )
 

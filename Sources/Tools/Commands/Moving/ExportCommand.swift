@@ -13,12 +13,12 @@ struct ExportCommand: ServerCommand {
         commandName: "export",
         abstract: "Write a tenant's samples as blocks of Prometheus, or as text.",
         discussion: """
-            The command reads from a running server, so it has the newest samples too. It
-            replaces no file, and what it writes looks whole only when it is.
+            The command reads from a running server, so it has the newest samples too. It replaces \
+            no file, and what it writes looks whole only when it is.
 
-            blocks is a folder that Prometheus opens. json has the lines of VictoriaMetrics,
-            and loses nothing, so it suits a backup. The command says what a format leaves out.
-            The exit status is 3 if the export is written, but is not complete.
+            blocks is a folder that Prometheus opens. json has the lines of VictoriaMetrics, and \
+            loses nothing, so it suits a backup. The command says what a format leaves out. The \
+            exit status is 3 if the export is written, but is not complete.
 
             \(TimeText.explanation)
             """

@@ -18,19 +18,19 @@ struct ImportCommand: AsyncParsableCommand {
         discussion: """
             \(ImportCommand.sources)
 
-            The command writes blocks into the store, also beside running servers. It can be
-            stopped and repeated: samples that the store has stay as they are. Temporary
-            files are in TMPDIR, or in /var/tmp.
+            The command writes blocks into the store, also beside running servers. It can be \
+            stopped and repeated: samples that the store has stay as they are. Temporary files are \
+            in TMPDIR, or in /var/tmp.
 
             \(TimeText.explanation)
             """
     )
 
     static let sources = """
-        A source is the data directory or a snapshot of Prometheus; a folder with blocks
-        of Thanos, Cortex or Mimir; a file of OpenMetrics, of Influx lines, or of JSON
-        lines of VictoriaMetrics or OTLP; or the http:// or https:// URL of a server with
-        remote read. Unpack archives first.
+        A source is the data directory or a snapshot of Prometheus; a folder with blocks of \
+        Thanos, Cortex or Mimir; a file of OpenMetrics, of Influx lines, or of JSON lines of \
+        VictoriaMetrics or OTLP; or the http:// or https:// URL of a server with remote read. \
+        Unpack archives first.
         """
 
     @Argument(help: "A folder, a file or a URL.", completion: .file())

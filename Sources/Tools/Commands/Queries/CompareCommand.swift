@@ -13,16 +13,16 @@ struct CompareCommand: ServerCommand {
             engram compare --with URL --start TIME [--end TIME] [<options>]
             """,
         discussion: """
-            A is the server of --url, B that of --with: Engram, Cortex, Mimir, Thanos or
-            Prometheus. Without a file, they are asked the queries that cost A the most
-            lately. A file has one query a line, or JSON lines, as the query log of
-            Prometheus does. Ends with status 1 if an answer differs, or if none has series.
+            A is the server of --url, B that of --with: Engram, Cortex, Mimir, Thanos or \
+            Prometheus. Without a file, they are asked the queries that cost A the most lately. A \
+            file has one query a line, or JSON lines, as the query log of Prometheus does. Ends \
+            with status 1 if an answer differs, or if none has series.
 
-            Queries without a time are evaluated five minutes ago, unless there is a --time.
-            Times are as in engram query. The order of series does not matter.
+            Queries without a time are evaluated five minutes ago, unless there is a --time. Times \
+            are as in engram query. The order of series does not matter.
 
-            A selector with a range, such as up[1h], compares the samples themselves;
-            with --start, at each step.
+            A selector with a range, such as up[1h], compares the samples themselves; with \
+            --start, at each step.
             """
     )
 

@@ -8,9 +8,8 @@ struct ParseCommand: ParsableCommand {
         commandName: "parse",
         abstract: "Parse PromQL expressions from standard input.",
         discussion: """
-            Each line of standard input is a JSON string with an expression. The output has
-            a line of JSON for each: {"canonical": …, "pretty": …, "type": …} or
-            {"error": …}.
+            Each line of standard input is a JSON string with an expression. The output has a line \
+            of JSON for each: {"canonical": …, "pretty": …, "type": …} or {"error": …}.
             """
     )
 

@@ -17,10 +17,10 @@ struct QueryCommand: ServerCommand {
 
             \(TimeText.explanation)
 
-            In a terminal, values are rounded, shared labels stand once, and a range is a
-            small graph. Otherwise each series is a line with all its labels.
+            In a terminal, values are rounded, shared labels stand once, and a range is a small \
+            graph. Otherwise each series is a line with all its labels.
 
-            The variables http_proxy, https_proxy, all_proxy and no_proxy choose a proxy;
+            The variables http_proxy, https_proxy, all_proxy and no_proxy choose a proxy; \
             SSL_CERT_FILE names a PEM file with trusted authorities.
             """
     )

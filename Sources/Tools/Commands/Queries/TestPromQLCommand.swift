@@ -8,8 +8,8 @@ struct TestPromQLCommand: AsyncParsableCommand {
         commandName: "test-promql",
         abstract: "Run test scripts in the promqltest language.",
         discussion: """
-            Prints each failed case with the expected and the actual result. The status is
-            1 if a case fails or a file cannot be read.
+            Prints each failed case with the expected and the actual result. The status is 1 if a \
+            case fails or a file cannot be read.
             """
     )
 

@@ -10,8 +10,8 @@ extension RingCommand {
         static let configuration = CommandConfiguration(
             abstract: "Remove a dead ingester from the ring.",
             discussion: """
-                Without --force, it does so only if other ingesters or the store have all
-                samples of it. --replication-factor counts only if the ring does not know it.
+                Without --force, it does so only if other ingesters or the store have all samples \
+                of it. --replication-factor counts only if the ring does not know it.
                 """
         )
 
@@ -54,8 +54,8 @@ extension RingCommand {
         static let configuration = CommandConfiguration(
             abstract: "Prepare a restored database for a cluster.",
             discussion: """
-                Removes the ingesters that do not run, and skips numbers that later states
-                had. Use the role that owns the tables, and --force if ingesters run already.
+                Removes the ingesters that do not run, and skips numbers that later states had. \
+                Use the role that owns the tables, and --force if ingesters run already.
                 """
         )
 

@@ -9,8 +9,8 @@ extension RingCommand {
         static let configuration = CommandConfiguration(
             abstract: "Build a ring of many ingesters in memory, and measure it.",
             discussion: """
-                Prints how even the ring is, how long a lookup takes, and how many series
-                move when an ingester joins or leaves.
+                Prints how even the ring is, how long a lookup takes, and how many series move \
+                when an ingester joins or leaves.
                 """
         )
 

@@ -11,12 +11,12 @@ extension RulesCommand {
         static let configuration = CommandConfiguration(
             abstract: "Write the past of new recording rules.",
             discussion: """
-                Evaluates the recording rules of a file at all their times between start and
-                end, and writes the results. Rules that read the results of others come after
-                them. Alerting rules are left out.
+                Evaluates the recording rules of a file at all their times between start and end, \
+                and writes the results. Rules that read the results of others come after them. \
+                Alerting rules are left out.
 
-                The command can be repeated, for example after an interruption: samples that
-                are there already stay as they are. The server must accept old samples, see
+                The command can be repeated, for example after an interruption: samples that are \
+                there already stay as they are. The server must accept old samples, see \
                 limits.lateWindow.
 
                 \(TimeText.explanation)

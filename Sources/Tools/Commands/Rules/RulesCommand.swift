@@ -20,7 +20,7 @@ struct RulesCommand: ParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Check rule files.",
             discussion: """
-                Prints everything that is wrong with line, rule and reason. The status is 1 if
+                Prints everything that is wrong with line, rule and reason. The status is 1 if \
                 there is a mistake or a file cannot be read.
                 """
         )
@@ -54,8 +54,8 @@ struct RulesCommand: ParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Run unit tests of rules.",
             discussion: """
-                The files have the format of `promtool test rules`. Prints each failed check with
-                the expected and the actual result. The status is 1 if a check fails or a file
+                The files have the format of `promtool test rules`. Prints each failed check with \
+                the expected and the actual result. The status is 1 if a check fails or a file \
                 cannot be read.
                 """
         )

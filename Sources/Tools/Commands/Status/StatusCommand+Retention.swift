@@ -9,7 +9,7 @@ extension StatusCommand {
         static let configuration = CommandConfiguration(
             abstract: "Show how long series are kept, or what would be removed.",
             discussion: """
-                --rules and --period imply --dry-run; the tenant's own limit stands for a missing
+                --rules and --period imply --dry-run; the tenant's own limit stands for a missing \
                 one. Nothing is changed. A dry run counts the samples in blocks.
                 """
         )

@@ -9,8 +9,8 @@ struct CompactCommand: AsyncParsableCommand {
         abstract: "Merge and remove all blocks that are due, once.",
         discussion: """
             Servers do this all the time. The command can run beside them, but a store in an \
-            SQLite file is compacted by one process at a time. The command runs at normal priority; \
-            on a machine that serves queries, use "nice engram compact".
+            SQLite file is compacted by one process at a time. The command runs at normal \
+            priority; on a machine that serves queries, use "nice engram compact".
             """
     )
 

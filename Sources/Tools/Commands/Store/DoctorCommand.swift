@@ -11,15 +11,15 @@ struct DoctorCommand: AsyncParsableCommand {
         commandName: "doctor",
         abstract: "Say what is wrong with a running cluster, and what to do.",
         discussion: """
-            Looks at the store, at the ring, and at /ready and /metrics of each process.
-            The exit status is 0 if all is well, and 1 if there is a problem or if
-            something cannot be examined.
+            Looks at the store, at the ring, and at /ready and /metrics of each process. The exit \
+            status is 0 if all is well, and 1 if there is a problem or if something cannot be \
+            examined.
 
             The variable SSL_CERT_FILE names a PEM file with the authorities to trust.
 
-            For a single engram, --data-directory or --store-url names its store, and
-            --http-listen its address, as for the server. With --url and no store, only
-            that process is examined. A token needs the scope read.
+            For a single engram, --data-directory or --store-url names its store, and \
+            --http-listen its address, as for the server. With --url and no store, only that \
+            process is examined. A token needs the scope read.
             """
     )
 

@@ -9,9 +9,9 @@ struct OverridesCommand: ParsableCommand {
         commandName: "overrides",
         abstract: "Show or change the limits that the store has for a tenant.",
         discussion: """
-            Servers apply a change within limits.overridesReloadInterval. You can set all
-            limits here, whatever api_allowed_limits says; hard limits apply if
-            --limits-overrides-file names the file that has them.
+            Servers apply a change within limits.overridesReloadInterval. You can set all limits \
+            here, whatever api_allowed_limits says; hard limits apply if --limits-overrides-file \
+            names the file that has them.
             """,
         subcommands: [Show.self, Set.self, Clear.self, History.self, Rollback.self]
     )
@@ -45,7 +45,8 @@ struct OverridesCommand: ParsableCommand {
             abstract: "Set some limits, and keep the others.",
             discussion: """
                 A limit that is null is removed:
-                  engram tenants overrides set a '{"ingestion_rate": 50000, "max_series_per_user": null}'
+                  engram tenants overrides set a \\
+                    '{"ingestion_rate": 50000, "max_series_per_user": null}'
                 """
         )
 

@@ -14,10 +14,10 @@ extension TenantsCommand {
         static let configuration = CommandConfiguration(
             abstract: "List the tenants with what they use.",
             discussion: """
-                SERIES are in memory, each counted once. REFUSED are samples since the start of
-                the process that is asked; in a cluster, ask a distributor. BYTES are those of
-                blocks, and need the store: --config, --data-directory or --store-url.
-                A dash is a number that is not known. A token needs the scopes read and admin.
+                SERIES are in memory, each counted once. REFUSED are samples since the start of \
+                the process that is asked; in a cluster, ask a distributor. BYTES are those of \
+                blocks, and need the store: --config, --data-directory or --store-url. A dash is a \
+                number that is not known. A token needs the scopes read and admin.
                 """
         )
 

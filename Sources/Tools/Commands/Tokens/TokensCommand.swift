@@ -15,8 +15,8 @@ struct TokensCommand: ParsableCommand {
               rules   read and change recording and alerting rules
               admin   delete series, change limits, and operate servers
 
-            Pages about a whole server need a token for all tenants: /metrics with
-            the scope read, and all others with admin.
+            Pages about a whole server need a token for all tenants: /metrics with the scope read, \
+            and all others with admin.
             """,
         subcommands: [Create.self, List.self, Revoke.self, Explain.self]
     )
