@@ -20,18 +20,26 @@ struct CapacityCommand: ParsableCommand {
 
     @Option(
         parsing: .unconditional,
-        help: ArgumentHelp("Seconds between two samples of a series.", valueName: "seconds")
+        help: ArgumentHelp(
+            "Time between two samples of a series: seconds, or a duration such as 1m.",
+            valueName: "seconds"
+        ),
+        transform: { try CapacityCommand.number($0, unitMilliseconds: 1000) }
     )
-    var interval = 15.0
+    var interval: Double = 15
 
     @Option(parsing: .unconditional, help: ArgumentHelp("Copies of each series.", valueName: "n"))
     var replicationFactor = 3
 
     @Option(
         parsing: .unconditional,
-        help: ArgumentHelp("Days that samples are kept.", valueName: "days")
+        help: ArgumentHelp(
+            "How long samples are kept: days, or a duration such as 1y.",
+            valueName: "days"
+        ),
+        transform: { try CapacityCommand.number($0, unitMilliseconds: 86_400_000) }
     )
-    var retention = 30.0
+    var retention: Double = 30
 
     @Option(parsing: .unconditional, help: ArgumentHelp("Tenants that write.", valueName: "n"))
     var tenants = 100.0
@@ -66,5 +74,14 @@ struct CapacityCommand: ParsableCommand {
             load.shardSize = shardSize
             return load
         }
+    }
+
+    /// Reads a number of units, or converts a duration to that unit.
+    private static func number(_ text: String, unitMilliseconds: Double) throws -> Double {
+        if let number = Double(text) { return number }
+        guard let milliseconds = TimeText.duration(text) else {
+            throw ValidationError("expected a number, or a duration such as 15s or 30d")
+        }
+        return Double(milliseconds) / unitMilliseconds
     }
 }

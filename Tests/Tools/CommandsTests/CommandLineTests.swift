@@ -318,4 +318,14 @@ import Testing
             }
         }
     }
+
+    @Test(arguments: [("90", "14"), ("1m30s", "14d")])
+    func `capacity takes numbers and durations`(interval: String, retention: String) throws {
+        let command = try parse(
+            ["capacity", "--interval", interval, "--retention", retention],
+            as: CapacityCommand.self
+        )
+        #expect(command.interval == 90)
+        #expect(command.retention == 14)
+    }
 }
