@@ -77,7 +77,8 @@ package enum ConfigurationError: Error, Equatable, CustomStringConvertible {
         case .fileUnreadable(let path, let reason): "cannot read the file \(path): \(reason)"
         case .fileMalformed(let path, let reason): "file \(path): \(reason)"
         case .unknownKey(let key, let source, let suggestion):
-            "unknown key \(MessageLimits.excerpt(key)) in \(source)" + Self.question(suggestion)
+            "unknown key \(MessageLimits.excerpt(key)) in \(source)"
+                + (key == "scrape_configs" ? Self.prometheusHint : Self.question(suggestion))
         case .repeatedKey(let key, let source): "key \(key) is set again in \(source)"
         case .unknownVariable(let name, let suggestion):
             "unknown environment variable \(name)" + Self.question(suggestion)
@@ -97,6 +98,10 @@ package enum ConfigurationError: Error, Equatable, CustomStringConvertible {
                 + (count > mistakes.count ? "\n  and \(count - mistakes.count) more" : "")
         }
     }
+
+    private static let prometheusHint =
+        "; this looks like a configuration of Prometheus. Engram does not scrape: "
+        + "run Prometheus with this file, and point its remote_write to /api/v1/push"
 
     private static func question(_ suggestion: String?) -> String {
         suggestion.map { "; did you mean \($0)?" } ?? ""

@@ -89,6 +89,9 @@ struct CommandLineFlags {
                 others: key.executables
             )
         }
+        if ["--port", "--host", "--listen", "--web.listen-address"].contains(flag) {
+            throw .unknownFlag(flag: flag, suggestion: "--http-listen HOST:PORT")
+        }
         let known =
             general.map(\.flag) + ConfigurationKey.all(for: executable).map(\.flag)
         throw .unknownFlag(flag: flag, suggestion: Suggestion.closest(to: flag, among: known))
