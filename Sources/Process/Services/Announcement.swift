@@ -78,6 +78,13 @@ final class Announcement: Service, CustomStringConvertible {
                 remote_write:
                   - url: \(url)/api/v1/push\(sender)
 
+              OpenTelemetry: export metrics by OTLP/HTTP to \(url)/otlp/v1/metrics
+
+              One sample, as text:
+                echo 'hello 1' | curl \(header)--data-binary @- '\(url)/api/v1/import/prometheus'
+
+              To explore generated data instead, stop this server and run: engram demo
+
               Grafana: add a data source of type Prometheus with the URL \(url)/prometheus
             """
         )

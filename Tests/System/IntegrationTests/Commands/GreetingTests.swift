@@ -29,6 +29,8 @@ extension IntegrationTests.GreetingTests {
         let lines = parts[1].split(separator: "\n").map { $0.drop { $0 == " " } }
         let create = lines.filter { $0.hasPrefix("engram ") }.joined()
         let query = try #require(lines.first { $0.hasPrefix("curl ") })
+        let write = try #require(lines.first { $0.hasPrefix("echo ") })
+        #expect(parts[1].contains("/otlp/v1/metrics") && parts[1].contains("engram demo"))
         let programs = URL(fileURLWithPath: try Executable.engram.path).deletingLastPathComponent()
             .path
         // The server learns of a new token within seconds.
@@ -36,6 +38,7 @@ extension IntegrationTests.GreetingTests {
             cd "$0"; PATH="$1:$PATH"
             \(create)
             until \(query) | grep '"__name__":"engram_build_info"'; do sleep 0.5; done
+            \(write) --fail
             """
         let shell = try RunningProgram(
             command: ["/bin/sh", "-c", script, engram.folder.path, programs],
