@@ -134,10 +134,14 @@ package struct ReadServer {
             failure.description = "\(transport.origin): \(failure)"
             throw failure
         }
+        let hint =
+            base.hasSuffix("/metrics")
+            ? "to store a page of metrics, POST its text to /api/v1/import/prometheus"
+            : "for a cluster name a querier, for Thanos import the blocks, for VictoriaMetrics the response of /api/v1/export"
         throw ReadFailure(
             .final,
             "\(transport.origin)\(base) does not answer remote read (\(first ?? "it sends something else")); "
-                + "of a cluster name a querier, of Thanos take the blocks, of VictoriaMetrics the answer of /api/v1/export"
+                + hint
         )
     }
 

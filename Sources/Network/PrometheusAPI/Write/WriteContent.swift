@@ -43,6 +43,7 @@ enum WriteContent {
             throw WriteFailure(
                 .unsupportedMediaType,
                 "unsupported Content-Type \"\(type)\", expected \(expected)"
+                    + (textTypes.contains(parts.first ?? "") ? textHint : "")
             )
         }
         var version = WriteVersion.one
@@ -64,4 +65,10 @@ enum WriteContent {
     private static let expected =
         "application/x-protobuf with proto=prometheus.WriteRequest (remote write 1.0, as without "
         + "proto) or proto=io.prometheus.write.v2.Request (2.0)"
+
+    /// The types of text formats, and the default type of curl.
+    private static let textTypes = [
+        "text/plain", "application/openmetrics-text", "application/x-www-form-urlencoded",
+    ]
+    private static let textHint = "; send the text format to /api/v1/import/prometheus"
 }
