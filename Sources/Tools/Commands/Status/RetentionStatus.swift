@@ -14,10 +14,17 @@ struct RetentionStatus: Decodable {
     struct Pending: Decodable {
         var time: Double
         var isRecorded: Bool
+        var earlier: [RetentionStatus]?
+
+        /// Whether there was no retention before, as in a new store.
+        var isFirstRetention: Bool {
+            earlier?.allSatisfy { $0.period == "0" && $0.rules.isEmpty } ?? false
+        }
 
         enum CodingKeys: String, CodingKey {
             case time = "takes_effect_at"
             case isRecorded = "is_recorded"
+            case earlier
         }
     }
 

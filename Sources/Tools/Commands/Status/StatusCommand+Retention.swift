@@ -113,8 +113,12 @@ extension StatusCommand {
                 let minutes = Int32(exactly: (pending.time / 60).rounded(.down))
             else { return }
             let time = CalendarDate.text(milliseconds: Int64(minutes) * 60_000)
+            let state =
+                pending.isFirstRetention
+                ? "The retention is new: it hides older samples, if there are any,"
+                : "A change is pending: it hides samples now,"
             print(
-                "A change is pending: it hides samples now, and removes them from \(time) on"
+                "\(state) and removes them from \(time) on"
                     + (pending.isRecorded ? "." : " at the earliest; no compactor has seen it yet.")
             )
         }

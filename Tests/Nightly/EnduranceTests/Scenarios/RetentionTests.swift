@@ -73,7 +73,7 @@ extension EnduranceTests.RetentionTests {
         try set("retention_rules: \(Self.rules)")
         try eventually(within: 60, "the hidden samples") { try visible("red") == 4 }
         try eventually(within: 60, "the recorded change") {
-            try status().contains(/A change is pending: .* on\.\n/)
+            try status().contains(/and removes them from .* on\.\n/)
         }
         #expect(try visible("blue") == 6 && engram.wholeLog.contains("takes_effect_at"))
         let pending = try status("--json")

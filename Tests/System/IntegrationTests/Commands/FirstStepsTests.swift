@@ -29,4 +29,12 @@ extension IntegrationTests.FirstStepsTests {
     func `text in the wrong place leads to the text route`(command: String) throws {
         #expect(try output(of: command).contains("/api/v1/import/prometheus"))
     }
+
+    @Test func `the retention of a new store is not called a change`() throws {
+        let text = try output(
+            of: "$ENGRAM status retention --url http://$ADDRESS",
+            serverFlags: ["--limits-retention", "30d"]
+        )
+        #expect(text.contains("The retention is new"))
+    }
 }
